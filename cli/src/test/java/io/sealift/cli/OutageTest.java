@@ -3,9 +3,10 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.time.Duration;
@@ -52,7 +53,7 @@ class OutageTest extends WithCoordinator {
     ClientSettings settings =
         new ClusterFinder(environment()).find(Optional.empty(), Optional.empty()).settings();
     List<String> notes = new CopyOnWriteArrayList<>();
-    RestClient client = new RestClient(settings, Duration.ofMinutes(1), notes::add);
+    ApiClient client = new ApiClient(settings, Duration.ofMinutes(1), notes::add);
     client.get("/v1/regions", Map.of());
     proxy.close();
     CompletableFuture<Object> answer =

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.Waits;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.coordinator.api.MemoryCoordinator;
 import java.net.URI;
 import java.time.Duration;
@@ -55,8 +56,8 @@ class VersionCommandsTest extends WithCoordinator {
               notes.add(line);
               Thread.currentThread().interrupt();
             });
-    RestClient client =
-        new RestClient(
+    ApiClient client =
+        new ApiClient(
             new ClientSettings(URI.create(proxy.endpoint()), key),
             Duration.ofSeconds(30),
             line -> {});

@@ -52,6 +52,11 @@ public record WeeklyHours(@JsonValue String text, Set<DayOfWeek> days, int from,
         until > from ? until - from : until - from + DAY);
   }
 
+  /** For a client, which only shows the hours. A newer release may allow other forms. */
+  public static WeeklyHours onlyText(String text) {
+    return new WeeklyHours(text, Set.of(), 0, 0);
+  }
+
   private static int minute(String time) {
     int colon = time.indexOf(':');
     return Integer.parseInt(time.substring(0, colon)) * 60

@@ -1,5 +1,6 @@
 package io.sealift.coordinator;
 
+import io.sealift.api.AccountRole;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.engine.EffectMessages;
 import io.sealift.coordinator.state.Account;
@@ -56,7 +57,7 @@ final class AdministratorAccount implements EffectMessages.Administrator {
   public Account account(Optional<Account> existing) {
     if (existing.isEmpty()) {
       return new Account(
-          accountId(), Account.Role.ADMINISTRATOR, List.of(sealed()), clock.instant());
+          accountId(), AccountRole.ADMINISTRATOR, List.of(sealed()), clock.instant());
     }
     Account account = existing.get();
     List<StoredAccessKey> keys = new ArrayList<>(account.accessKeys());

@@ -1,8 +1,11 @@
 package io.sealift.coordinator;
 
+import io.sealift.api.BandwidthCalendar;
+import io.sealift.api.JobApi.PlannedTarget;
+import io.sealift.api.JobApi.TargetProblem;
+import io.sealift.api.Open;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.rest.DryRun;
-import io.sealift.coordinator.api.rest.DryRun.PlannedTarget;
 import io.sealift.coordinator.job.OlderVersions;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.progress.LiveAgents;
@@ -10,7 +13,6 @@ import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.CopyRules.Survey;
 import io.sealift.coordinator.rules.Hubs;
-import io.sealift.coordinator.state.BandwidthCalendar;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.KeyAlias;
@@ -105,8 +107,11 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
         false,
         plan.bytes(),
         place(state, account, region, plan.priority()),
-        target.map(CopyPlan.Target::mode),
-        target.map(CopyPlan.Target::keyReference).filter(key -> !key.equals(KeyReference.DEFAULT)),
+        target.map(CopyPlan.Target::mode).map(Open::of),
+        target
+            .map(CopyPlan.Target::keyReference)
+            .filter(key -> !key.equals(KeyReference.DEFAULT))
+            .map(Open::of),
         target.map(planned -> KeyAlias.nameOf(state, planned.keyReference())),
         bases.stream().findFirst().map(disk -> owner(state, plan, disk)),
         transferred,
@@ -120,12 +125,12 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
         waitingReason(state, route));
   }
 
-  private Optional<Problem> problem(
+  private Optional<TargetProblem> problem(
       ClusterState state, Survey survey, int number, List<RegionId> route, Optional<Long> free) {
     RegionId region = route.get(route.size() - 1);
     String field = "targets[" + number + "].region";
     return Optional.ofNullable(survey.refused().get(region))
-        .map(Problem::of)
+        .map(TargetProblem::of)
         .or(
             () ->
                 free.filter(bytes -> bytes < neededBytes(state, survey.plan()))
@@ -135,7 +140,9 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
                 agents
                     .links()
                     .whyClosed(lastSource(route), region, clock.instant())
-                    .map(why -> new Problem(field, FailureCode.SOURCE_UNREACHABLE.name(), why)));
+                    .map(
+                        why ->
+                            new TargetProblem(field, FailureCode.SOURCE_UNREACHABLE.name(), why)));
   }
 
   private static RegionId lastSource(List<RegionId> route) {
@@ -202,8 +209,8 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
     return state.segments().totalStoredBytes(plan.sourceSnapshots());
   }
 
-  private static Problem tooSmall(String field, RegionId region, long freeBytes) {
-    return new Problem(
+  private static TargetProblem tooSmall(String field, RegionId region, long freeBytes) {
+    return new TargetProblem(
         field,
         FailureCode.NO_SPACE.name(),
         "the copy does not fit: region %s has %d bytes free".formatted(region, freeBytes));

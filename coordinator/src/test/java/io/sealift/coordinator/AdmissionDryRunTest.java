@@ -2,8 +2,11 @@ package io.sealift.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.api.rest.DryRun.PlannedTarget;
-import io.sealift.coordinator.api.rest.DryRun.Problem;
+import io.sealift.api.JobApi.PlannedTarget;
+import io.sealift.api.JobApi.TargetProblem;
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
+import io.sealift.api.Open;
 import io.sealift.coordinator.api.rest.DryRun.Verdict;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.progress.LiveAgents;
@@ -156,10 +159,11 @@ class AdmissionDryRunTest {
 
     assertThat(targets).extracting(PlannedTarget::region).containsExactly(SOUTH, WEST);
     assertThat(targets.get(0).problem())
-        .contains(new Problem("targets[0].keyId", "NOT_FOUND", "there is no key key-nowhere"));
+        .contains(
+            new TargetProblem("targets[0].keyId", "NOT_FOUND", "there is no key key-nowhere"));
     assertThat(targets.get(0).mode()).isEmpty();
     assertThat(targets.get(1).problem()).isEmpty();
-    assertThat(targets.get(1).mode()).contains(CopyMode.VERBATIM);
+    assertThat(targets.get(1).mode()).contains(Open.of(CopyMode.VERBATIM));
   }
 
   @Test
@@ -175,7 +179,7 @@ class AdmissionDryRunTest {
     agent(SOUTH, STORED);
     List<PlannedTarget> targets = planned(to(WEST, Optional.empty()), to(SOUTH, Optional.empty()));
 
-    assertThat(targets.get(0).problem().map(Problem::code)).contains("NO_SPACE");
+    assertThat(targets.get(0).problem().map(TargetProblem::code)).contains("NO_SPACE");
     assertThat(targets.get(1).problem()).isEmpty();
     assertThat(targets.get(1).storeFreeBytes()).contains(STORED);
   }
@@ -253,8 +257,8 @@ class AdmissionDryRunTest {
         new CopyJob(
             new CopyJobId("j-2"),
             ALICE,
-            CopyJob.Kind.COPY,
-            CopyJob.State.SUCCEEDED,
+            JobKind.COPY,
+            JobState.SUCCEEDED,
             new RequestToken("t-2"),
             Optional.empty(),
             Optional.empty(),

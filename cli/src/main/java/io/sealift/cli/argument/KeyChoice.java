@@ -1,7 +1,7 @@
 package io.sealift.cli.argument;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import java.io.IOException;
 import java.util.List;
@@ -21,7 +21,7 @@ public final class KeyChoice {
   private KeyChoice() {}
 
   /** Adds the key that a user has named. The coordinator then chooses no other one. */
-  public static void addTo(ObjectNode image, RestClient client, String region, String key)
+  public static void addTo(ObjectNode image, ApiClient client, String region, String key)
       throws IOException, InterruptedException, CommandFailure {
     image.put("encrypt", !key.equals(DEFAULT));
     if (!key.equals(DEFAULT) && !SERVICE.contains(key)) {
@@ -30,7 +30,7 @@ public final class KeyChoice {
   }
 
   /** The key for the API: the id of a user's key, or the name of one of the region's. */
-  public static String id(RestClient client, String region, String key)
+  public static String id(ApiClient client, String region, String key)
       throws IOException, InterruptedException, CommandFailure {
     // Ids are unique in the cluster, and the coordinator refuses the key of another region.
     Optional<String> scope = key.startsWith("key-") ? Optional.empty() : Optional.of(region);

@@ -1,7 +1,7 @@
 package io.sealift.cli.argument;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import java.io.IOException;
 import java.util.Optional;
@@ -36,19 +36,19 @@ public final class ObjectArgument {
   }
 
   /** Finds the object. */
-  public JsonNode find(RestClient client, ObjectFinder.Kind kind)
+  public JsonNode find(ApiClient client, ObjectFinder.Kind kind)
       throws IOException, InterruptedException, CommandFailure {
     return new ObjectFinder(client).find(kind, name, Optional.ofNullable(region));
   }
 
   /** Finds the object's id. */
-  public String id(RestClient client, ObjectFinder.Kind kind)
+  public String id(ApiClient client, ObjectFinder.Kind kind)
       throws IOException, InterruptedException, CommandFailure {
     return new ObjectFinder(client).id(kind, name, Optional.ofNullable(region));
   }
 
   /** Finds the id of an object to delete. */
-  public String idToDelete(RestClient client, ObjectFinder.Kind kind)
+  public String idToDelete(ApiClient client, ObjectFinder.Kind kind)
       throws IOException, InterruptedException, CommandFailure {
     return new ObjectFinder(client).idToDelete(kind, name, Optional.ofNullable(region));
   }

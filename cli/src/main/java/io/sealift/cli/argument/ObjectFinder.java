@@ -3,7 +3,7 @@ package io.sealift.cli.argument;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.api.Reason;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
  * that region. Lost ones count only where there is no other. Where several are left, the command
  * ends with a list of them.
  */
-public record ObjectFinder(RestClient client) {
+public record ObjectFinder(ApiClient client) {
   private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N}.:_/-]{0,255}");
   private static final int NOT_FOUND = 404;
   private static final String LOOKUP = "/v1/lookup";

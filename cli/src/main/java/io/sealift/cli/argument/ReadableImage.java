@@ -2,7 +2,7 @@ package io.sealift.cli.argument;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.Reason;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.remote.RemoteImages;
 import io.sealift.client.report.CommandFailure;
@@ -16,7 +16,7 @@ public final class ReadableImage {
   private ReadableImage() {}
 
   /** Returns the image's description. Refuses an image that no read would succeed on. */
-  public static JsonNode find(RestClient client, String name, Optional<String> region)
+  public static JsonNode find(ApiClient client, String name, Optional<String> region)
       throws IOException, InterruptedException, CommandFailure {
     JsonNode image;
     try {

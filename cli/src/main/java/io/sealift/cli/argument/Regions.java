@@ -1,7 +1,7 @@
 package io.sealift.cli.argument;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
@@ -15,7 +15,7 @@ public final class Regions {
   private Regions() {}
 
   /** All regions. */
-  public static List<String> all(RestClient client) throws IOException, InterruptedException {
+  public static List<String> all(ApiClient client) throws IOException, InterruptedException {
     List<String> all = new ArrayList<>();
     client
         .get("/v1/regions", Map.of())
@@ -28,7 +28,7 @@ public final class Regions {
    * The region that the user named with {@code --region}, or the only one that the access key can
    * use.
    */
-  public static String choose(RestClient client, Optional<String> named)
+  public static String choose(ApiClient client, Optional<String> named)
       throws IOException, InterruptedException, CommandFailure {
     if (named.isPresent()) {
       requireKnown(client, named.get());
@@ -47,7 +47,7 @@ public final class Regions {
   }
 
   /** Refuses a region that is not in the cluster. */
-  public static void requireKnown(RestClient client, String named)
+  public static void requireKnown(ApiClient client, String named)
       throws IOException, InterruptedException, CommandFailure {
     List<String> all = all(client);
     if (!all.contains(named)) {
@@ -59,7 +59,7 @@ public final class Regions {
   }
 
   /** Refuses a region that the access key cannot use. */
-  public static void requireInScope(RestClient client, String named)
+  public static void requireInScope(ApiClient client, String named)
       throws IOException, InterruptedException, CommandFailure {
     List<String> scope = scope(client);
     if (!scope.isEmpty() && !scope.contains(named)) {
@@ -69,7 +69,7 @@ public final class Regions {
   }
 
   /** Empty for all regions. */
-  private static List<String> scope(RestClient client) throws IOException, InterruptedException {
+  private static List<String> scope(ApiClient client) throws IOException, InterruptedException {
     return client
         .get("/v1/sessions/current", Map.of())
         .at("/scope/regions")

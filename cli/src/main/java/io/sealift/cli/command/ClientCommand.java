@@ -8,8 +8,8 @@ import io.sealift.cli.terminal.ProgressLines;
 import io.sealift.cli.terminal.TerminalWidth;
 import io.sealift.cli.terminal.TimeLimit;
 import io.sealift.cli.terminal.Waits;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ClusterFinder;
-import io.sealift.client.RestClient;
 import io.sealift.client.download.Address;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -54,7 +54,7 @@ public abstract class ClientCommand implements Callable<Integer> {
   }
 
   /** Does the command's work. */
-  protected abstract ExitCode run(RestClient client, Printout printout)
+  protected abstract ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure;
 
   @Override
@@ -67,8 +67,8 @@ public abstract class ClientCommand implements Callable<Integer> {
       try (limit) {
         ClusterFinder.Cluster cluster = options.cluster(environment, this::note);
         clusterSource = cluster.source();
-        RestClient client =
-            new RestClient(cluster.settings(), TIMEOUT, this::note)
+        ApiClient client =
+            new ApiClient(cluster.settings(), TIMEOUT, this::note)
                 .withProxyOf(environment)
                 .unless(cluster.isStopped());
         return run(client, printout).value();

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.argument.TimeArgument;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
-import io.sealift.client.RestClient;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
@@ -51,7 +51,7 @@ public abstract class FollowingCommand extends ClientCommand {
   }
 
   /** Shows the job's progress, and returns the job when it has ended. */
-  protected final JsonNode follow(RestClient client, String jobId)
+  protected final JsonNode follow(ApiClient client, String jobId)
       throws IOException, InterruptedException {
     return follow(client, jobId, region -> true);
   }
@@ -60,7 +60,7 @@ public abstract class FollowingCommand extends ClientCommand {
    * Follows the jobs of a copy, and prints their ends. Returns the first job that did not succeed,
    * if there is one.
    */
-  protected final JsonNode follow(RestClient client, StartedCopy copy, Printout printout)
+  protected final JsonNode follow(ApiClient client, StartedCopy copy, Printout printout)
       throws IOException, InterruptedException {
     List<JsonNode> ended = new ArrayList<>();
     for (Map.Entry<String, Set<String>> each : copy.jobs().entrySet()) {
@@ -70,7 +70,7 @@ public abstract class FollowingCommand extends ClientCommand {
     return ended.get(0);
   }
 
-  private JsonNode follow(RestClient client, String jobId, Predicate<String> regions)
+  private JsonNode follow(ApiClient client, String jobId, Predicate<String> regions)
       throws IOException, InterruptedException {
     onEarlyEnd(
         "still running: %1$s job watch %2$s, or %1$s job cancel %2$s"

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.terminal.Waits;
 import io.sealift.cli.terminal.Wording;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.schedule.Backoff;
@@ -40,12 +40,12 @@ public final class JobWatcher {
   private static final Set<String> EXPLAINED =
       Set.of("SOURCE_UNREACHABLE", "STORE_UNAVAILABLE", "KEY_SERVICE_UNAVAILABLE", "BANDWIDTH_OFF");
 
-  private final RestClient client;
+  private final ApiClient client;
   private final String jobId;
   private final Waits waits;
 
   /** Follows the job through this client, and tells {@code waits} what the job waits for. */
-  public JobWatcher(RestClient client, String jobId, Waits waits) {
+  public JobWatcher(ApiClient client, String jobId, Waits waits) {
     this.waits = waits;
     this.client = client.withTimeout(TIMEOUT);
     this.jobId = jobId;

@@ -3,7 +3,7 @@ package io.sealift.cli.command;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.schedule.Backoff;
@@ -20,7 +20,7 @@ public final class Operations {
 
   /** Returns the operation when it has succeeded. A failure ends the command. */
   public static JsonNode await(
-      ClientCommand command, RestClient client, JsonNode accepted, Printout printout)
+      ClientCommand command, ApiClient client, JsonNode accepted, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     JsonNode operation = ended(command, client, accepted, printout);
     if (!succeeded(operation)) {
@@ -43,7 +43,7 @@ public final class Operations {
   }
 
   /** Returns the operation as it is now. From here on, an early end says that it continues. */
-  public static JsonNode current(ClientCommand command, RestClient client, JsonNode accepted)
+  public static JsonNode current(ClientCommand command, ApiClient client, JsonNode accepted)
       throws IOException, InterruptedException, CommandFailure {
     String id = PathSteps.require("operation", accepted.path("operationId").asText());
     command.onEarlyEnd("the operation is not cancelled: it continues; see: sealift operation list");
@@ -52,7 +52,7 @@ public final class Operations {
 
   /** Returns the operation once it has ended. Prints the reasons for its waits. */
   public static JsonNode ended(
-      ClientCommand command, RestClient client, JsonNode accepted, Printout printout)
+      ClientCommand command, ApiClient client, JsonNode accepted, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     Retries retries = new Retries(Backoff.POLL);
     Set<String> reasons = new HashSet<>();

@@ -3,7 +3,7 @@ package io.sealift.cli.command;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.api.Reason;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
@@ -26,7 +26,7 @@ public record StartedCopy(ObjectNode accepted, Map<String, Set<String>> jobs) {
   private static final Pattern TARGET = Pattern.compile("targets\\[([0-9]+)]\\.region");
 
   /** Sends a request that must stay as it is. */
-  public static StartedCopy exactly(RestClient client, ObjectNode request)
+  public static StartedCopy exactly(ApiClient client, ObjectNode request)
       throws IOException, InterruptedException {
     ObjectNode accepted = (ObjectNode) client.postRepeatable("/v1/jobs", request);
     Map<String, Set<String>> jobs = new LinkedHashMap<>();
@@ -41,7 +41,7 @@ public record StartedCopy(ObjectNode accepted, Map<String, Set<String>> jobs) {
    *
    * @param name the name of the copies
    */
-  public static StartedCopy joining(RestClient client, ObjectNode request, String name)
+  public static StartedCopy joining(ApiClient client, ObjectNode request, String name)
       throws IOException, InterruptedException {
     try {
       return exactly(client, request);

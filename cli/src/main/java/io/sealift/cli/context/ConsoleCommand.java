@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
@@ -32,7 +32,7 @@ public final class ConsoleCommand extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException {
     JsonNode answer =
         client.postRepeatable("/v1/sign-in-links", StrictJson.mapper().createObjectNode());

@@ -3,9 +3,9 @@ package io.sealift.cli.context;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
-import io.sealift.client.RestClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
@@ -93,7 +93,7 @@ public final class LoginCommand implements Callable<Integer> {
     requireServer(endpoint, trusted);
     ClientSettings settings = new ClientSettings(endpoint, accessKey(), trusted);
     JsonNode session =
-        new RestClient(settings, TIMEOUT, note -> {})
+        new ApiClient(settings, TIMEOUT, note -> {})
             .withProxyOf(environment)
             .get("/v1/sessions/current", Map.of());
     String name = context == null ? contexts.nameFor(settings) : context;
@@ -131,7 +131,7 @@ public final class LoginCommand implements Callable<Integer> {
             : Optional.empty();
     try {
       JsonNode unused =
-          RestClient.anonymous(endpoint, trust, Duration.ZERO)
+          ApiClient.anonymous(endpoint, trust, Duration.ZERO)
               .withProxyOf(environment)
               .get("/health/live", Map.of());
     } catch (RestFailure e) {

@@ -7,7 +7,7 @@ import io.sealift.cli.command.region.LinkTable;
 import io.sealift.cli.command.region.StoreAndKeys;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.ExitCode;
 import io.sealift.copy.Counted;
@@ -53,10 +53,10 @@ public final class StatusCommand extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException {
     printout.line("Address   %s  (%s)".formatted(client.endpoint(), clusterSource()));
-    RestClient hurried = client.withTimeout(TIMEOUT);
+    ApiClient hurried = client.withTimeout(TIMEOUT);
     JsonNode session = hurried.get("/v1/sessions/current", Map.of());
     JsonNode regions = hurried.get("/v1/regions", Map.of()).path("regions");
     ObjectNode result = StrictJson.mapper().createObjectNode();

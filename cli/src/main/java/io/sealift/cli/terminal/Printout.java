@@ -2,6 +2,8 @@ package io.sealift.cli.terminal;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.client.ApiJson;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.StrictJson;
 import java.io.PrintWriter;
@@ -39,10 +41,17 @@ public final class Printout {
     return asJson;
   }
 
-  /** Prints the result object with {@code --json} only. */
-  public void result(JsonNode object) {
+  /**
+   * With {@code --json}, prints the fields of these records and maps as one object. A later field
+   * replaces an earlier one. An answer of the coordinator keeps the fields that its record lacks.
+   */
+  public void result(Object... parts) {
     if (asJson) {
-      print(ForeignText.escapedJson(text(object)));
+      ObjectNode all = StrictJson.mapper().createObjectNode();
+      for (Object part : parts) {
+        all.setAll((ObjectNode) ApiJson.tree(part));
+      }
+      print(ForeignText.escapedJson(text(all)));
     }
   }
 

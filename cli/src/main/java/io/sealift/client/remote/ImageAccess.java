@@ -1,8 +1,8 @@
 package io.sealift.client.remote;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
-import io.sealift.client.RestClient;
 import io.sealift.client.RestFailure;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * Safe for use by many threads.
  */
 final class ImageAccess {
-  private final RestClient client;
+  private final ApiClient client;
   private final String path;
   private final String name;
   private final Consumer<String> notes;
@@ -29,7 +29,7 @@ final class ImageAccess {
   // Only the lease's thread uses it.
   private String state = "";
 
-  ImageAccess(RestClient client, JsonNode image, Consumer<String> notes) {
+  ImageAccess(ApiClient client, JsonNode image, Consumer<String> notes) {
     this.client = client;
     this.path = path(image);
     this.name = ImageNames.version(image);

@@ -1,7 +1,7 @@
 package io.sealift.client.remote;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
@@ -56,7 +56,7 @@ public final class RemoteImages implements AutoCloseable {
     }
   }
 
-  private final RestClient client;
+  private final ApiClient client;
   private final String region;
   private final Predicate<JsonNode> chosen;
   private final Consumer<String> notes;
@@ -74,7 +74,7 @@ public final class RemoteImages implements AutoCloseable {
    * @param notes gets a line for people when reads wait, fail or change their region; on any thread
    */
   public RemoteImages(
-      RestClient client, String region, Predicate<JsonNode> chosen, Consumer<String> notes) {
+      ApiClient client, String region, Predicate<JsonNode> chosen, Consumer<String> notes) {
     this.client = client.withTimeout(Backoff.REQUEST.longest());
     this.region = region;
     this.chosen = chosen.and(image -> image.path("region").asText().equals(region));
@@ -83,7 +83,7 @@ public final class RemoteImages implements AutoCloseable {
   }
 
   /** Throws the refusal that each read of this image would get now. An outage is no refusal. */
-  public static void requireReadable(RestClient client, JsonNode image)
+  public static void requireReadable(ApiClient client, JsonNode image)
       throws IOException, InterruptedException {
     try {
       client.withTimeout(Duration.ZERO).get(ImageAccess.path(image), Map.of());
@@ -114,7 +114,7 @@ public final class RemoteImages implements AutoCloseable {
    * Returns a name for the bytes of each disk. Unlike a version's number, it never means other
    * bytes after a restore.
    */
-  public static List<String> contentIds(RestClient client, JsonNode image)
+  public static List<String> contentIds(ApiClient client, JsonNode image)
       throws IOException, InterruptedException {
     return client
         .get(ImageAccess.path(image), Map.of())

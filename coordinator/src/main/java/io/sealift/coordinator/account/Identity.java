@@ -1,8 +1,9 @@
 package io.sealift.coordinator.account;
 
+import io.sealift.api.AccountRole;
+import io.sealift.api.KeyPermission;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.Account.Role;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.Image;
 import io.sealift.copy.AccountId;
@@ -20,7 +21,7 @@ import java.util.Optional;
  */
 public record Identity(
     AccountId account,
-    Role role,
+    AccountRole role,
     String accessKeyId,
     boolean hasSigned,
     Optional<AccessScope> scope,
@@ -28,16 +29,21 @@ public record Identity(
   /** The caller of endpoints that need no authentication. */
   public static final Identity NOBODY =
       new Identity(
-          new AccountId("nobody"), Role.VIEWER, "", false, Optional.empty(), Optional.empty());
+          new AccountId("nobody"),
+          AccountRole.VIEWER,
+          "",
+          false,
+          Optional.empty(),
+          Optional.empty());
 
   static Identity of(Account account, Account.StoredAccessKey key) {
-    Role role =
+    AccountRole role =
         key.scope()
             .map(
                 scope ->
-                    scope.allow() == AccessScope.Allow.PUSH && account.role() != Role.VIEWER
-                        ? Role.OPERATOR
-                        : Role.VIEWER)
+                    scope.allow() == KeyPermission.PUSH && account.role() != AccountRole.VIEWER
+                        ? AccountRole.OPERATOR
+                        : AccountRole.VIEWER)
             .orElse(account.role());
     return new Identity(account.accountId(), role, key.id(), true, key.scope(), key.expiresAt());
   }
@@ -47,7 +53,7 @@ public record Identity(
   }
 
   public boolean mayChange() {
-    return role != Role.VIEWER;
+    return role != AccountRole.VIEWER;
   }
 
   public boolean hasExpired(Instant now) {

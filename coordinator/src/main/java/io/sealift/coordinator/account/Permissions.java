@@ -1,8 +1,18 @@
 package io.sealift.coordinator.account;
 
+import io.sealift.api.AccountApi;
+import io.sealift.api.ImageApi;
+import io.sealift.api.ImportRequest;
+import io.sealift.api.JobApi;
+import io.sealift.api.JobKind;
+import io.sealift.api.KeyApi;
+import io.sealift.api.KeyPermission;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
-import io.sealift.coordinator.command.ImportRequest;
+import io.sealift.api.RegionApi;
+import io.sealift.api.TransferApi;
+import io.sealift.api.VersionApi;
+import io.sealift.api.VmDiskApi;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.ClusterState;
@@ -24,24 +34,23 @@ public final class Permissions {
   /** Each list among these actions must leave out what {@link Identity#covers} does not. */
   private static final Set<String> PULL =
       Set.of(
-          "POST /v1/sessions",
-          "GET /v1/sessions/current",
-          "DELETE /v1/sessions/current",
-          "POST /v1/tokens",
-          "POST /v1/sign-in-links",
-          "GET /v1/regions",
-          "GET /v1/problems",
-          "GET /v1/families",
-          "GET /v1/lookup",
-          "GET /v1/images",
-          "GET /v1/images/:imageId",
-          "POST /v1/images/:imageId/download",
-          "GET /v1/images/:imageId/read",
-          "POST /v1/images/:imageId/read",
-          "POST /v1/images/:imageId/holds",
-          "DELETE /v1/images/:imageId/holds/:holdId",
-          "POST /v1/images/:imageId/disk-keys",
-          "POST /v1/disk-keys/unwrap",
+          AccountApi.CREATE_SESSION.toString(),
+          AccountApi.GET_SESSION.toString(),
+          AccountApi.END_SESSION.toString(),
+          AccountApi.CREATE_TOKEN.toString(),
+          AccountApi.CREATE_SIGN_IN_LINK.toString(),
+          RegionApi.LIST_REGIONS.toString(), RegionApi.LIST_PROBLEMS.toString(),
+          VersionApi.LIST_FAMILIES.toString(),
+          VersionApi.LOOK_UP_IMAGE.toString(),
+          ImageApi.LIST_IMAGES.toString(),
+          ImageApi.GET_IMAGE.toString(),
+          TransferApi.DOWNLOAD_IMAGE.toString(),
+          TransferApi.CHECK_READ.toString(),
+          TransferApi.READ_IMAGE.toString(),
+          VmDiskApi.ADD_HOLD.toString(),
+          VmDiskApi.REMOVE_HOLD.toString(),
+          VmDiskApi.CREATE_DISK_KEY.toString(),
+          VmDiskApi.UNWRAP_DISK_KEY.toString(),
           "ecs:DescribeRegions",
           "ecs:DescribeImages",
           "ecs:DescribeImageFromFamily");
@@ -49,17 +58,17 @@ public final class Permissions {
   /** The uploads need a ticket, which only an import in the scope gives. */
   private static final Set<String> PUSH =
       Set.of(
-          "POST /v1/imports",
-          "POST /v1/imports/:jobId/upload",
-          "POST /v1/imports/:jobId/complete",
-          "POST /v1/uploads/:snapshotId/:segment",
-          "PUT /v1/uploads/:snapshotId/:segment",
-          "GET /v1/jobs/:jobId",
-          "GET /v1/jobs/:jobId/events",
-          "GET /v1/jobs/:jobId/timeline",
-          "POST /v1/jobs/:jobId/cancel",
-          "GET /v1/keys",
-          "GET /v1/keys/:keyId");
+          TransferApi.CREATE_IMPORT.toString(),
+          TransferApi.UPLOAD_IMPORT.toString(),
+          TransferApi.COMPLETE_IMPORT.toString(),
+          TransferApi.ANNOUNCE_SEGMENT.toString(),
+          TransferApi.UPLOAD_SEGMENT.toString(),
+          JobApi.GET_JOB.toString(),
+          JobApi.FOLLOW_JOB.toString(),
+          JobApi.SHOW_TIMELINE.toString(),
+          JobApi.CANCEL_JOB.toString(),
+          KeyApi.LIST_KEYS.toString(),
+          KeyApi.GET_KEY.toString());
 
   private static final String FIELD = "authorization";
 
@@ -75,7 +84,7 @@ public final class Permissions {
         caller,
         scope ->
             PULL.contains(action)
-                || (scope.allow() == AccessScope.Allow.PUSH && PUSH.contains(action)));
+                || (scope.allow() == KeyPermission.PUSH && PUSH.contains(action)));
   }
 
   /** Refuses an object outside the scope, with the same answer as for one that does not exist. */
@@ -102,7 +111,7 @@ public final class Permissions {
 
   /** A cancelled import has no image, but its client must still learn how it ended. */
   private static boolean isImportOf(ClusterState state, Identity caller, CopyJob job) {
-    return job.kind() == CopyJob.Kind.IMPORT
+    return job.kind() == JobKind.IMPORT
         && job.account().equals(caller.account())
         && state.targets(job).stream()
             .allMatch(

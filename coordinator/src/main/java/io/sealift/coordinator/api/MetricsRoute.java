@@ -1,5 +1,6 @@
 package io.sealift.coordinator.api;
 
+import io.sealift.api.ApiRoute;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.gauge.ClusterGauges;
@@ -23,7 +24,7 @@ final class MetricsRoute {
             services.progress(),
             services.telemetry().registry());
     return routes.open(
-        "/metrics",
+        ApiRoute.get("/metrics", String.class),
         call -> {
           gauges.refresh(services.clock().instant());
           problemGauges.refresh(problems.all());

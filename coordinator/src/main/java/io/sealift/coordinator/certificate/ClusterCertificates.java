@@ -1,6 +1,7 @@
 package io.sealift.coordinator.certificate;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.api.CertificateJson;
 import io.sealift.api.RefusedException;
 import io.sealift.authority.CertificateAuthority;
 import io.sealift.authority.CertificateDirectory;

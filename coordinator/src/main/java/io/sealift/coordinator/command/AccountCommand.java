@@ -1,8 +1,8 @@
 package io.sealift.coordinator.command;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.sealift.api.AccountRole;
 import io.sealift.coordinator.state.AccessScope;
-import io.sealift.coordinator.state.Account.Role;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public sealed interface AccountCommand extends Command {
   /** Creates an account with its first key. Only for administrators. Outcome: the account's id. */
-  record CreateAccount(String accountId, Role role, NewKey key) implements AccountCommand {}
+  record CreateAccount(String accountId, AccountRole role, NewKey key) implements AccountCommand {}
 
   /** Adds a key to an account. Only for administrators. Outcome: the key's id. */
   record AddAccessKey(

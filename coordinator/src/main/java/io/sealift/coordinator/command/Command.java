@@ -2,12 +2,13 @@ package io.sealift.coordinator.command;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.sealift.api.ImportRequest;
+import io.sealift.api.TransferApi.UploadedDisk;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
-import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.TaskMessage.KeyAction;
 import java.util.List;
@@ -170,12 +171,5 @@ public sealed interface Command
     PAUSE,
     RESUME,
     RETRY
-  }
-
-  /** The segments of an uploaded disk that contain data. */
-  record UploadedDisk(SnapshotId snapshotId, List<Integer> dataSegments) {
-    public UploadedDisk {
-      dataSegments = List.copyOf(dataSegments);
-    }
   }
 }

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.command;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.api.VersionApi.RuleTarget;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,16 +23,7 @@ public sealed interface FamilyCommand extends Command {
       Optional<Long> graceSeconds,
       Optional<Boolean> manual,
       Optional<String> transfer)
-      implements FamilyCommand {
-
-    /**
-     * A region of the rule.
-     *
-     * @param keyId the name or id of a key there; the default key if absent
-     */
-    @JsonInclude(JsonInclude.Include.NON_ABSENT)
-    public record RuleTarget(String region, Optional<String> keyId) {}
-  }
+      implements FamilyCommand {}
 
   /** Removes the rule of a family, if it has one. Its images stay. */
   record StopReplication(String name) implements FamilyCommand {}

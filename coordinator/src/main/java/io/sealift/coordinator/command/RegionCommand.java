@@ -1,5 +1,6 @@
 package io.sealift.coordinator.command;
 
+import io.sealift.api.RegionChange;
 import io.sealift.copy.RegionId;
 import java.util.List;
 

@@ -4,14 +4,14 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
+import io.sealift.api.JobState;
+import io.sealift.api.TargetStateName;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.view.ClusterView;
-import io.sealift.coordinator.view.TargetStateName;
 import io.sealift.copy.RegionId;
 import io.sealift.telemetry.MetricNames;
 import java.time.Duration;
@@ -24,7 +24,7 @@ import java.util.TreeMap;
 /** Gauges of jobs, targets, queues, agents and keys. They are updated for each scrape. */
 public final class ClusterGauges {
   private record Counts(
-      Map<CopyJob.State, Long> jobs,
+      Map<JobState, Long> jobs,
       Map<RegionId, Map<String, Long>> targets,
       Map<RegionId, Instant> oldestWaiting) {}
 

@@ -4,11 +4,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
+import io.sealift.api.KeyRingCondition;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
-import io.sealift.coordinator.state.KeyRingRecord.Condition;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.RegionId;
@@ -102,8 +102,9 @@ final class RegionGauges {
           view.read(
               state -> KeyRingBackup.of(state, region).map(BackupCoverage::unsavedKeys).orElse(0));
       unsaved.add(Row.of(Tags.of("region", region.value()), keyCount));
-      Condition condition = view.read(state -> KeyRingRecord.of(state, region).condition());
-      for (Condition problem : List.of(Condition.OUTDATED, Condition.MISSING)) {
+      KeyRingCondition condition = view.read(state -> KeyRingRecord.of(state, region).condition());
+      for (KeyRingCondition problem :
+          List.of(KeyRingCondition.OUTDATED, KeyRingCondition.MISSING)) {
         rows.add(
             Row.of(
                 Tags.of(

@@ -4,10 +4,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
+import io.sealift.api.Open;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.view.ClusterView;
-import io.sealift.coordinator.view.KeyProtectionJson;
-import io.sealift.coordinator.view.StoreJson;
+import io.sealift.coordinator.view.RegionViews;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.telemetry.MetricNames;
@@ -41,9 +41,9 @@ final class StoreAndKeyGauges {
     for (RegionId region : view.regions()) {
       Tags tags = Tags.of("region", region.value());
       List<AgentRegistered> alive = agents.aliveIn(region, now);
-      StoreJson.of(alive, false)
+      RegionViews.store(alive, false)
           .ifPresent(store -> storeRows.add(row(tags, store.kind(), store.problem())));
-      view.read(state -> KeyProtectionJson.of(state, alive, account -> true))
+      view.read(state -> RegionViews.keyProtection(state, alive, account -> true))
           .ifPresent(
               keys -> {
                 protectionRows.add(row(tags, keys.kind(), keys.problem()));
@@ -55,9 +55,9 @@ final class StoreAndKeyGauges {
     unprotected.register(unprotectedRows, true);
   }
 
-  private static Row<?> row(Tags tags, Enum<?> kind, Optional<String> problem) {
+  private static Row<?> row(Tags tags, Open<?> kind, Optional<String> problem) {
     return Row.of(
-        tags.and("kind", kind.name().toLowerCase(Locale.ROOT).replace('_', '-')),
+        tags.and("kind", kind.text().toLowerCase(Locale.ROOT).replace('_', '-')),
         problem.isPresent() ? 1 : 0);
   }
 }

@@ -3,10 +3,10 @@ package io.sealift.coordinator.gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
+import io.sealift.api.AccountApi.StorageUsage;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.ImageIndex;
-import io.sealift.coordinator.state.UsageIndex;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.RegionId;
 import io.sealift.telemetry.MetricNames;
@@ -33,7 +33,7 @@ final class UsageGauges {
   void refresh(ClusterView view) {
     List<MultiGauge.Row<?>> storedRows = new ArrayList<>();
     List<MultiGauge.Row<?>> quotaRows = new ArrayList<>();
-    for (UsageIndex.StorageUsage usage : view.read(state -> state.usage().all())) {
+    for (StorageUsage usage : view.read(state -> state.usage().all())) {
       Tags tags = Tags.of("account", usage.accountId().value(), "region", usage.region().value());
       storedRows.add(MultiGauge.Row.of(tags, usage.storedBytes()));
       usage.quotaBytes().ifPresent(bytes -> quotaRows.add(MultiGauge.Row.of(tags, bytes)));

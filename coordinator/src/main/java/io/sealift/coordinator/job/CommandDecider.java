@@ -1,14 +1,16 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.api.ImportRequest;
+import io.sealift.api.JobState;
 import io.sealift.api.Refusal;
 import io.sealift.api.RefusedException;
+import io.sealift.api.TransferApi.UploadedDisk;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.command.HealthCommand;
-import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.command.JoinTokenCommand;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.command.StackCommand;
@@ -274,14 +276,13 @@ final class CommandDecider {
     if (!isRepeated && !(current instanceof TargetState.Creating)) {
       throw RefusedException.conflict("jobId", "the import does not accept uploads now");
     }
-    List<SnapshotId> named =
-        complete.disks().stream().map(Command.UploadedDisk::snapshotId).toList();
+    List<SnapshotId> named = complete.disks().stream().map(UploadedDisk::snapshotId).toList();
     if (!named.equals(target.snapshots())) {
       throw RefusedException.invalid("disks", "must name the import's snapshots in order");
     }
     // A repeated request is checked too: another client may have completed the import with more
     // data.
-    for (Command.UploadedDisk disk : complete.disks()) {
+    for (UploadedDisk disk : complete.disks()) {
       Collection<Integer> sealed =
           state()
               .snapshot(disk.snapshotId())
@@ -308,7 +309,7 @@ final class CommandDecider {
       long wanted = limit.maxBytesPerSecond().get();
       rate = wanted == 0 ? Optional.empty() : FieldRules.rate(limit.maxBytesPerSecond());
     }
-    if (job.state() != CopyJob.State.RUNNING) {
+    if (job.state() != JobState.RUNNING) {
       throw RefusedException.conflict("jobId", "job %s has ended".formatted(job.jobId()));
     }
     changes.put(

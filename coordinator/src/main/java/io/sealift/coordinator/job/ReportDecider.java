@@ -1,5 +1,7 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.api.JobKind;
+import io.sealift.api.OperationState;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.job.batch.TaskLiveness;
@@ -12,7 +14,6 @@ import io.sealift.coordinator.job.region.RebuildReports;
 import io.sealift.coordinator.job.scrub.SnapshotChecks;
 import io.sealift.coordinator.rules.QuotaRules;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Operation;
@@ -167,7 +168,7 @@ final class ReportDecider {
     return QuotaRules.excess(state(), target.account(), target.region(), bytes)
         .filter(
             line ->
-                state().job(target.jobId()).orElseThrow().kind() != CopyJob.Kind.REPAIR
+                state().job(target.jobId()).orElseThrow().kind() != JobKind.REPAIR
                     && !Restore.holds(state(), target.region()));
   }
 
@@ -227,7 +228,7 @@ final class ReportDecider {
   private Optional<Operation> operation(AttemptReport report) {
     return state()
         .operation(report.head().jobId())
-        .filter(found -> found.state() == Operation.State.RUNNING);
+        .filter(found -> found.state() == OperationState.RUNNING);
   }
 
   private void keyChanged(ReportMessage.KeyChanged report) {

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.problem;
 
+import io.sealift.api.AccountRole;
 import io.sealift.api.Problem;
 import io.sealift.api.Problem.Severity;
 import io.sealift.api.Remedy;
 import io.sealift.coordinator.account.Identity;
-import io.sealift.coordinator.state.Account.Role;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.ForeignText;
@@ -83,7 +83,7 @@ final class Finding {
   }
 
   boolean isShownTo(Identity caller) {
-    return caller.role() == Role.ADMINISTRATOR || audience.test(caller);
+    return caller.role() == AccountRole.ADMINISTRATOR || audience.test(caller);
   }
 
   Problem seenBy(Identity caller) {
@@ -93,7 +93,7 @@ final class Finding {
         code.name(),
         subject,
         severity,
-        ForeignText.printable(caller.role() == Role.ADMINISTRATOR ? message + detail : message),
+        ForeignText.printable(caller.role() == AccountRole.ADMINISTRATOR ? message + detail : message),
         since,
         remedy.map(own -> other.map(account -> runBy(account, own)).orElse(own)),
         region,

@@ -18,7 +18,7 @@ import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.view.FamilyReader;
-import io.sealift.coordinator.view.RegionJson;
+import io.sealift.api.RegionJson;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.Counted;
 import io.sealift.copy.RegionId;

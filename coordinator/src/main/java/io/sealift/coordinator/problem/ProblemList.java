@@ -5,7 +5,7 @@ import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.view.ClusterView;
-import io.sealift.coordinator.view.RegionJson;
+import io.sealift.api.RegionJson;
 import io.sealift.coordinator.view.RegionReader;
 import io.sealift.coordinator.view.RuleScan;
 import io.sealift.schedule.Schedule;

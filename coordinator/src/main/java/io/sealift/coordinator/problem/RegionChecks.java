@@ -1,13 +1,14 @@
 package io.sealift.coordinator.problem;
 
+import io.sealift.api.KeyRingCondition;
 import io.sealift.api.Remedy;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionStore;
-import io.sealift.coordinator.view.KeyProtectionJson;
-import io.sealift.coordinator.view.RegionJson;
-import io.sealift.coordinator.view.StoreJson;
+import io.sealift.api.KeyProtectionJson;
+import io.sealift.api.RegionJson;
+import io.sealift.api.StoreJson;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.StoreStatus;
 import java.util.List;
@@ -51,7 +52,7 @@ record RegionChecks(ClusterState state, RegionJson region, List<Finding> found) 
           ProblemCode.STORE_UNAVAILABLE,
           "The store of region %s is unavailable: %s. Copies wait. Check its %s.",
           outage.get(),
-          region.store().orElseThrow().kind() == StoreStatus.Kind.S3 ? "S3 server" : "disk");
+          region.store().orElseThrow().kind().is(StoreStatus.Kind.S3) ? "S3 server" : "disk");
     }
     if (region.storeUnknown()) {
       add(
@@ -82,12 +83,12 @@ record RegionChecks(ClusterState state, RegionJson region, List<Finding> found) 
           ProblemCode.KEYS_UNAVAILABLE,
           "The keys of region %s are unavailable: %s. Copies wait. Check %s.",
           outage.get(),
-          region.keyProtection().orElseThrow().kind() == KeyProtection.Kind.VAULT
+          region.keyProtection().orElseThrow().kind().is(KeyProtection.Kind.VAULT)
               ? "that Vault is unsealed, and that the agents' token is valid"
               : "the agent's keys.* settings");
     }
-    KeyRingRecord.Condition ring = KeyRingRecord.of(state, region.region()).condition();
-    if (ring == KeyRingRecord.Condition.MISSING) {
+    KeyRingCondition ring = KeyRingRecord.of(state, region.region()).condition();
+    if (ring == KeyRingCondition.MISSING) {
       Finding finding =
           add(
               ProblemCode.KEY_RING_MISSING,
@@ -95,7 +96,7 @@ record RegionChecks(ClusterState state, RegionJson region, List<Finding> found) 
                   + " Put it back, and start the region's agents.");
       finding.remedy(RESTORE);
       region.keyRingProblem().ifPresent(why -> finding.detail("An agent reports: " + why));
-    } else if (ring == KeyRingRecord.Condition.OUTDATED) {
+    } else if (ring == KeyRingCondition.OUTDATED) {
       add(
               ProblemCode.KEY_RING_OUTDATED,
               "The key ring of region %s is outdated and lacks keys. Put the newest one back, and"

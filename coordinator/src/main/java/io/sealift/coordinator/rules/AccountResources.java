@@ -1,8 +1,8 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.AccountRole;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
-import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.FamilyId;
@@ -36,7 +36,7 @@ public record AccountResources(ClusterState state, AccountId account) {
   boolean isAdministrator() {
     return state
         .account(account)
-        .filter(found -> found.role() == Account.Role.ADMINISTRATOR)
+        .filter(found -> found.role() == AccountRole.ADMINISTRATOR)
         .isPresent();
   }
 

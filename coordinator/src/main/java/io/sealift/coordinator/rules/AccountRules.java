@@ -2,6 +2,8 @@ package io.sealift.coordinator.rules;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sealift.api.AccountRole;
+import io.sealift.api.KeyPermission;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.AccountCommand.AddAccessKey;
@@ -14,7 +16,6 @@ import io.sealift.coordinator.command.AccountCommand.NewKey;
 import io.sealift.coordinator.state.AccessKeyUse;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.Account.Role;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
@@ -82,7 +83,7 @@ public final class AccountRules {
   }
 
   private static void requireValid(ClusterState state, Account account, AccessScope scope) {
-    if (scope.allow() == AccessScope.Allow.PUSH && account.role() == Role.VIEWER) {
+    if (scope.allow() == KeyPermission.PUSH && account.role() == AccountRole.VIEWER) {
       throw RefusedException.invalid(
           "allow",
           "account %s is read-only, so its keys cannot push".formatted(account.accountId()));
@@ -191,7 +192,7 @@ public final class AccountRules {
   }
 
   private static boolean canAdminister(Account account) {
-    return account.role() == Role.ADMINISTRATOR
+    return account.role() == AccountRole.ADMINISTRATOR
         && account.accessKeys().stream()
             .anyMatch(key -> key.enabled() && key.scope().isEmpty() && key.expiresAt().isEmpty());
   }

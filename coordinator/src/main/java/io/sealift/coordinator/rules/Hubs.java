@@ -1,5 +1,6 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.JobKind;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
@@ -35,7 +36,7 @@ public final class Hubs {
   /** Returns the way of a job's new target. A repair has chosen its source already. */
   public static Optional<Hop> hop(ClusterState state, CopyJob job, RegionId target) {
     return job.sourceRegion()
-        .filter(source -> job.kind() != CopyJob.Kind.REPAIR)
+        .filter(source -> job.kind() != JobKind.REPAIR)
         .flatMap(source -> between(state, source, target))
         .map(Hop::waitingFor);
   }

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.ImportedFrom;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile.Traits;
-import io.sealift.coordinator.state.ImportedFrom;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;

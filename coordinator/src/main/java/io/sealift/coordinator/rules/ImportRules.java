@@ -1,14 +1,15 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.ImportRequest;
+import io.sealift.api.ImportedFrom;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
-import io.sealift.coordinator.command.ImportRequest;
+import io.sealift.api.ImportRequest;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile.Traits;
-import io.sealift.coordinator.state.ImportedFrom;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.OperationState;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
@@ -61,7 +62,7 @@ public final class OperationRules {
             .operation(id)
             .filter(found -> isAdministrator || found.account().equals(account))
             .orElseThrow(() -> RefusedException.notFound(FIELD, "there is no operation " + id));
-    if (operation.state() == Operation.State.CANCELLED) {
+    if (operation.state() == OperationState.CANCELLED) {
       return Optional.empty();
     }
     Optional<String> reason = whyNotCancellable(state, operation);
@@ -73,7 +74,7 @@ public final class OperationRules {
 
   /** Returns empty if a cancel now would leave nothing half done. */
   public static Optional<String> whyNotCancellable(ClusterState state, Operation operation) {
-    if (operation.state() != Operation.State.RUNNING) {
+    if (operation.state() != OperationState.RUNNING) {
       return Optional.of("it has ended");
     }
     if (operation.kind() instanceof Operation.KeyChange) {

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.api.RefusedException;
+import io.sealift.api.RegionApi.RegionRemovalJson;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyVersions;
@@ -16,31 +17,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * What the removal of a region costs.
- *
- * @param images the number of its finished images
- * @param onlyCopies the images and single snapshots that no other region has, in words; at most
- *     1000
- * @param keys the number of users' keys
- * @param holds the number of linked disks that read its images
- * @param jobs the number of running copies and imports that would fail
- * @param rules the names with a replication rule that names the region, as {@code account/name}
- * @param hubOf the regions that fetch through it
- */
-public record RegionRemoval(
-    RegionId region,
-    long images,
-    List<String> onlyCopies,
-    long keys,
-    long holds,
-    long jobs,
-    List<String> rules,
-    List<RegionId> hubOf) {
+/** Decides what the removal of a region costs, and whether it is allowed. */
+public final class RegionRemoval {
   private static final int MAX_LINES = 1000;
 
+  private RegionRemoval() {}
+
   /** Visits all images of the region. */
-  public static RegionRemoval of(ClusterState state, RegionId region) {
+  public static RegionRemovalJson of(ClusterState state, RegionId region) {
     List<Image> images =
         state.images().in(region).stream()
             .filter(image -> image.isFinished() && image.status() != Image.Status.LOST)
@@ -77,7 +61,7 @@ public record RegionRemoval(
                                 !other.region().equals(region)
                                     && Unusable.of(state, other).isEmpty()))
             .map(disk -> "snapshot %s of account %s".formatted(disk.snapshotId(), disk.account()));
-    return new RegionRemoval(
+    return new RegionRemovalJson(
         region,
         images.size(),
         Stream.concat(onlyImages, onlySnapshots).limit(MAX_LINES).toList(),
@@ -107,31 +91,34 @@ public record RegionRemoval(
   }
 
   /** Refuses a removal that breaks the cluster, or that loses data without {@code force}. */
-  public void requireAllowed(ClusterState state, boolean force) {
+  public static void requireAllowed(ClusterState state, RegionId region, boolean force) {
+    RegionRemovalJson cost = of(state, region);
     if (state.regions().equals(Set.of(region))) {
       throw RefusedException.conflict(
           "region", region + " is the last region; add another one first");
     }
-    if (!hubOf.isEmpty()) {
+    if (!cost.hubOf().isEmpty()) {
       throw RefusedException.conflict("region", region + " is a hub")
           .remedy(
               "first run",
               "region set",
-              hubOf.stream().map(RegionId::value).collect(Collectors.joining(",")),
+               cost.hubOf().stream().map(RegionId::value).collect(Collectors.joining(",")),
               "--via",
               "none");
     }
     if (force) {
       return;
     }
-    if (!onlyCopies.isEmpty()) {
+    if (!cost.onlyCopies().isEmpty()) {
       throw RefusedException.conflict(
           "region",
           "%s has the only copy of %s%s; copy it to another region, or add --force"
               .formatted(
-                  region, onlyCopies.get(0), onlyCopies.size() > 1 ? ", and of others" : ""));
+                  region,
+                  cost.onlyCopies().get(0),
+                  cost.onlyCopies().size() > 1 ? ", and of others" : ""));
     }
-    if (holds > 0) {
+    if (cost.holds() > 0) {
       throw RefusedException.conflict(
           "region",
           "linked disks read images of %s; detach them, or add --force".formatted(region));

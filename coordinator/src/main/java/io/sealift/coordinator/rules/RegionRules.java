@@ -1,8 +1,8 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.BandwidthCalendar;
 import io.sealift.api.RefusedException;
-import io.sealift.coordinator.command.RegionChange;
-import io.sealift.coordinator.state.BandwidthCalendar;
+import io.sealift.api.RegionChange;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.RateLimit;
 import io.sealift.coordinator.state.RegionSettings;

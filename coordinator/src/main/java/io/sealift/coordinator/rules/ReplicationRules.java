@@ -1,6 +1,7 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.api.RefusedException;
+import io.sealift.api.VersionApi.RuleTarget;
 import io.sealift.coordinator.command.FamilyCommand.Replicate;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Family;
@@ -135,7 +136,7 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
     }
   }
 
-  private List<Target> targets(List<Replicate.RuleTarget> wanted, ReplicationRule old) {
+  private List<Target> targets(List<RuleTarget> wanted, ReplicationRule old) {
     Map<RegionId, Target> targets = new TreeMap<>();
     for (int i = 0; i < wanted.size(); i++) {
       String field = "targets[" + i + "]";

@@ -1,5 +1,7 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.FamilyVersions;
@@ -16,14 +18,14 @@ public final class RuleRetry {
     return Version.of(state, version)
         .copyTo(region)
         .flatMap(copy -> state.job(copy.jobId()))
-        .filter(job -> job.state() == CopyJob.State.CANCELLED)
+        .filter(job -> job.state() == JobState.CANCELLED)
         .isPresent();
   }
 
   /** Whether the job is a cancelled copy to one region, and its account's rule wants that copy. */
   public static boolean isWanted(ClusterState state, CopyJob job) {
-    return job.state() == CopyJob.State.CANCELLED
-        && job.kind() == CopyJob.Kind.COPY
+    return job.state() == JobState.CANCELLED
+        && job.kind() == JobKind.COPY
         && job.targets().size() == 1
         && job.imageVersion()
             .filter(version -> version.family().account().equals(job.account()))

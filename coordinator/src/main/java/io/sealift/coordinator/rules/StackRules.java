@@ -2,6 +2,7 @@ package io.sealift.coordinator.rules;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sealift.api.JobState;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.StackCommand.StackRequest;
@@ -67,7 +68,7 @@ public final class StackRules {
     if (stack.isDeleted()) {
       throw new RefusedException(Reason.NO_SUCH_STACK, "StackId", stack.stackId());
     }
-    if (job.state() != CopyJob.State.SUCCEEDED) {
+    if (job.state() != JobState.SUCCEEDED) {
       throw new RefusedException(Reason.STACK_NOT_COMPLETE, "StackId", stack.stackId());
     }
     requireTimeout(update.timeoutMinutes());

@@ -1,5 +1,8 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.api.AccessScopeJson;
+import io.sealift.api.KeyPermission;
+import io.sealift.api.Open;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import java.util.List;
@@ -13,12 +16,7 @@ import java.util.stream.Collectors;
  * @param images names of the account, as {@code web}, or shared ones, as {@code ACCOUNT/web}; empty
  *     for all names
  */
-public record AccessScope(Allow allow, List<RegionId> regions, List<String> images) {
-  /** {@code PULL} lists, shows and reads images. {@code PUSH} also imports new versions. */
-  public enum Allow {
-    PULL,
-    PUSH
-  }
+public record AccessScope(KeyPermission allow, List<RegionId> regions, List<String> images) {
 
   public AccessScope {
     regions = List.copyOf(regions);
@@ -52,5 +50,9 @@ public record AccessScope(Allow allow, List<RegionId> regions, List<String> imag
         + (regions.isEmpty()
             ? ""
             : regions.stream().map(RegionId::value).collect(Collectors.joining(", ", " in ", "")));
+  }
+
+  public AccessScopeJson json() {
+    return new AccessScopeJson(Open.of(allow), regions, images);
   }
 }

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.api.AccountRole;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.Right;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -13,7 +14,7 @@ import java.util.stream.Collectors;
 /** An account with its role and its access keys. Images, keys and jobs belong to accounts. */
 @RecordBuilder
 public record Account(
-    AccountId accountId, Role role, List<StoredAccessKey> accessKeys, Instant createdAt)
+    AccountId accountId, AccountRole role, List<StoredAccessKey> accessKeys, Instant createdAt)
     implements Entity, AccountBuilder.With {
   public static final String KIND = "account/";
 
@@ -37,12 +38,6 @@ public record Account(
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** The permissions of an account. A viewer can only read. Only administrators manage accounts. */
-  public enum Role {
-    ADMINISTRATOR,
-    OPERATOR,
-    VIEWER
-  }
 
   /**
    * An access key. Its secret is encrypted under the coordinators' own key and stored in base64.

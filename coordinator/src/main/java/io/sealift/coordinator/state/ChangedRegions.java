@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.api.JobState;
 import io.sealift.copy.RegionId;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -27,7 +28,7 @@ public final class ChangedRegions {
       regions.add(operation.region());
     } else if (entity instanceof Garbage garbage) {
       regions.add(garbage.region());
-    } else if (entity instanceof CopyJob job && job.state() == CopyJob.State.RUNNING) {
+    } else if (entity instanceof CopyJob job && job.state() == JobState.RUNNING) {
       // Its rate limit may allow more tasks now.
       regions.addAll(job.targets());
     }

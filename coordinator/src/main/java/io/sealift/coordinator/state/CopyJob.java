@@ -1,6 +1,8 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
@@ -29,8 +31,8 @@ import java.util.Optional;
 public record CopyJob(
     CopyJobId jobId,
     AccountId account,
-    Kind kind,
-    State state,
+    JobKind kind,
+    JobState state,
     RequestToken requestToken,
     Optional<RegionId> sourceRegion,
     Optional<ImageId> sourceImage,
@@ -55,29 +57,5 @@ public record CopyJob(
     return KIND + jobId;
   }
 
-  /** What the job creates: a copy of an image, an imported image, or a copy of a snapshot. */
-  public enum Kind {
-    COPY,
-    IMPORT,
-    SNAPSHOT_COPY,
-    /** Copies a healthy snapshot, and puts the copy in place of a damaged or lost one. */
-    REPAIR;
 
-    /**
-     * Whether a failed target can start again. Only the client can resend an import. The name, the
-     * tags and the retention of a snapshot's copy are deleted when it fails.
-     */
-    public boolean canBeRetried() {
-      return this == COPY || this == REPAIR;
-    }
-  }
-
-  /** All states except {@code RUNNING} are final, unless the user retries the job. */
-  public enum State {
-    RUNNING,
-    SUCCEEDED,
-    PARTIALLY_SUCCEEDED,
-    FAILED,
-    CANCELLED
-  }
 }

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.api.JobState;
 import io.sealift.copy.CopyJobId;
 import java.time.Instant;
 import java.util.Collection;
@@ -57,7 +58,7 @@ public final class ExpiryIndex {
   }
 
   private static boolean isRunning(@Nullable Entity entity) {
-    return entity instanceof CopyJob job && job.state() == CopyJob.State.RUNNING;
+    return entity instanceof CopyJob job && job.state() == JobState.RUNNING;
   }
 
   private Optional<CopyJob> runningJob(AcceptedRequest request) {

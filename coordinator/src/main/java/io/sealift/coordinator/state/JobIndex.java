@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.api.JobState;
 import io.sealift.copy.AccountId;
 import java.util.Collection;
 import java.util.Comparator;
@@ -19,7 +20,7 @@ public final class JobIndex {
 
   private static final Comparator<CopyJob> OLDEST_FIRST = NEWEST_FIRST.reversed();
 
-  private record Group(AccountId account, CopyJob.State state) {}
+  private record Group(AccountId account, JobState state) {}
 
   private final Map<Group, SortedChunks<CopyJob>> groups = new HashMap<>();
 
@@ -40,7 +41,7 @@ public final class JobIndex {
   /**
    * Returns the account's jobs in these states, newest first. Do not keep the list after the read.
    */
-  public List<CopyJob> newest(AccountId account, Collection<CopyJob.State> states) {
+  public List<CopyJob> newest(AccountId account, Collection<JobState> states) {
     return new MergedList<>(
         states.stream()
             .flatMap(state -> Stream.ofNullable(groups.get(new Group(account, state))))
@@ -50,7 +51,7 @@ public final class JobIndex {
   }
 
   /** The same for the jobs of all accounts. */
-  public List<CopyJob> newest(Collection<CopyJob.State> states) {
+  public List<CopyJob> newest(Collection<JobState> states) {
     return new MergedList<>(
         groups.entrySet().stream()
             .filter(group -> states.contains(group.getKey().state()))

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.sealift.api.KeyRingCondition;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.KeyRingId;
 import io.sealift.copy.RegionId;
@@ -27,21 +28,12 @@ public record KeyRingRecord(
     implements Entity, KeyRingRecordBuilder.With {
   public static final String KIND = "key-ring/";
 
-  /** The state of a region's key ring. */
-  public enum Condition {
-    IN_ORDER,
-    /** The ring lacks keys or versions that the journal or the store names. It gets no new ones. */
-    OUTDATED,
-    /** The agents find no ring, find another one, or cannot open it. */
-    MISSING
-  }
-
   /**
    * A problem that one agent has reported.
    *
    * @param reason one line for administrators
    */
-  public record Problem(Condition condition, AgentId agentId, String reason) {}
+  public record Problem(KeyRingCondition condition, AgentId agentId, String reason) {}
 
   @Override
   public String key() {
@@ -58,9 +50,10 @@ public record KeyRingRecord(
                     region, Optional.empty(), Optional.empty(), Optional.empty(), StoreKeys.NONE));
   }
 
-  public Condition condition() {
+  public KeyRingCondition condition() {
     return problem
         .map(Problem::condition)
-        .orElse(storeKeys.needed().isEmpty() ? Condition.IN_ORDER : Condition.OUTDATED);
+        .orElse(
+            storeKeys.needed().isEmpty() ? KeyRingCondition.IN_ORDER : KeyRingCondition.OUTDATED);
   }
 }

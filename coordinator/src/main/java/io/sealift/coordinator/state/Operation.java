@@ -2,6 +2,7 @@ package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.sealift.api.OperationState;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
@@ -32,7 +33,7 @@ public record Operation(
     AccountId account,
     RegionId region,
     Kind kind,
-    State state,
+    OperationState state,
     Optional<String> result,
     Optional<String> failure,
     Instant createdAt,
@@ -53,7 +54,7 @@ public record Operation(
         account,
         region,
         kind,
-        State.RUNNING,
+        OperationState.RUNNING,
         Optional.empty(),
         Optional.empty(),
         now,
@@ -73,28 +74,20 @@ public record Operation(
   }
 
   public Operation succeeded(String words, Instant now) {
-    return ended(State.SUCCEEDED, Optional.of(words), Optional.empty(), now);
+    return ended(OperationState.SUCCEEDED, Optional.of(words), Optional.empty(), now);
   }
 
   public Operation failed(String words, Instant now) {
-    return ended(State.FAILED, Optional.empty(), Optional.of(words), now);
+    return ended(OperationState.FAILED, Optional.empty(), Optional.of(words), now);
   }
 
   public Operation cancelled(Instant now) {
-    return ended(State.CANCELLED, Optional.empty(), Optional.empty(), now);
+    return ended(OperationState.CANCELLED, Optional.empty(), Optional.empty(), now);
   }
 
   private Operation ended(
-      State end, Optional<String> words, Optional<String> complaint, Instant now) {
+      OperationState end, Optional<String> words, Optional<String> complaint, Instant now) {
     return with().state(end).result(words).failure(complaint).endedAt(Optional.of(now)).build();
-  }
-
-  /** Progress of the operation. All states except {@code RUNNING} are final. */
-  public enum State {
-    RUNNING,
-    SUCCEEDED,
-    FAILED,
-    CANCELLED
   }
 
   /** The kind of operation, with its parameters. */

@@ -1,5 +1,7 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.api.JobState;
+import io.sealift.api.OperationState;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ComparableId;
 import io.sealift.copy.CopyJobId;
@@ -93,7 +95,7 @@ public final class ReferenceIndex {
   }
 
   private void references(@Nullable Entity entity, Consumer<Object> each) {
-    if (entity instanceof CopyJob job && job.state() == CopyJob.State.RUNNING) {
+    if (entity instanceof CopyJob job && job.state() == JobState.RUNNING) {
       Stream.<ComparableId<?>>concat(job.sourceImage().stream(), job.sourceSnapshots().stream())
           .forEach(id -> List.of(new Source(id), new OwnSource(job.account(), id)).forEach(each));
       job.sourceRegion().map(Source::new).ifPresent(each);
@@ -106,7 +108,7 @@ public final class ReferenceIndex {
     } else if (entity instanceof Snapshot snapshot && isCopied(snapshot.snapshotId())) {
       each.accept(snapshot.keyReference());
     } else if (entity instanceof Operation operation
-        && operation.state() == Operation.State.RUNNING) {
+        && operation.state() == OperationState.RUNNING) {
       each.accept(operation.account());
 
     } else if (entity instanceof Repair repair) {
@@ -153,7 +155,7 @@ public final class ReferenceIndex {
 
   /** A snapshot refers to its key only while it is copied. A replay may read its job first. */
   private void updateSources(@Nullable Entity entity) {
-    if (entity instanceof CopyJob job && job.state() == CopyJob.State.RUNNING) {
+    if (entity instanceof CopyJob job && job.state() == JobState.RUNNING) {
       job.sourceSnapshots().forEach(id -> state.snapshot(id).ifPresent(this::updateSource));
     }
   }

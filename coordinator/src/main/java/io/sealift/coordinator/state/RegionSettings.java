@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.api.BandwidthCalendar;
 import io.sealift.copy.RegionId;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.api.JobState;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateCounts {
 
-  private final Map<CopyJob.State, Long> jobs = new EnumMap<>(CopyJob.State.class);
+  private final Map<JobState, Long> jobs = new EnumMap<>(JobState.class);
   private final Map<RegionId, Map<Class<?>, Long>> targets = new TreeMap<>();
   private final Map<KeyReference, Long> images = new HashMap<>();
 
@@ -52,7 +53,7 @@ public final class StateCounts {
     return before + more == 0 ? null : before + more;
   }
 
-  public Map<CopyJob.State, Long> jobs() {
+  public Map<JobState, Long> jobs() {
     return Collections.unmodifiableMap(jobs);
   }
 

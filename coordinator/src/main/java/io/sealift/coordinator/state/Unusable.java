@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.api.KeyRingCondition;
 import io.sealift.coordinator.state.ImageIndex.Stage;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
@@ -63,7 +64,7 @@ public record Unusable(Stage stage, String reason) {
       return Optional.of(
           new Unusable(Stage.UNREACHABLE, "the storage of region %s is missing".formatted(region)));
     }
-    return KeyRingRecord.of(state, region).condition() == KeyRingRecord.Condition.MISSING
+    return KeyRingRecord.of(state, region).condition() == KeyRingCondition.MISSING
         ? Optional.of(
             new Unusable(
                 Stage.KEY_MISSING, "the key ring of region %s is missing".formatted(region)))

@@ -1,13 +1,12 @@
 package io.sealift.coordinator.state;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.api.AccountApi.StorageUsage;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -16,15 +15,6 @@ import org.jspecify.annotations.Nullable;
  * running jobs count, and lost snapshots do not. The order of the records does not matter.
  */
 public final class UsageIndex {
-  /**
-   * The storage of an account in a region.
-   *
-   * @param storedBytes the size of its snapshots' files, with the finished segments of running jobs
-   * @param quotaBytes absent if there is no limit
-   */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
-  public record StorageUsage(
-      AccountId accountId, RegionId region, long storedBytes, Optional<Long> quotaBytes) {}
 
   private record Key(AccountId account, RegionId region) {}
 

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.api.OperationState;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
 import java.util.HashMap;
@@ -42,7 +43,7 @@ public final class VerificationQueue {
     Groups.remove(working, id.region(), id);
     state
         .operation(id.jobId())
-        .filter(found -> found.readsImage() && found.state() == Operation.State.RUNNING)
+        .filter(found -> found.readsImage() && found.state() == OperationState.RUNNING)
         .ifPresent(operation -> add(new Timed<>(operation.createdAt(), id)));
   }
 

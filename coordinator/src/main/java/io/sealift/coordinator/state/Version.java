@@ -3,6 +3,7 @@ package io.sealift.coordinator.state;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.sealift.api.ImportedFrom;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
 import io.soabase.recordbuilder.core.RecordBuilder;

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.api.OperationState;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
@@ -75,7 +76,7 @@ public final class WorkIndex {
         keyChanges.remove(change.keyId(), id);
       }
     }
-    if (after != null && after.state() == Operation.State.RUNNING) {
+    if (after != null && after.state() == OperationState.RUNNING) {
       TargetId id = new TargetId(after.operationId(), after.region());
       if (after.kind() instanceof Operation.Rebuild) {
         rebuilds.computeIfAbsent(after.region(), region -> new TreeSet<>()).add(id);

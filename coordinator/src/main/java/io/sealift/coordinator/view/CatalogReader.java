@@ -1,5 +1,11 @@
 package io.sealift.coordinator.view;
 
+import io.sealift.api.ImageJson;
+import io.sealift.api.KeyJson;
+import io.sealift.api.Open;
+import io.sealift.api.OperationJson;
+import io.sealift.api.OperationState;
+import io.sealift.api.SnapshotJson;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
@@ -87,13 +93,16 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
                 Comparator.comparing(KeyDescription::createdAt)
                     .reversed()
                     .thenComparing(KeyDescription::keyId)))
-        .map(key -> KeyJson.of(state, key))
+        .map(key -> CatalogViews.key(state, key))
         .toList();
   }
 
   /** Returns a key of the account or one of the regions' own keys. */
   public Optional<KeyJson> key(ClusterState state, AccountId account, KeyId id) {
-    return state.key(id).filter(key -> key.isShownTo(account)).map(key -> KeyJson.of(state, key));
+    return state
+        .key(id)
+        .filter(key -> key.isShownTo(account))
+        .map(key -> CatalogViews.key(state, key));
   }
 
   public Optional<OperationJson> operation(
@@ -120,8 +129,8 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   }
 
   private OperationJson json(ClusterState state, Operation operation, Instant now) {
-    OperationJson json = OperationJson.of(state, operation);
-    if (operation.state() != Operation.State.RUNNING) {
+    OperationJson json = CatalogViews.operation(state, operation);
+    if (operation.state() != OperationState.RUNNING) {
       return json;
     }
     if (!agents.isAlive(operation.region(), now)) {
@@ -157,24 +166,25 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         traits.architecture(),
         traits.platform(),
         attributes.description(),
-        ImageJson.Status.of(
-            unusable.map(Unusable::stage).orElseGet(() -> ImageIndex.Stage.of(state, image))),
+        Open.of(
+            CatalogViews.status(
+                unusable.map(Unusable::stage).orElseGet(() -> ImageIndex.Stage.of(state, image)))),
         unusable.map(cause -> cause.reason() + (isOwn ? repairFailure(state, image) : "")),
         Optional.of(version.has(Version.Status.WITHDRAWN)).filter(withdrawn -> withdrawn),
         percent(state, image, now),
         Optional.of(KeyAlias.nameOf(state, image.keyReference())).filter(name -> isOwn),
-        Optional.of(image.keyReference()).filter(key -> isOwn && image.isEncrypted()),
+        Optional.of(Open.of(image.keyReference())).filter(key -> isOwn && image.isEncrypted()),
         image.snapshots().stream().flatMap(id -> disk(state, id).stream()).toList(),
         attributes.tags(),
         attributes.resourceGroup(),
         image.createdAt(),
         image.source().map(Image.Source::region),
         image.source().map(Image.Source::imageId),
-        isOwn ? Optional.of(origin(state, image)) : Optional.empty(),
+        isOwn ? Optional.of(Open.of(origin(state, image))) : Optional.empty(),
         Optional.of(image.jobId()).filter(job -> isOwn),
         Optional.of(Hold.on(state, image.imageId()))
             .filter(holds -> isOwn && !holds.isEmpty())
-            .map(holds -> holds.stream().map(ImageJson.ImageHold::of).toList()));
+            .map(holds -> holds.stream().map(CatalogViews::hold).toList()));
   }
 
   /** The journal does not know this. So work with such an image is accepted, and waits. */
@@ -214,7 +224,8 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   }
 
   private static SnapshotJson json(ClusterState state, Snapshot snapshot) {
-    return SnapshotJson.of(state, snapshot, state.segments().storedBytes(snapshot.snapshotId()));
+    return CatalogViews.snapshot(
+        state, snapshot, state.segments().storedBytes(snapshot.snapshotId()));
   }
 
   private int percent(ClusterState state, Image image, Instant now) {

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.view;
 
-import io.sealift.coordinator.state.CopyJob;
+import io.sealift.api.JobKind;
 import io.sealift.copy.FailureCode;
 
 /** Tells users what to do after a failure. */
@@ -8,7 +8,7 @@ public final class FailureAdvice {
   private FailureAdvice() {}
 
   /** Returns the advice for a failed target of a job, without a retry that would be refused. */
-  public static String of(FailureCode code, CopyJob.Kind kind) {
+  public static String of(FailureCode code, JobKind kind) {
     return kind.canBeRetried()
         ? of(code)
         : of(code)

@@ -1,6 +1,13 @@
 package io.sealift.coordinator.view;
 
 import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.api.FamilyJson;
+import io.sealift.api.ImageJson;
+import io.sealift.api.Open;
+import io.sealift.api.VersionJson;
+import io.sealift.api.VersionJson.CopyState;
+import io.sealift.api.VersionJson.VersionCopy;
+import io.sealift.api.VersionJson.VersionState;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.rules.RuleCopies;
@@ -17,9 +24,6 @@ import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
-import io.sealift.coordinator.view.VersionJson.CopyState;
-import io.sealift.coordinator.view.VersionJson.VersionCopy;
-import io.sealift.coordinator.view.VersionJson.VersionState;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
@@ -93,7 +97,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
         latest.map(Version::number),
         all.size(),
         rule.map(found -> json(family, found)),
-        ShareJson.of(family),
+        CatalogViews.shares(family),
         Stream.of(all.stream().limit(newest), latest.stream(), newestOfRegions(family, all))
             .flatMap(versions -> versions)
             .distinct()
@@ -144,7 +148,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
       regions.add(
           new FamilyJson.RuleRegion(
               region,
-              Optional.of(named).filter(found -> !found.equals(KeyReference.DEFAULT)),
+              Optional.of(named).filter(found -> !found.equals(KeyReference.DEFAULT)).map(Open::of),
               KeyAlias.nameOf(state, key),
               rule.optional().contains(region)));
     }
@@ -202,7 +206,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
                   () ->
                       new VersionCopy(
                           region,
-                          CopyState.MISSING,
+                          Open.of(CopyState.MISSING),
                           Optional.empty(),
                           version.copyTo(region).map(Version.Copy::jobId),
                           0,
@@ -216,7 +220,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
         version.number(),
         version.label(),
         version.importedFrom().filter(file -> family.viewer().equals(family.id().account())),
-        state(version, images),
+        Open.of(state(version, images)),
         isLatest,
         version.pinned() && family.viewer().equals(family.id().account()),
         images.stream().map(Image::createdAt).min(Comparator.naturalOrder()).orElseThrow(),
@@ -304,7 +308,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
             || state.job(image.jobId()).isPresent();
     return new VersionCopy(
         image.region(),
-        CopyState.valueOf(shown.status().name()),
+        Open.of(CopyState.valueOf(shown.status().text())),
         Optional.of(image.imageId()),
         shown.jobId(),
         shown.progress(),

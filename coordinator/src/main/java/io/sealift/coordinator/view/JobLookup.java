@@ -1,5 +1,7 @@
 package io.sealift.coordinator.view;
 
+import io.sealift.api.JobJson;
+import io.sealift.api.TimelineJson;
 import io.sealift.coordinator.state.ArchivedWork;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.sealift.api.JobState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.JobIndex;
 import io.sealift.copy.AccountId;
@@ -83,10 +84,10 @@ public record JobQuery(
    * For paused ones, it returns all running ones.
    */
   List<CopyJob> select(JobIndex index, AccountId caller) {
-    List<CopyJob.State> states =
+    List<JobState> states =
         wantsPaused()
-            ? List.of(CopyJob.State.RUNNING)
-            : Stream.of(CopyJob.State.values())
+            ? List.of(JobState.RUNNING)
+            : Stream.of(JobState.values())
                 .filter(each -> state.isEmpty() || state.get().name().equals(each.name()))
                 .toList();
     List<CopyJob> jobs =

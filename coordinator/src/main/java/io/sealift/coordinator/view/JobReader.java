@@ -1,5 +1,12 @@
 package io.sealift.coordinator.view;
 
+import io.sealift.api.JobJson;
+import io.sealift.api.Open;
+import io.sealift.api.TargetJson;
+import io.sealift.api.TargetJson.FailureJson;
+import io.sealift.api.TargetJson.TargetDisk;
+import io.sealift.api.TargetStateName;
+import io.sealift.api.TimelineJson;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
@@ -17,8 +24,6 @@ import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.VersionId;
-import io.sealift.coordinator.view.TargetJson.FailureJson;
-import io.sealift.coordinator.view.TargetJson.TargetDisk;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
@@ -89,8 +94,8 @@ public final class JobReader {
     return new JobJson(
         job.jobId(),
         job.account(),
-        job.kind(),
-        job.state(),
+        Open.of(job.kind()),
+        Open.of(job.state()),
         Optional.of(true).filter(paused -> isPaused(state, job)),
         Optional.of(true).filter(restartable -> isRestartable(state, job)),
         version.map(id -> id.family().name()),
@@ -132,9 +137,9 @@ public final class JobReader {
         target.hop().map(Hop::via),
         target.imageId(),
         target.snapshots(),
-        target.mode(),
+        Open.of(target.mode()),
         KeyAlias.nameOf(state, target.keyReference()),
-        TargetStateName.of(target.state()),
+        Open.of(TargetStateName.of(target.state().getClass())),
         done.percent(),
         done.bytesTotal(),
         done.bytesDone(),
@@ -155,7 +160,7 @@ public final class JobReader {
         .of(target)
         .filter(
             why ->
-                !isRetrying(state, target, why.code())
+                !isRetrying(state, target, FailureCode.valueOf(why.code().text()))
                     || progress.of(state, target, now).bytesPerSecond().isEmpty());
   }
 
@@ -242,10 +247,10 @@ public final class JobReader {
 
   private static TimelineJson.Step step(TargetState state) {
     return new TimelineJson.Step(
-        TargetStateName.of(state),
+        Open.of(TargetStateName.of(state.getClass())),
         state.since(),
         state instanceof TargetState.CreateFailed failed
-            ? Optional.of(failed.code())
+            ? Optional.of(Open.of(failed.code()))
             : Optional.empty());
   }
 
@@ -256,7 +261,7 @@ public final class JobReader {
             .map(
                 job ->
                     new FailureJson(
-                        failed.code(),
+                        Open.of(failed.code()),
                         failed.reason(),
                         FailureAdvice.of(failed.code(), job.kind())))
         : Optional.empty();

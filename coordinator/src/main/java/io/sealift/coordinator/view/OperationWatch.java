@@ -1,5 +1,7 @@
 package io.sealift.coordinator.view;
 
+import io.sealift.api.JobState;
+import io.sealift.api.OperationState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Operation;
@@ -48,9 +50,9 @@ public final class OperationWatch {
 
   /** Must be called for each entity that the view has read from the journal. */
   public void seen(Entity entity) {
-    if (entity instanceof Operation operation && operation.state() != Operation.State.RUNNING) {
+    if (entity instanceof Operation operation && operation.state() != OperationState.RUNNING) {
       complete(operation.operationId(), entity);
-    } else if (entity instanceof CopyJob job && job.state() != CopyJob.State.RUNNING) {
+    } else if (entity instanceof CopyJob job && job.state() != JobState.RUNNING) {
       complete(job.jobId(), entity);
     }
   }

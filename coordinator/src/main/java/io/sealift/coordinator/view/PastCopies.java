@@ -1,5 +1,6 @@
 package io.sealift.coordinator.view;
 
+import io.sealift.api.JobState;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.FamilyId;
@@ -47,7 +48,7 @@ public final class PastCopies {
       Optional<FamilyId> family,
       boolean usesOlderVersion) {
     List<TargetCopy> all =
-        Arrays.stream(CopyJob.State.values())
+        Arrays.stream(JobState.values())
             .flatMap(each -> state.jobs().newest(account, List.of(each)).stream().limit(JOBS))
             .filter(job -> job.targets().contains(region))
             .flatMap(job -> state.target(new TargetId(job.jobId(), region)).stream())

@@ -1,5 +1,9 @@
 package io.sealift.coordinator.view;
 
+import io.sealift.api.AgentJson;
+import io.sealift.api.KeyRingCondition;
+import io.sealift.api.Open;
+import io.sealift.api.RegionJson;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.ClusterState;
@@ -61,17 +65,15 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
     return new RegionJson(
         region,
         alive.size(),
-        StoreJson.of(alive, isAdministrator),
-        KeyProtectionJson.of(state, alive, counted),
+        RegionViews.store(alive, isAdministrator),
+        RegionViews.keyProtection(state, alive, counted),
         latest.map(AgentRegistered::storeFreeBytes).orElse(0L),
         latest.map(AgentRegistered::storeTotalBytes).orElse(0L),
         RegionStore.isMissing(state, region),
         UnknownStore.isIn(state, region),
-        ring.condition(),
+        Open.of(ring.condition()),
         ring.problem()
-            .filter(
-                problem ->
-                    isAdministrator && problem.condition() == KeyRingRecord.Condition.MISSING)
+            .filter(problem -> isAdministrator && problem.condition() == KeyRingCondition.MISSING)
             .map(KeyRingRecord.Problem::reason),
         KeyRingBackup.of(state, region),
         states.stream().filter(TargetState::isRunning).count(),
@@ -87,7 +89,7 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
             .count(),
         state.images().ownedBy(counted, region, ImageIndex.Stage.LOST).size(),
         broken(state, region, counted),
-        ScrubJson.of(state, region),
+        RegionViews.scrub(state, region),
         settings.via(),
         settings.calendar(),
         settings.calendar().rateAt(now));
@@ -106,7 +108,7 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
                                 image.imageId(),
                                 image.version().toString(),
                                 image.account(),
-                                ImageJson.Status.of(stage))))
+                                Open.of(CatalogViews.status(stage)))))
         .limit(MAX_BROKEN)
         .toList();
   }
@@ -114,7 +116,7 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
   /** Returns all agents that have not signed off, sorted by id. */
   public List<AgentJson> agents(Instant now) {
     return agents.all().stream()
-        .map(agent -> AgentJson.of(agent, agents.isAlive(agent.name(), now)))
+        .map(agent -> RegionViews.agent(agent, agents.isAlive(agent.name(), now)))
         .toList();
   }
 }

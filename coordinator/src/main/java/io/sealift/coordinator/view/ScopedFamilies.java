@@ -1,8 +1,11 @@
 package io.sealift.coordinator.view;
 
+import io.sealift.api.FamilyJson;
+import io.sealift.api.KeyPermission;
+import io.sealift.api.VersionJson;
+import io.sealift.api.VersionJson.VersionCopy;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.FamilyVersions;
-import io.sealift.coordinator.view.VersionJson.VersionCopy;
 import io.sealift.copy.RegionId;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +25,7 @@ public record ScopedFamilies(AccessScope scope) {
   }
 
   private boolean shows(RegionId region) {
-    return scope.allow() == AccessScope.Allow.PUSH || scope.covers(region);
+    return scope.allow() == KeyPermission.PUSH || scope.covers(region);
   }
 
   FamilyJson part(FamilyJson whole) {
@@ -36,7 +39,7 @@ public record ScopedFamilies(AccessScope scope) {
         whole.owner(),
         whole.latest(),
         whole.versionCount() - whole.versions().size() + versions.size(),
-        whole.rule().filter(rule -> scope.allow() == AccessScope.Allow.PUSH),
+        whole.rule().filter(rule -> scope.allow() == KeyPermission.PUSH),
         List.of(),
         versions);
   }

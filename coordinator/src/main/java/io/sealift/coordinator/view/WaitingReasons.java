@@ -1,5 +1,7 @@
 package io.sealift.coordinator.view;
 
+import io.sealift.api.Open;
+import io.sealift.api.TargetJson.FailureJson;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.ClusterState;
@@ -10,7 +12,6 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
-import io.sealift.coordinator.view.TargetJson.FailureJson;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.CopyMode;
@@ -44,7 +45,7 @@ record WaitingReasons(
   }
 
   private static FailureJson reason(FailureCode code, String message) {
-    return new FailureJson(code, message, FailureAdvice.meanwhile(code));
+    return new FailureJson(Open.of(code), message, FailureAdvice.meanwhile(code));
   }
 
   private static boolean needsLink(TargetCopy target) {
@@ -75,7 +76,7 @@ record WaitingReasons(
         ? Optional.empty()
         : Optional.of(
             new FailureJson(
-                FailureCode.REGION_RESTORED,
+                Open.of(FailureCode.REGION_RESTORED),
                 "region %s is not compared with its store yet, after a restore"
                     .formatted(target.region()),
                 FailureAdvice.of(FailureCode.REGION_RESTORED)));
@@ -85,7 +86,7 @@ record WaitingReasons(
     return target.state().isRunning() && !agents.isAlive(target.region(), now)
         ? Optional.of(
             new FailureJson(
-                FailureCode.NO_AGENT,
+                Open.of(FailureCode.NO_AGENT),
                 noAgent(target.region()),
                 "The job continues by itself when an agent of the region starts."))
         : Optional.empty();
@@ -104,7 +105,7 @@ record WaitingReasons(
             && progress.isSilentSince(target, now.minus(SILENT_UPLOAD))
         ? Optional.of(
             new FailureJson(
-                FailureCode.NO_DATA,
+                Open.of(FailureCode.NO_DATA),
                 "its upload has finished no segment for over %d minutes"
                     .formatted(SILENT_UPLOAD.toMinutes()),
                 FailureAdvice.of(FailureCode.NO_DATA)))

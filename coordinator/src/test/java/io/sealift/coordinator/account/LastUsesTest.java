@@ -2,6 +2,7 @@ package io.sealift.coordinator.account;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.rules.AccountRules;
@@ -19,7 +20,7 @@ class LastUsesTest {
   void theJournalGetsOneUseOfABusyKeyInAnHour() {
     Account.StoredAccessKey key = new Account.StoredAccessKey("ak-host", "sealed", true);
     Account account =
-        new Account(new AccountId("acme"), Account.Role.OPERATOR, List.of(key), Instant.EPOCH);
+        new Account(new AccountId("acme"), AccountRole.OPERATOR, List.of(key), Instant.EPOCH);
     ClusterView view = new ClusterView();
     view.apply(account.key(), account);
     List<AccountCommand.RecordKeyUses> sent = new ArrayList<>();

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.api.AccountRole;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.Account.Role;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.copy.AccountId;
@@ -34,12 +34,12 @@ final class RecordAuthenticatorTest {
   void accounts(@TempDir Path directory) throws Exception {
     sealer = SecretSealer.open(directory.resolve("a.key"));
     authenticator = new RecordAuthenticator(sealer, Topics.COPY_REQUESTS, new LastUses());
-    account("alice", Role.OPERATOR, "ak-alice", true);
-    account("watcher", Role.VIEWER, "ak-watcher", true);
-    account("gone", Role.OPERATOR, "ak-gone", false);
+    account("alice", AccountRole.OPERATOR, "ak-alice", true);
+    account("watcher", AccountRole.VIEWER, "ak-watcher", true);
+    account("gone", AccountRole.OPERATOR, "ak-gone", false);
   }
 
-  private void account(String id, Role role, String keyId, boolean enabled) {
+  private void account(String id, AccountRole role, String keyId, boolean enabled) {
     StoredAccessKey key = new StoredAccessKey(keyId, sealer.seal(keyId, "secret"), enabled);
     Account account = new Account(new AccountId(id), role, List.of(key), NOW);
     state.apply(account.key(), account);

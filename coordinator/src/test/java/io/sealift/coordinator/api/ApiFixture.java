@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.api.AccountRole;
 import io.sealift.api.Reason;
 import io.sealift.api.Refusal;
 import io.sealift.audit.AuditReader;
@@ -186,14 +187,14 @@ final class ApiFixture implements AutoCloseable {
   }
 
   private void accounts() {
-    account(TestCluster.ALICE, Account.Role.OPERATOR, ALICE_KEY);
-    account(TestCluster.BOB, Account.Role.OPERATOR, BOB_KEY);
-    account(new AccountId("viewer"), Account.Role.VIEWER, VIEWER_KEY);
-    account(new AccountId("admin"), Account.Role.ADMINISTRATOR, ADMIN_KEY);
-    cluster.account(new AccountId("disabled"), Account.Role.OPERATOR, stored(DISABLED_KEY, false));
+    account(TestCluster.ALICE, AccountRole.OPERATOR, ALICE_KEY);
+    account(TestCluster.BOB, AccountRole.OPERATOR, BOB_KEY);
+    account(new AccountId("viewer"), AccountRole.VIEWER, VIEWER_KEY);
+    account(new AccountId("admin"), AccountRole.ADMINISTRATOR, ADMIN_KEY);
+    cluster.account(new AccountId("disabled"), AccountRole.OPERATOR, stored(DISABLED_KEY, false));
   }
 
-  void account(AccountId id, Account.Role role, AccessKey key) {
+  void account(AccountId id, AccountRole role, AccessKey key) {
     cluster.account(id, role, stored(key, true));
   }
 

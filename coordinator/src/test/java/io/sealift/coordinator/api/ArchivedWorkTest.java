@@ -7,9 +7,10 @@ import static io.sealift.coordinator.api.TestCluster.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.coordinator.state.ArchivedWork;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AccountId;
@@ -45,8 +46,8 @@ final class ArchivedWorkTest {
     api.cluster.job(
         id,
         owner,
-        CopyJob.Kind.COPY,
-        CopyJob.State.FAILED,
+        JobKind.COPY,
+        JobState.FAILED,
         new TargetState.Cancelled(NOW.minusSeconds(5), 0));
     ArchivedWork work = api.view.read(state -> archived(state, id));
     work.entities().forEach(entity -> api.view.apply(entity.key(), null));

@@ -3,9 +3,9 @@ package io.sealift.coordinator.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
 import io.sealift.coordinator.account.AccessKeyMint;
 import io.sealift.coordinator.api.ApiFixture.Reply;
-import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.Image;
 import io.sealift.copy.AccountId;
@@ -358,11 +358,11 @@ final class BadSignatureTest {
       for (ApiFixture each : List.of(one, two)) {
         RpcClient client = new RpcClient(each);
         AccountId carol = new AccountId("carol");
-        each.cluster.account(carol, Account.Role.OPERATOR, enabled);
+        each.cluster.account(carol, AccountRole.OPERATOR, enabled);
         assertThat(client.postSigned(key, "DescribeRegions", "").status()).isEqualTo(200);
-        each.cluster.account(carol, Account.Role.OPERATOR, disabled);
+        each.cluster.account(carol, AccountRole.OPERATOR, disabled);
         requireShutOut(each, key, token, "Forbidden.AccessKeyDisabled");
-        each.cluster.account(carol, Account.Role.OPERATOR);
+        each.cluster.account(carol, AccountRole.OPERATOR);
         requireShutOut(each, key, token, "InvalidAccessKeyId.NotFound");
       }
     }

@@ -4,10 +4,11 @@ import static io.sealift.coordinator.api.TestCluster.ALICE;
 import static io.sealift.coordinator.api.TestCluster.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec;
 import io.sealift.coordinator.alibaba.rpc.Product;
 import io.sealift.coordinator.api.ApiFixture.Reply;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
@@ -104,11 +105,7 @@ final class DocumentedErrorsTest {
     cluster.put(
         cluster.snapshot("s-making", ALICE, KeyReference.DEFAULT, Snapshot.Status.CREATING));
     cluster.job(
-        "j-made",
-        ALICE,
-        CopyJob.Kind.IMPORT,
-        CopyJob.State.SUCCEEDED,
-        new TargetState.Available(NOW, 0));
+        "j-made", ALICE, JobKind.IMPORT, JobState.SUCCEEDED, new TargetState.Available(NOW, 0));
   }
 
   private static KeyDescription key(String id, KeyState state, int version) {

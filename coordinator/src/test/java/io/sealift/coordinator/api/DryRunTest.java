@@ -4,12 +4,13 @@ import static io.sealift.coordinator.api.TestCluster.EAST;
 import static io.sealift.coordinator.api.TestCluster.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.JobApi.PlannedTarget;
+import io.sealift.api.JobApi.TargetProblem;
+import io.sealift.api.Open;
 import io.sealift.api.Reason;
 import io.sealift.api.Refusal;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.api.rest.DryRun;
-import io.sealift.coordinator.api.rest.DryRun.PlannedTarget;
-import io.sealift.coordinator.api.rest.DryRun.Problem;
 import io.sealift.copy.KeyReference;
 import io.sealift.protocol.CopyMode;
 import java.util.List;
@@ -24,15 +25,15 @@ final class DryRunTest extends WithApi {
       "dryRun":true}\
       """;
 
-  private void planned(Optional<CopyMode> mode, Optional<Problem> problem) {
+  private void planned(Optional<CopyMode> mode, Optional<TargetProblem> problem) {
     PlannedTarget target =
         new PlannedTarget(
             EAST,
             false,
             17,
             3,
-            mode,
-            Optional.of(KeyReference.SERVICE),
+            mode.map(Open::of),
+            Optional.of(KeyReference.SERVICE).map(Open::of),
             Optional.empty(),
             Optional.of("m-old"),
             Optional.of(5L),
@@ -67,7 +68,9 @@ final class DryRunTest extends WithApi {
 
   @Test
   void aTargetWithAProblemIsNoRefusalOfTheRequest() throws Exception {
-    planned(Optional.empty(), Optional.of(new Problem("targets[0].name", "INVALID", "too short")));
+    planned(
+        Optional.empty(),
+        Optional.of(new TargetProblem("targets[0].name", "INVALID", "too short")));
     Reply reply = api.post("/v1/jobs", COPY);
 
     assertThat(reply.status()).isEqualTo(200);
@@ -81,7 +84,7 @@ final class DryRunTest extends WithApi {
   @Test
   void aProblemNamesAPublishedReason() throws Exception {
     Refusal refusal = Refusal.of(Reason.NOT_AT_HUB, "targets[0]", "west", "south", "south");
-    planned(Optional.empty(), Optional.of(Problem.of(refusal)));
+    planned(Optional.empty(), Optional.of(TargetProblem.of(refusal)));
 
     assertThat(api.post("/v1/jobs", COPY).json().at("/targets/0/problem/reason").asText())
         .isEqualTo("NOT_AT_HUB");

@@ -6,6 +6,8 @@ import static io.sealift.coordinator.api.TestCluster.NOW;
 import static io.sealift.coordinator.api.TestCluster.WEST;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.coordinator.alibaba.ecs.EcsServices;
 import io.sealift.coordinator.alibaba.kms.KmsServices;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec;
@@ -15,7 +17,6 @@ import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.rules.CatalogPolicy;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.RegionKey;
@@ -89,20 +90,10 @@ final class GoodRequests {
     cluster.put(
         cluster.snapshot("s-alone", ALICE, KeyReference.DEFAULT, Snapshot.Status.AVAILABLE));
     cluster.job(
-        "j-made",
-        ALICE,
-        CopyJob.Kind.IMPORT,
-        CopyJob.State.SUCCEEDED,
-        new TargetState.Available(NOW, 0));
-    cluster.job(
-        "j-runs", ALICE, CopyJob.Kind.COPY, CopyJob.State.RUNNING, new TargetState.Creating(NOW));
+        "j-made", ALICE, JobKind.IMPORT, JobState.SUCCEEDED, new TargetState.Available(NOW, 0));
+    cluster.job("j-runs", ALICE, JobKind.COPY, JobState.RUNNING, new TargetState.Creating(NOW));
     cluster.put(copied(cluster.image("runs", ALICE, Image.Status.CREATING, KeyReference.DEFAULT)));
-    cluster.job(
-        "j-reads",
-        ALICE,
-        CopyJob.Kind.IMPORT,
-        CopyJob.State.RUNNING,
-        new TargetState.Creating(NOW));
+    cluster.job("j-reads", ALICE, JobKind.IMPORT, JobState.RUNNING, new TargetState.Creating(NOW));
     cluster.image("reads", ALICE, Image.Status.CREATING, KeyReference.DEFAULT, "reads");
     cluster.key("key-1", Optional.of(ALICE));
     cluster.put(new RegionKey(goingKey()));

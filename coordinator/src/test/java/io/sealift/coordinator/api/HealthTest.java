@@ -4,7 +4,8 @@ import static io.sealift.coordinator.api.TestCluster.ALICE;
 import static io.sealift.coordinator.api.TestCluster.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.state.CopyJob;
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.coordinator.state.TargetState;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,14 +34,14 @@ final class HealthTest {
   void theGaugesAreCountedWhenTheyAreLookedAt() throws Exception {
     try (ApiFixture api = new ApiFixture(directory)) {
       TargetState waiting = new TargetState.Waiting(NOW.minusSeconds(90));
-      api.cluster.job("j-one", ALICE, CopyJob.Kind.COPY, CopyJob.State.RUNNING, waiting);
+      api.cluster.job("j-one", ALICE, JobKind.COPY, JobState.RUNNING, waiting);
       assertThat(api.metrics())
           .contains(
               "sealift_jobs{state=\"RUNNING\"} 1.0",
               "sealift_targets{region=\"east\",state=\"WAITING\"} 1.0",
               "sealift_queue_depth{region=\"east\"} 1.0",
               "sealift_queue_age_seconds{region=\"east\"} 90.0");
-      api.cluster.target("j-one", ALICE, CopyJob.Kind.COPY, new TargetState.Available(NOW, 0));
+      api.cluster.target("j-one", ALICE, JobKind.COPY, new TargetState.Available(NOW, 0));
       assertThat(api.metrics())
           .contains(
               "sealift_targets{region=\"east\",state=\"AVAILABLE\"} 1.0",

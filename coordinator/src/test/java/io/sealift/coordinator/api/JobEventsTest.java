@@ -7,8 +7,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.CopyJob;
+import io.sealift.api.AccountRole;
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.CopyJobId;
 import io.sealift.protocol.StrictJson;
@@ -44,7 +45,7 @@ final class JobEventsTest {
         new ApiFixture(
             directory,
             new ApiSettings("127.0.0.1", 0, 50, 3, Duration.ofSeconds(5), Duration.ofSeconds(3)));
-    job(CopyJob.State.RUNNING, new TargetState.Waiting(NOW));
+    job(JobState.RUNNING, new TargetState.Waiting(NOW));
   }
 
   @AfterEach
@@ -52,8 +53,8 @@ final class JobEventsTest {
     api.close();
   }
 
-  private void job(CopyJob.State state, TargetState target) {
-    api.cluster.job("j-one", ALICE, CopyJob.Kind.COPY, state, target);
+  private void job(JobState state, TargetState target) {
+    api.cluster.job("j-one", ALICE, JobKind.COPY, state, target);
   }
 
   @Test
@@ -61,9 +62,9 @@ final class JobEventsTest {
     try (Follower follower = new Follower()) {
       assertThat(follower.next().path("targets").path(0).path("state").asText())
           .isEqualTo("WAITING");
-      job(CopyJob.State.RUNNING, new TargetState.Creating(NOW));
+      job(JobState.RUNNING, new TargetState.Creating(NOW));
       follower.awaitState("CREATING");
-      job(CopyJob.State.SUCCEEDED, new TargetState.Available(NOW, 0));
+      job(JobState.SUCCEEDED, new TargetState.Available(NOW, 0));
       JsonNode last = follower.awaitState("AVAILABLE");
       assertThat(last.path("state").asText()).isEqualTo("SUCCEEDED");
       assertThat(last.path("targets").path(0).path("progress").asInt()).isEqualTo(100);
@@ -92,7 +93,7 @@ final class JobEventsTest {
     CompletionStage<Boolean> ended = api.ends.jobEnded(id, Duration.ofHours(1));
     assertThat(api.ends.jobEnded(id, Duration.ofMillis(1)).toCompletableFuture().join()).isFalse();
 
-    job(CopyJob.State.SUCCEEDED, new TargetState.Available(NOW, 0));
+    job(JobState.SUCCEEDED, new TargetState.Available(NOW, 0));
     api.ends.seen(api.view.read(state -> state.job(id)).orElseThrow());
 
     assertThat(ended.toCompletableFuture().join()).isTrue();
@@ -107,7 +108,7 @@ final class JobEventsTest {
 
   @Test
   void anEndedJobIsToldOnce() throws Exception {
-    job(CopyJob.State.CANCELLED, new TargetState.Cancelled(NOW, 0));
+    job(JobState.CANCELLED, new TargetState.Cancelled(NOW, 0));
     try (Follower follower = new Follower()) {
       assertThat(follower.next().path("state").asText()).isEqualTo("CANCELLED");
       assertThat(follower.rest()).isEmpty();
@@ -125,14 +126,14 @@ final class JobEventsTest {
 
   @Test
   void anAccountHasOnlySoManyStreamsAndClosedOnesMakeRoom() throws Exception {
-    CopyJob.State ended = CopyJob.State.CANCELLED;
-    api.cluster.job("j-bobs", BOB, CopyJob.Kind.COPY, ended, new TargetState.Cancelled(NOW, 0));
+    JobState ended = JobState.CANCELLED;
+    api.cluster.job("j-bobs", BOB, JobKind.COPY, ended, new TargetState.Cancelled(NOW, 0));
     try (Follower follower = new Follower()) {
       follower.next();
       assertThat(api.get("/v1/jobs/j-one/events").status()).isEqualTo(503);
       assertThat(api.get(ApiFixture.BOB_KEY, "/v1/jobs/j-bobs/events").status()).isEqualTo(200);
     }
-    job(CopyJob.State.SUCCEEDED, new TargetState.Available(NOW, 0));
+    job(JobState.SUCCEEDED, new TargetState.Available(NOW, 0));
     int status = 503;
     for (int i = 0; i < 500 && status == 503; i++) {
       status = api.get("/v1/jobs/j-one/events").status();
@@ -167,7 +168,7 @@ final class JobEventsTest {
   }
 
   private void disableAlice() {
-    api.account(ALICE, Account.Role.OPERATOR, new AccessKey("ak-other", "another-secret"));
+    api.account(ALICE, AccountRole.OPERATOR, new AccessKey("ak-other", "another-secret"));
   }
 
   private final class Follower implements AutoCloseable {

@@ -5,8 +5,9 @@ import static io.sealift.coordinator.api.TestCluster.BOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.coordinator.api.ApiFixture.Reply;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.KeyReference;
@@ -106,8 +107,8 @@ final class ListPagesTest {
     api.cluster.job(
         "j-eastward",
         ALICE,
-        CopyJob.Kind.COPY,
-        CopyJob.State.SUCCEEDED,
+        JobKind.COPY,
+        JobState.SUCCEEDED,
         new TargetState.Available(TestCluster.NOW, 0));
 
     assertThat(api.get("/v1/jobs?" + query).json().path("total").asInt()).isEqualTo(total);

@@ -10,6 +10,9 @@ import static io.sealift.coordinator.api.TestCluster.WEST;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.KeyRingCondition;
+import io.sealift.api.KeyPermission;
+import io.sealift.api.AccountRole;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.problem.ProblemCode;
@@ -94,13 +97,13 @@ final class ProblemsTest {
     return Instant.parse(problem(ADMIN_KEY, code).path("since").asText());
   }
 
-  private AccessKey scoped(AccessScope.Allow allow, RegionId region, String image) {
+  private AccessKey scoped(KeyPermission allow, RegionId region, String image) {
     AccessKey key = new AccessKey("ak-scoped", "scoped-secret");
     AccessScope scope = new AccessScope(allow, List.of(region), List.of(image));
     String sealed = api.sealer.seal(key.id(), key.secret());
     api.cluster.account(
         ALICE,
-        Account.Role.OPERATOR,
+        AccountRole.OPERATOR,
         new Account.StoredAccessKey(key.id(), sealed, true, Optional.of(scope), empty(), empty()));
     return key;
   }
@@ -149,11 +152,11 @@ final class ProblemsTest {
     stuckRule();
     api.cluster.image("gone", ALICE, Image.Status.LOST, KeyReference.DEFAULT);
 
-    assertThat(listed(scoped(AccessScope.Allow.PULL, EAST, "m-web"))).isEmpty();
-    assertThat(listed(scoped(AccessScope.Allow.PUSH, EAST, "mail"))).isEmpty();
-    assertThat(listed(scoped(AccessScope.Allow.PUSH, EAST, "m-web")))
+    assertThat(listed(scoped(KeyPermission.PULL, EAST, "m-web"))).isEmpty();
+    assertThat(listed(scoped(KeyPermission.PUSH, EAST, "mail"))).isEmpty();
+    assertThat(listed(scoped(KeyPermission.PUSH, EAST, "m-web")))
         .containsExactly("RULE_STUCK alice/m-web");
-    assertThat(listed(scoped(AccessScope.Allow.PULL, WEST, "m-web")))
+    assertThat(listed(scoped(KeyPermission.PULL, WEST, "m-web")))
         .containsExactly("STORE_UNKNOWN west", "RULE_STUCK alice/m-web");
   }
 
@@ -205,7 +208,7 @@ final class ProblemsTest {
         WEST,
         Optional.of(
             new KeyRingRecord.Problem(
-                KeyRingRecord.Condition.MISSING, new AgentId("a-west"), "/etc/ring is empty")));
+                KeyRingCondition.MISSING, new AgentId("a-west"), "/etc/ring is empty")));
 
     assertThat(problem(ADMIN_KEY, ProblemCode.KEY_RING_MISSING).toString()).contains("/etc/ring");
     assertThat(problem(BOB_KEY, ProblemCode.KEY_RING_MISSING).toString()).doesNotContain("/etc");

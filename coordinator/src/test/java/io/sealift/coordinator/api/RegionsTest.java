@@ -8,8 +8,10 @@ import static io.sealift.coordinator.api.TestCluster.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
+import io.sealift.api.KeyRingCondition;
 import io.sealift.coordinator.TestAgents;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Snapshot;
@@ -38,10 +40,8 @@ final class RegionsTest extends WithApi {
   void regionsShowTheirLiveAgentsAndOnesOwnLoad() throws Exception {
     api.agents.heard(TestCluster.agent("east-1", EAST, 2), NOW);
     api.agents.heard(TestCluster.agent("east-2", EAST, 2), NOW.minusSeconds(60));
-    api.cluster.job(
-        "j-bobs", BOB, CopyJob.Kind.COPY, CopyJob.State.RUNNING, new TargetState.Creating(NOW));
-    api.cluster.job(
-        "j-mine", ALICE, CopyJob.Kind.COPY, CopyJob.State.RUNNING, new TargetState.Waiting(NOW));
+    api.cluster.job("j-bobs", BOB, JobKind.COPY, JobState.RUNNING, new TargetState.Creating(NOW));
+    api.cluster.job("j-mine", ALICE, JobKind.COPY, JobState.RUNNING, new TargetState.Waiting(NOW));
     JsonNode mine = api.get("/v1/regions").json().path("regions").path(0);
     assertThat(mine.path("agents").asInt()).isEqualTo(1);
     assertThat(mine.path("storeFreeBytes").asLong()).isEqualTo(50 * MIB);
@@ -67,8 +67,7 @@ final class RegionsTest extends WithApi {
 
   @Test
   void aRegionTellsHowFastItsCopiesAre() throws Exception {
-    api.cluster.job(
-        "j-mine", ALICE, CopyJob.Kind.COPY, CopyJob.State.RUNNING, new TargetState.Creating(NOW));
+    api.cluster.job("j-mine", ALICE, JobKind.COPY, JobState.RUNNING, new TargetState.Creating(NOW));
     TaskHead head = new TaskHead(new TaskId("t-1"), 1, new CopyJobId("j-mine"), EAST);
     for (int second = 0; second < 10; second++) {
       AttemptId attempt = new AttemptId("a-" + second);
@@ -133,7 +132,7 @@ final class RegionsTest extends WithApi {
   void onlyAdministratorsSeeWhyAKeyRingIsMissing() throws Exception {
     var problem =
         new KeyRingRecord.Problem(
-            KeyRingRecord.Condition.MISSING, new AgentId("east-1"), "nothing in /keys");
+            KeyRingCondition.MISSING, new AgentId("east-1"), "nothing in /keys");
     api.cluster.put(
         new KeyRingRecord(
             EAST, Optional.empty(), Optional.empty(), Optional.of(problem), StoreKeys.NONE));

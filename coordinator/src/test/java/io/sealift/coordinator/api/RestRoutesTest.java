@@ -8,6 +8,8 @@ import static io.sealift.coordinator.api.TestCluster.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.api.Reason;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
@@ -15,7 +17,6 @@ import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.engine.EngineUnavailableException;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.Operation;
@@ -108,8 +109,7 @@ final class RestRoutesTest extends WithApi {
 
   private void bobHasOneOfEach() {
     api.cluster.image("bobs", BOB, Image.Status.AVAILABLE, KeyReference.DEFAULT);
-    api.cluster.job(
-        "j-bobs", BOB, CopyJob.Kind.IMPORT, CopyJob.State.RUNNING, new TargetState.Creating(NOW));
+    api.cluster.job("j-bobs", BOB, JobKind.IMPORT, JobState.RUNNING, new TargetState.Creating(NOW));
     api.cluster.key("key-bobs", Optional.of(BOB));
     api.cluster.put(operation("j-op", BOB));
   }
@@ -139,11 +139,7 @@ final class RestRoutesTest extends WithApi {
     api.engine.decides(
         (account, command) -> {
           api.cluster.job(
-              "j-new",
-              account,
-              CopyJob.Kind.COPY,
-              CopyJob.State.RUNNING,
-              new TargetState.Waiting(NOW));
+              "j-new", account, JobKind.COPY, JobState.RUNNING, new TargetState.Waiting(NOW));
           return FakeEngine.accepted("j-new");
         });
     Reply reply = api.post("/v1/jobs", COPY);
@@ -199,8 +195,8 @@ final class RestRoutesTest extends WithApi {
     api.cluster.job(
         "j-one",
         ALICE,
-        CopyJob.Kind.COPY,
-        CopyJob.State.FAILED,
+        JobKind.COPY,
+        JobState.FAILED,
         new TargetState.CreateFailed(NOW, FailureCode.KEY_DISABLED, "key key-1 is disabled", 0));
     JsonNode target = api.get("/v1/jobs/j-one").json().path("targets").path(0);
     assertThat(target.path("state").asText()).isEqualTo("CREATE_FAILED");
@@ -215,8 +211,7 @@ final class RestRoutesTest extends WithApi {
   @ParameterizedTest
   @CsvSource({"cancel, CANCEL", "pause, PAUSE", "resume, RESUME", "retry, RETRY"})
   void aJobIsControlledWholeOrInOneRegion(String verb, Command.Action action) throws Exception {
-    api.cluster.job(
-        "j-one", ALICE, CopyJob.Kind.COPY, CopyJob.State.RUNNING, new TargetState.Creating(NOW));
+    api.cluster.job("j-one", ALICE, JobKind.COPY, JobState.RUNNING, new TargetState.Creating(NOW));
     api.engine.decides((account, command) -> FakeEngine.accepted("j-one"));
     assertThat(api.post("/v1/jobs/j-one/" + verb, "").json().path("jobId").asText())
         .isEqualTo("j-one");
@@ -231,8 +226,7 @@ final class RestRoutesTest extends WithApi {
 
   @Test
   void aJobsLimitsChange() throws Exception {
-    api.cluster.job(
-        "j-one", ALICE, CopyJob.Kind.COPY, CopyJob.State.RUNNING, new TargetState.Creating(NOW));
+    api.cluster.job("j-one", ALICE, JobKind.COPY, JobState.RUNNING, new TargetState.Creating(NOW));
     api.engine.decides((account, command) -> FakeEngine.accepted("j-one"));
     assertThat(api.post("/v1/jobs/j-one/limit", "{\"priority\":9}").status()).isEqualTo(200);
     assertThat(api.engine.sent().get(0).command())

@@ -4,6 +4,8 @@ import static io.sealift.coordinator.api.TestCluster.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.AccountRole;
+import io.sealift.api.KeyPermission;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
@@ -67,11 +69,11 @@ final class RestoreRouteTest {
   @Test
   void aSuspendedKeyShowsItsScopeExpiryAndDescription() throws Exception {
     AccountId hosts = new AccountId("hosts");
-    AccessScope pull = new AccessScope(AccessScope.Allow.PULL, List.of(), List.of("web"));
+    AccessScope pull = new AccessScope(KeyPermission.PULL, List.of(), List.of("web"));
     var key =
         new Account.StoredAccessKey(
             "ak-host", "sealed", false, Optional.of(pull), Optional.of(NOW), Optional.of("pve1"));
-    api.cluster.put(new Account(hosts, Account.Role.ADMINISTRATOR, List.of(key), NOW));
+    api.cluster.put(new Account(hosts, AccountRole.ADMINISTRATOR, List.of(key), NOW));
     api.cluster.put(new Suspended.AccessKey(hosts, key.id()));
 
     JsonNode shown = restore().at("/accessKeys/0");

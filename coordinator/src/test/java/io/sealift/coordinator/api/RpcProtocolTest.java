@@ -3,11 +3,12 @@ package io.sealift.coordinator.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.api.Reason;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.command.CatalogCommand.CancelCopy;
 import io.sealift.coordinator.command.Command.SubmitCopy;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.protocol.CopyTargetRequest;
 import io.sealift.signature.AccessKey;
@@ -333,8 +334,8 @@ final class RpcProtocolTest {
     api.cluster.job(
         "j-copy",
         TestCluster.ALICE,
-        CopyJob.Kind.COPY,
-        CopyJob.State.RUNNING,
+        JobKind.COPY,
+        JobState.RUNNING,
         new TargetState.Waiting(api.now));
     api.engine.decides((account, command) -> FakeEngine.accepted("j-copy"));
 

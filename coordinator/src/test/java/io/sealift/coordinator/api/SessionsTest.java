@@ -4,10 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.api.AccountRole;
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.coordinator.account.RefusalLimit;
 import io.sealift.coordinator.api.ApiFixture.Reply;
-import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AccountId;
 import io.sealift.signature.AccessKey;
@@ -250,8 +251,8 @@ final class SessionsTest extends WithApi {
     api.cluster.job(
         "j-one",
         TestCluster.ALICE,
-        CopyJob.Kind.COPY,
-        CopyJob.State.RUNNING,
+        JobKind.COPY,
+        JobState.RUNNING,
         new TargetState.Waiting(TestCluster.NOW));
     String cookie = cookie(ApiFixture.ALICE_KEY);
     URI events = URI.create("http://127.0.0.1:%d/v1/jobs/j-one/events".formatted(api.port));
@@ -290,11 +291,11 @@ final class SessionsTest extends WithApi {
   void aSessionGoesWithItsKey() throws Exception {
     AccountId carol = new AccountId("carol");
     AccessKey old = new AccessKey("ak-old", "old-secret");
-    api.account(carol, Account.Role.OPERATOR, old);
+    api.account(carol, AccountRole.OPERATOR, old);
     String cookie = cookie(old);
     assertThat(get(cookie, "/v1/images").status()).isEqualTo(200);
 
-    api.account(carol, Account.Role.OPERATOR, new AccessKey("ak-new", "new-secret"));
+    api.account(carol, AccountRole.OPERATOR, new AccessKey("ak-new", "new-secret"));
 
     assertThat(get(cookie, "/v1/images").status()).isEqualTo(401);
   }

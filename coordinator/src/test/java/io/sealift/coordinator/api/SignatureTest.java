@@ -3,9 +3,9 @@ package io.sealift.coordinator.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
 import io.sealift.coordinator.account.NonceClaim;
 import io.sealift.coordinator.api.ApiFixture.Reply;
-import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.copy.AccountId;
 import io.sealift.signature.AccessKey;
@@ -55,7 +55,7 @@ final class SignatureTest {
   void aKeyThatIsDisabledWhileTheBodyArrivesChangesNothing() throws Exception {
     AccountId carol = new AccountId("carol");
     AccessKey stolen = new AccessKey("ak-stolen", "stolen-secret");
-    api.account(carol, Account.Role.OPERATOR, stolen);
+    api.account(carol, AccountRole.OPERATOR, stolen);
     StringBuilder head = new StringBuilder("POST /v1/keys HTTP/1.1\r\n");
     api.signed(stolen, "POST", "/v1/keys", BODY)
         .forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
@@ -68,7 +68,7 @@ final class SignatureTest {
       String goOn = "HTTP/1.1 100 Continue\r\n\r\n";
       assertThat(new String(socket.getInputStream().readNBytes(goOn.length()), UTF_8))
           .isEqualTo(goOn);
-      api.account(carol, Account.Role.OPERATOR, new AccessKey("ak-new", "new-secret"));
+      api.account(carol, AccountRole.OPERATOR, new AccessKey("ak-new", "new-secret"));
       socket.getOutputStream().write(BODY);
 
       assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
@@ -267,9 +267,9 @@ final class SignatureTest {
     AccessKey old = new AccessKey("ak-old", "old-secret");
     AccessKey fresh = new AccessKey("ak-fresh", "fresh-secret");
     AccountId carol = new AccountId("carol");
-    api.account(carol, Account.Role.OPERATOR, old);
+    api.account(carol, AccountRole.OPERATOR, old);
     assertThat(api.get(old, "/v1/images").status()).isEqualTo(200);
-    api.account(carol, Account.Role.OPERATOR, fresh);
+    api.account(carol, AccountRole.OPERATOR, fresh);
     assertThat(api.get(old, "/v1/images").status()).isEqualTo(401);
     assertThat(api.get(fresh, "/v1/images").status()).isEqualTo(200);
   }

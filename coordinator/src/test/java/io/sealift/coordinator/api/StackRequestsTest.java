@@ -2,6 +2,8 @@ package io.sealift.coordinator.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.coordinator.account.OldSignature;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.command.StackCommand.CreateStack;
@@ -202,8 +204,8 @@ final class StackRequestsTest {
     api.cluster.job(
         "j-1",
         TestCluster.ALICE,
-        CopyJob.Kind.COPY,
-        CopyJob.State.RUNNING,
+        JobKind.COPY,
+        JobState.RUNNING,
         new TargetState.Creating(api.now));
     api.cluster.put(
         new Stack(

@@ -3,7 +3,8 @@ package io.sealift.coordinator.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.coordinator.state.CopyJob;
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.coordinator.state.Stack;
 import io.sealift.coordinator.state.Stack.Rollback;
 import io.sealift.coordinator.state.TargetState;
@@ -35,8 +36,8 @@ final class StackRoutesTest {
     api.close();
   }
 
-  private void stack(String number, CopyJob.State state, TargetState target, Rollback... rollback) {
-    api.cluster.job("j-" + number, TestCluster.ALICE, CopyJob.Kind.COPY, state, target);
+  private void stack(String number, JobState state, TargetState target, Rollback... rollback) {
+    api.cluster.job("j-" + number, TestCluster.ALICE, JobKind.COPY, state, target);
     api.cluster.put(
         new Stack(
             "stack-" + number,
@@ -55,7 +56,7 @@ final class StackRoutesTest {
   }
 
   private void running(String number) {
-    stack(number, CopyJob.State.RUNNING, new TargetState.Creating(api.now), Rollback.ON_FAILURE);
+    stack(number, JobState.RUNNING, new TargetState.Creating(api.now), Rollback.ON_FAILURE);
   }
 
   private TargetState failed() {
@@ -73,9 +74,9 @@ final class StackRoutesTest {
   @Test
   void aStackSaysWhetherItsCopiesAreTakenBackAndHowFarThatIs() throws Exception {
     running("1");
-    stack("2", CopyJob.State.FAILED, failed(), Rollback.ON_FAILURE);
-    stack("3", CopyJob.State.FAILED, failed(), Rollback.DONE);
-    stack("4", CopyJob.State.FAILED, failed());
+    stack("2", JobState.FAILED, failed(), Rollback.ON_FAILURE);
+    stack("3", JobState.FAILED, failed(), Rollback.DONE);
+    stack("4", JobState.FAILED, failed());
 
     assertThat(shown("1").path("Status").asText()).isEqualTo("CREATE_IN_PROGRESS");
     assertThat(shown("1").path("DisableRollback").asBoolean(true)).isFalse();
@@ -111,7 +112,7 @@ final class StackRoutesTest {
   @Test
   void progressIsShownWhereItIsWanted() throws Exception {
     running("1");
-    stack("2", CopyJob.State.SUCCEEDED, new TargetState.Available(api.now, 0));
+    stack("2", JobState.SUCCEEDED, new TargetState.Available(api.now, 0));
 
     assertThat(shown("1").has("ResourceProgress")).isFalse();
     assertThat(shown("1", "ShowResourceProgress", "Disabled").has("ResourceProgress")).isFalse();

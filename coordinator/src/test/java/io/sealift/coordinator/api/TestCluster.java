@@ -1,5 +1,8 @@
 package io.sealift.coordinator.api;
 
+import io.sealift.api.AccountRole;
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CopyJob;
@@ -56,7 +59,7 @@ final class TestCluster {
     view.apply(entity.key(), entity);
   }
 
-  void account(AccountId id, Account.Role role, Account.StoredAccessKey... keys) {
+  void account(AccountId id, AccountRole role, Account.StoredAccessKey... keys) {
     put(new Account(id, role, List.of(keys), NOW));
   }
 
@@ -137,7 +140,7 @@ final class TestCluster {
   }
 
   /** A job with one target in the east. */
-  void job(String id, AccountId owner, CopyJob.Kind kind, CopyJob.State state, TargetState target) {
+  void job(String id, AccountId owner, JobKind kind, JobState state, TargetState target) {
     put(
         new CopyJob(
             new CopyJobId(id),
@@ -158,13 +161,13 @@ final class TestCluster {
     target(id, owner, kind, target);
   }
 
-  void target(String job, AccountId owner, CopyJob.Kind kind, TargetState state) {
+  void target(String job, AccountId owner, JobKind kind, TargetState state) {
     put(
         new TargetCopy(
             new CopyJobId(job),
             EAST,
             owner,
-            kind == CopyJob.Kind.IMPORT ? CopyMode.IMPORTED : CopyMode.VERBATIM,
+            kind == JobKind.IMPORT ? CopyMode.IMPORTED : CopyMode.VERBATIM,
             KeyReference.DEFAULT,
             Optional.of(new ImageId("m-" + job.substring(2))),
             List.of(new SnapshotId("s-" + job.substring(2))),

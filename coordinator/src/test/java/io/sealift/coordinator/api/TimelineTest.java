@@ -6,7 +6,8 @@ import static io.sealift.coordinator.api.TestCluster.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.coordinator.state.CopyJob;
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.coordinator.state.TargetState;
@@ -39,8 +40,8 @@ final class TimelineTest {
     api.cluster.job(
         "j-one",
         ALICE,
-        CopyJob.Kind.COPY,
-        CopyJob.State.RUNNING,
+        JobKind.COPY,
+        JobState.RUNNING,
         new TargetState.Creating(NOW.plusSeconds(5)));
   }
 

@@ -3,8 +3,8 @@ package io.sealift.coordinator.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
 import io.sealift.coordinator.api.ApiFixture.Reply;
-import io.sealift.coordinator.state.Account;
 import io.sealift.copy.AccountId;
 import io.sealift.signature.AccessKey;
 import io.sealift.signature.BearerToken;
@@ -77,11 +77,11 @@ final class TokensTest extends WithApi {
   void aTokenGoesWithItsKey() throws Exception {
     AccountId carol = new AccountId("carol");
     AccessKey old = new AccessKey("ak-old", "old-secret");
-    api.account(carol, Account.Role.OPERATOR, old);
+    api.account(carol, AccountRole.OPERATOR, old);
     String token = token(old);
     assertThat(get(token, "/v1/images").status()).isEqualTo(200);
 
-    api.account(carol, Account.Role.OPERATOR, new AccessKey("ak-new", "new-secret"));
+    api.account(carol, AccountRole.OPERATOR, new AccessKey("ak-new", "new-secret"));
 
     assertThat(get(token, "/v1/images").status()).isEqualTo(401);
     AccessKey disabled = ApiFixture.DISABLED_KEY;

@@ -7,9 +7,11 @@ import static io.sealift.coordinator.api.TestCluster.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
+import io.sealift.api.TransferApi.UploadedDisk;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetState;
@@ -34,11 +36,7 @@ final class TransferRoutesTest extends WithApi {
         (account, command) -> {
           if (command instanceof Command.SubmitImport) {
             api.cluster.job(
-                "j-up",
-                account,
-                CopyJob.Kind.IMPORT,
-                CopyJob.State.RUNNING,
-                new TargetState.Preflight(NOW));
+                "j-up", account, JobKind.IMPORT, JobState.RUNNING, new TargetState.Preflight(NOW));
           }
           return FakeEngine.accepted("j-up");
         });
@@ -54,7 +52,7 @@ final class TransferRoutesTest extends WithApi {
 
     api.cluster.put(
         api.cluster.snapshot("s-up", ALICE, KeyReference.DEFAULT, Snapshot.Status.CREATING));
-    api.cluster.target("j-up", ALICE, CopyJob.Kind.IMPORT, new TargetState.Creating(NOW));
+    api.cluster.target("j-up", ALICE, JobKind.IMPORT, new TargetState.Creating(NOW));
     api.cluster.sealed("s-up", 2, MIB);
     api.cluster.image("old", ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT);
     Reply upload = api.post("/v1/imports/j-up/upload", "");
@@ -78,13 +76,12 @@ final class TransferRoutesTest extends WithApi {
         .isEqualTo(
             new Command.CompleteImport(
                 new CopyJobId("j-up"),
-                List.of(new Command.UploadedDisk(new SnapshotId("s-up"), List.of(2)))));
+                List.of(new UploadedDisk(new SnapshotId("s-up"), List.of(2)))));
   }
 
   @Test
   void aCopyIsNoImport() throws Exception {
-    api.cluster.job(
-        "j-copy", ALICE, CopyJob.Kind.COPY, CopyJob.State.RUNNING, new TargetState.Creating(NOW));
+    api.cluster.job("j-copy", ALICE, JobKind.COPY, JobState.RUNNING, new TargetState.Creating(NOW));
     assertThat(api.post("/v1/imports/j-copy/upload", "").status()).isEqualTo(404);
   }
 

@@ -3,6 +3,7 @@ package io.sealift.coordinator.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.api.AccountRole;
 import io.sealift.coordinator.engine.JournalCodec;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.EngineClaim;
@@ -74,7 +75,7 @@ class JournalRestoreTest {
 
   private static Account administrator(Account.StoredAccessKey... keys) {
     return new Account(
-        Account.FIRST_ADMINISTRATOR, Account.Role.ADMINISTRATOR, List.of(keys), Instant.EPOCH);
+        Account.FIRST_ADMINISTRATOR, AccountRole.ADMINISTRATOR, List.of(keys), Instant.EPOCH);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.sealift.coordinator.certificate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.CertificateJson;
 import io.sealift.authority.CertificateAuthority;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.TestRegions;

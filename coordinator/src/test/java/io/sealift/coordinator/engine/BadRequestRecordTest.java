@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.api.AccountRole;
 import io.sealift.coordinator.account.LastUses;
 import io.sealift.coordinator.account.RecordAuthenticator;
 import io.sealift.coordinator.account.SecretSealer;
@@ -12,7 +13,6 @@ import io.sealift.coordinator.job.JobDecider;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.Account.Role;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.TestRegions;
@@ -66,12 +66,12 @@ final class BadRequestRecordTest {
             audits.audits(),
             () -> NOW,
             new EngineMetrics(new SimpleMeterRegistry()));
-    account("alice", Role.OPERATOR, "ak-alice", true);
-    account("watcher", Role.VIEWER, "ak-watcher", true);
-    account("gone", Role.OPERATOR, "ak-gone", false);
+    account("alice", AccountRole.OPERATOR, "ak-alice", true);
+    account("watcher", AccountRole.VIEWER, "ak-watcher", true);
+    account("gone", AccountRole.OPERATOR, "ak-gone", false);
   }
 
-  private void account(String id, Role role, String keyId, boolean enabled) {
+  private void account(String id, AccountRole role, String keyId, boolean enabled) {
     StoredAccessKey key = new StoredAccessKey(keyId, sealer.seal(keyId, SECRET), enabled);
     Account account = new Account(new AccountId(id), role, List.of(key), NOW);
     state.apply(account.key(), account);

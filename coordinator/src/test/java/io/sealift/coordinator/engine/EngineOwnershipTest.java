@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.api.AccountRole;
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.api.Refusal;
 import io.sealift.coordinator.audit.RecordedAudits;
 import io.sealift.coordinator.command.Command;
@@ -118,7 +121,7 @@ class EngineOwnershipTest {
               public Account account(Optional<Account> existing) {
                 return existing.orElse(
                     new Account(
-                        ACCOUNT, Account.Role.ADMINISTRATOR, List.of(ACCESS_KEY), Instant.EPOCH));
+                        ACCOUNT, AccountRole.ADMINISTRATOR, List.of(ACCESS_KEY), Instant.EPOCH));
               }
             });
     return new EngineOwnership(
@@ -212,8 +215,8 @@ class EngineOwnershipTest {
     return new CopyJob(
         new CopyJobId("j-" + number),
         ACCOUNT,
-        CopyJob.Kind.COPY,
-        CopyJob.State.RUNNING,
+        JobKind.COPY,
+        JobState.RUNNING,
         new RequestToken("t-" + number),
         Optional.empty(),
         Optional.empty(),

@@ -2,12 +2,12 @@ package io.sealift.coordinator.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.ImportRequest;
 import io.sealift.api.Refusal;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.SubmitImport;
-import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.TraceParent;

@@ -1,5 +1,9 @@
 package io.sealift.coordinator.engine;
 
+import io.sealift.api.AccountRole;
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
+import io.sealift.api.OperationState;
 import io.sealift.api.Reason;
 import io.sealift.api.Refusal;
 import io.sealift.coordinator.state.AcceptedRequest;
@@ -78,7 +82,7 @@ final class TestEntities {
         "account",
         new Account(
             ACCOUNT,
-            Account.Role.ADMINISTRATOR,
+            AccountRole.ADMINISTRATOR,
             List.of(new Account.StoredAccessKey("LTAI1", "c2VhbGVk", true)),
             AT));
     all.put("image", image(Optional.of(new Image.Source(NORTH, IMAGE)), Optional.of("golden")));
@@ -92,7 +96,7 @@ final class TestEntities {
             new SegmentReceipt(
                 3, new AttemptId("a-1"), 2, 1 << 20, (1 << 20) + 4096, "ab".repeat(32)),
             4096));
-    all.put("job", job(CopyJob.Kind.COPY, CopyJob.State.PARTIALLY_SUCCEEDED));
+    all.put("job", job(JobKind.COPY, JobState.PARTIALLY_SUCCEEDED));
     all.put("job-traced", traced());
     all.put("job-import", importJob());
     targets().forEach((name, state) -> all.put("target-" + name, target(state)));
@@ -240,7 +244,7 @@ final class TestEntities {
         Optional.empty());
   }
 
-  private static CopyJob job(CopyJob.Kind kind, CopyJob.State state) {
+  private static CopyJob job(JobKind kind, JobState state) {
     return new CopyJob(
         JOB,
         ACCOUNT,
@@ -260,7 +264,7 @@ final class TestEntities {
   }
 
   private static CopyJob traced() {
-    CopyJob plain = job(CopyJob.Kind.COPY, CopyJob.State.RUNNING);
+    CopyJob plain = job(JobKind.COPY, JobState.RUNNING);
     return new CopyJob(
         plain.jobId(),
         plain.account(),
@@ -283,8 +287,8 @@ final class TestEntities {
     return new CopyJob(
         JOB,
         ACCOUNT,
-        CopyJob.Kind.IMPORT,
-        CopyJob.State.RUNNING,
+        JobKind.IMPORT,
+        JobState.RUNNING,
         new RequestToken("t-2"),
         Optional.empty(),
         Optional.empty(),
@@ -372,7 +376,7 @@ final class TestEntities {
         ACCOUNT,
         SOUTH,
         kind,
-        Operation.State.FAILED,
+        OperationState.FAILED,
         Optional.empty(),
         Optional.of("the key is gone"),
         AT,

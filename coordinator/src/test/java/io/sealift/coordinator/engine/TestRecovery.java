@@ -1,10 +1,13 @@
 package io.sealift.coordinator.engine;
 
+import io.sealift.api.AccountRole;
+import io.sealift.api.BandwidthCalendar;
+import io.sealift.api.KeyPermission;
+import io.sealift.api.KeyRingCondition;
 import io.sealift.api.WeeklyHours;
 import io.sealift.coordinator.state.AccessKeyUse;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.BandwidthCalendar;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FinishedRestore;
@@ -81,7 +84,7 @@ final class TestRecovery {
             Optional.of(TestEntities.AT),
             Optional.of(
                 new KeyRingRecord.Problem(
-                    KeyRingRecord.Condition.OUTDATED, new AgentId("south-1"), "it lacks keys")),
+                    KeyRingCondition.OUTDATED, new AgentId("south-1"), "it lacks keys")),
             new StoreKeys(
                 List.of(new StoreKeys.Needed(new KeyId("key-1"), 2, new SnapshotId("s-1"))),
                 List.of(new KeyId("key-2")))));
@@ -126,7 +129,7 @@ final class TestRecovery {
         "account-with-scope",
         new Account(
             account,
-            Account.Role.OPERATOR,
+            AccountRole.OPERATOR,
             List.of(
                 new Account.StoredAccessKey(
                     "ak-host",
@@ -134,9 +137,7 @@ final class TestRecovery {
                     true,
                     Optional.of(
                         new AccessScope(
-                            AccessScope.Allow.PULL,
-                            List.of(new RegionId("south")),
-                            List.of("web"))),
+                            KeyPermission.PULL, List.of(new RegionId("south")), List.of("web"))),
                     Optional.of(TestEntities.AT),
                     Optional.of("pve1"))),
             TestEntities.AT));

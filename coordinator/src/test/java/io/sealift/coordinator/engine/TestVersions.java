@@ -1,11 +1,11 @@
 package io.sealift.coordinator.engine;
 
+import io.sealift.api.ImportedFrom;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyShare;
 import io.sealift.coordinator.state.Hold;
-import io.sealift.coordinator.state.ImportedFrom;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.Version;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
@@ -178,8 +180,8 @@ class ClusterGaugesTest {
         new CopyJob(
             new CopyJobId("j-3"),
             ALICE,
-            CopyJob.Kind.COPY,
-            CopyJob.State.RUNNING,
+            JobKind.COPY,
+            JobState.RUNNING,
             new RequestToken("t"),
             Optional.empty(),
             Optional.empty(),

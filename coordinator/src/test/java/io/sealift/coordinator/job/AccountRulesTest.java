@@ -9,6 +9,8 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
+import io.sealift.api.KeyPermission;
 import io.sealift.api.Refusal;
 import io.sealift.api.Refusal.Code;
 import io.sealift.coordinator.command.AccountCommand;
@@ -25,7 +27,6 @@ import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
 import io.sealift.coordinator.state.AccessKeyUse;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.Account.Role;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.Image;
 import io.sealift.copy.RegionId;
@@ -46,7 +47,7 @@ class AccountRulesTest {
     Account account =
         new Account(
             ACME,
-            Role.ADMINISTRATOR,
+            AccountRole.ADMINISTRATOR,
             List.of(new StoredAccessKey("ak-acme", "sealed", true)),
             cluster.now);
     cluster.state.apply(account.key(), account);
@@ -73,7 +74,7 @@ class AccountRulesTest {
     return new AddAccessKey(
         ACME.value(),
         new NewKey("ak-host", "sealed"),
-        Optional.of(new AccessScope(AccessScope.Allow.PULL, List.of(), List.of(image))),
+        Optional.of(new AccessScope(KeyPermission.PULL, List.of(), List.of(image))),
         Optional.empty(),
         Optional.empty());
   }

@@ -7,6 +7,8 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.JobState;
+import io.sealift.api.OperationState;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.StackCommand.CreateStack;
 import io.sealift.coordinator.command.StackCommand.OnFailure;
@@ -73,7 +75,7 @@ class ArchiveTest {
 
     cluster.pass(Duration.ofDays(100));
 
-    assertThat(cluster.state.job(job)).map(CopyJob::state).contains(CopyJob.State.RUNNING);
+    assertThat(cluster.state.job(job)).map(CopyJob::state).contains(JobState.RUNNING);
   }
 
   /** The older job is forgotten, so its token is free. */
@@ -92,7 +94,7 @@ class ArchiveTest {
     cluster.work();
     assertThat(cluster.state.operation(operation))
         .map(Operation::state)
-        .contains(Operation.State.SUCCEEDED);
+        .contains(OperationState.SUCCEEDED);
 
     cluster.pass(Duration.ofDays(31));
 

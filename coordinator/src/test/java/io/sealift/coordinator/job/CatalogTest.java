@@ -7,6 +7,8 @@ import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static io.sealift.coordinator.job.TestCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
+import io.sealift.api.JobKind;
 import io.sealift.coordinator.command.AccountCommand.AddAccessKey;
 import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
 import io.sealift.coordinator.command.AccountCommand.CreateAccount;
@@ -26,7 +28,6 @@ import io.sealift.coordinator.job.EcsCommands.ServiceError;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.Account.Role;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
@@ -128,7 +129,7 @@ class CatalogTest {
         "InvalidOperation.Conflict");
     assertThat(
             cluster.state.all(CopyJob.class, CopyJob.KIND).stream()
-                .filter(job -> job.kind() == CopyJob.Kind.COPY))
+                .filter(job -> job.kind() == JobKind.COPY))
         .hasSize(1);
   }
 
@@ -318,7 +319,7 @@ class CatalogTest {
     Account account =
         new Account(
             id,
-            Role.ADMINISTRATOR,
+            AccountRole.ADMINISTRATOR,
             List.of(new StoredAccessKey("ak-" + id, "sealed", true)),
             cluster.now);
     cluster.state.apply(account.key(), account);
@@ -327,7 +328,9 @@ class CatalogTest {
   @Test
   void aSharedImageIsCopiedInItsRegionUnderANewDataKey() {
     administrator(ACME);
-    accepted(ACME, new CreateAccount(BOLD.value(), Role.OPERATOR, new NewKey("ak-bold", "sealed")));
+    accepted(
+        ACME,
+        new CreateAccount(BOLD.value(), AccountRole.OPERATOR, new NewKey("ak-bold", "sealed")));
     Image source = cluster.image(0);
     accepted(
         ACME,
@@ -351,7 +354,7 @@ class CatalogTest {
   void onlyAdministratorsMakeAccountsAndTheLastKeyStays() {
     administrator(ACME);
     CreateAccount creation =
-        new CreateAccount(BOLD.value(), Role.OPERATOR, new NewKey("ak-bold", "sealed"));
+        new CreateAccount(BOLD.value(), AccountRole.OPERATOR, new NewKey("ak-bold", "sealed"));
     accepted(ACME, creation);
 
     refused(ACME, creation, 409, "OperationConflict");

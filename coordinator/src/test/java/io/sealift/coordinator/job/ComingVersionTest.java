@@ -6,6 +6,7 @@ import static io.sealift.coordinator.job.TestCluster.WEST;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.FamilyJson;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.progress.LiveAgents;
@@ -14,7 +15,6 @@ import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.view.CatalogReader;
-import io.sealift.coordinator.view.FamilyJson;
 import io.sealift.coordinator.view.FamilyQuery;
 import io.sealift.coordinator.view.FamilyReader;
 import io.sealift.coordinator.view.JobReader;

@@ -7,6 +7,7 @@ import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static io.sealift.coordinator.job.TestCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.command.CatalogCommand.CancelCopy;
 import io.sealift.coordinator.command.CatalogCommand.ImageChange;
@@ -252,7 +253,7 @@ class CopyImageErrorsTest {
   @Test
   void aSharedImageStaysInItsRegion() {
     Image source = cluster.image(0);
-    cluster.state.apply(Account.KIND + BOLD, TestAccounts.account(BOLD, Account.Role.OPERATOR));
+    cluster.state.apply(Account.KIND + BOLD, TestAccounts.account(BOLD, AccountRole.OPERATOR));
     cluster.done(
         ACME,
         new ShareImage(NORTH.value(), source.imageId().value(), List.of(BOLD.value()), List.of()));

@@ -7,13 +7,14 @@ import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.VersionApi.RuleTarget;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.job.version.Replicator;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ImageIndex;
-import io.sealift.coordinator.view.RestoreJson;
+import io.sealift.coordinator.view.RestoreReader;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.CopyRequest;
@@ -49,7 +50,7 @@ class FamilySharesTest {
         new FamilyCommand.Replicate(
             "web",
             empty(),
-            Optional.of(List.of(new FamilyCommand.Replicate.RuleTarget(SOUTH.value(), empty()))),
+            Optional.of(List.of(new RuleTarget(SOUTH.value(), empty()))),
             empty(),
             Optional.of(keep),
             empty(),
@@ -186,7 +187,7 @@ class FamilySharesTest {
     web.stores.backUp();
     web.stores.restore();
     assertThat(seenIn(NORTH)).isEmpty();
-    assertThat(RestoreJson.of(cluster.state).shares()).hasSize(3);
+    assertThat(RestoreReader.read(cluster.state).shares()).hasSize(3);
 
     cluster.done(ACME, unshare("web:1"));
     for (int repetition = 0; repetition < 2; repetition++) {

@@ -7,9 +7,9 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.OperationState;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.CopyTask;
-import io.sealift.coordinator.state.Operation;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
@@ -99,7 +99,7 @@ class ForeignReportTest {
             1,
             List.of()));
 
-    assertThat(cluster.operation(operation).state()).isEqualTo(Operation.State.RUNNING);
+    assertThat(cluster.operation(operation).state()).isEqualTo(OperationState.RUNNING);
   }
 
   @Test

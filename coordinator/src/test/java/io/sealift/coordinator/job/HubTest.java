@@ -7,6 +7,7 @@ import static io.sealift.coordinator.job.TestCluster.WEST;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.KeyRingCondition;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.rules.Hubs;
@@ -162,8 +163,7 @@ class HubTest {
   void aHubWithoutItsKeyRingHasNoUsableCopy() {
     copy(to(SOUTH));
     var problem =
-        new KeyRingRecord.Problem(
-            KeyRingRecord.Condition.MISSING, new AgentId("agent-1"), "no ring");
+        new KeyRingRecord.Problem(KeyRingCondition.MISSING, new AgentId("agent-1"), "no ring");
     var ring =
         new KeyRingRecord(
             SOUTH, Optional.empty(), Optional.empty(), Optional.of(problem), StoreKeys.NONE);

@@ -7,12 +7,12 @@ import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.ImportRequest;
+import io.sealift.api.ImportedFrom;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.ImportedFrom;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import java.util.List;

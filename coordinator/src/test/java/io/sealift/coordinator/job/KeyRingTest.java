@@ -7,6 +7,8 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
+import io.sealift.api.KeyRingCondition;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.key.KeyDirectives;
@@ -17,7 +19,6 @@ import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.state.ImageIndex.Stage;
 import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
-import io.sealift.coordinator.state.KeyRingRecord.Condition;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.coordinator.state.Restore;
@@ -69,7 +70,7 @@ class KeyRingTest {
   @BeforeEach
   void imagesUnderTwoVersionsOfAKey() {
     new Changes(cluster.state, cluster.now)
-        .put(new Account(ROOT, Account.Role.ADMINISTRATOR, List.of(), cluster.now));
+        .put(new Account(ROOT, AccountRole.ADMINISTRATOR, List.of(), cluster.now));
     report(AGENT, IN_ORDER);
     key = cluster.key(ACME, NORTH);
     report(AGENT, newer(KeyState.ENABLED, 1));
@@ -235,7 +236,7 @@ class KeyRingTest {
 
     refusedToStart();
 
-    assertThat(known().condition()).isEqualTo(Condition.IN_ORDER);
+    assertThat(known().condition()).isEqualTo(KeyRingCondition.IN_ORDER);
   }
 
   @Test
@@ -245,11 +246,11 @@ class KeyRingTest {
     report(AGENT, outdated());
 
     report(other, IN_ORDER);
-    assertThat(known().condition()).isEqualTo(Condition.OUTDATED);
+    assertThat(known().condition()).isEqualTo(KeyRingCondition.OUTDATED);
 
     cluster.pass(Duration.ofMinutes(1));
     report(other, IN_ORDER);
-    assertThat(known().condition()).isEqualTo(Condition.IN_ORDER);
+    assertThat(known().condition()).isEqualTo(KeyRingCondition.IN_ORDER);
   }
 
   @Test
@@ -275,7 +276,7 @@ class KeyRingTest {
             false));
 
     assertStages(Stage.AVAILABLE, Stage.AVAILABLE, Stage.LOST);
-    assertThat(known().condition()).as("after a late report").isEqualTo(Condition.IN_ORDER);
+    assertThat(known().condition()).as("after a late report").isEqualTo(KeyRingCondition.IN_ORDER);
     assertThat(cluster.key(key).orElseThrow().lostVersions()).containsExactly(2);
   }
 
@@ -344,7 +345,7 @@ class KeyRingTest {
     report(AGENT, newer(KeyState.DISABLED, 9));
 
     assertStages(Stage.AVAILABLE, Stage.KEY_MISSING, Stage.KEY_MISSING);
-    assertThat(known().condition()).isEqualTo(Condition.IN_ORDER);
+    assertThat(known().condition()).isEqualTo(KeyRingCondition.IN_ORDER);
     assertThat(
             cluster.refusal(
                 ACME,

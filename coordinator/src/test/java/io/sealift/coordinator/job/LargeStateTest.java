@@ -8,8 +8,9 @@ import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.sealift.api.ImportRequest;
+import io.sealift.api.TransferApi.UploadedDisk;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.job.lifecycle.CommitBatch;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
@@ -204,7 +205,7 @@ class LargeStateTest {
     List<Integer> segments = IntStream.range(0, SEGMENTS).boxed().toList();
     return new Command.CompleteImport(
         target.jobId(),
-        target.snapshots().stream().map(id -> new Command.UploadedDisk(id, segments)).toList());
+        target.snapshots().stream().map(id -> new UploadedDisk(id, segments)).toList());
   }
 
   @Test

@@ -10,13 +10,13 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.JobState;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.Action;
 import io.sealift.coordinator.state.CommandOutcome;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
@@ -79,7 +79,7 @@ class LifecycleTest {
     assertThat(target.state()).isInstanceOf(TargetState.Available.class);
     assertThat(cluster.image(target).status()).isEqualTo(Image.Status.AVAILABLE);
     assertThat(cluster.snapshot(target).status()).isEqualTo(Snapshot.Status.AVAILABLE);
-    assertThat(cluster.job(job).state()).isEqualTo(CopyJob.State.SUCCEEDED);
+    assertThat(cluster.job(job).state()).isEqualTo(JobState.SUCCEEDED);
     assertThat(cluster.state.all(CopyTask.class, CopyTask.KIND)).isEmpty();
   }
 
@@ -141,7 +141,7 @@ class LifecycleTest {
 
       TargetCopy target = cluster.target(job, SOUTH);
       assertThat(target.state()).isInstanceOf(TargetState.Cancelled.class);
-      assertThat(cluster.job(job).state()).isEqualTo(CopyJob.State.CANCELLED);
+      assertThat(cluster.job(job).state()).isEqualTo(JobState.CANCELLED);
       assertThat(cluster.state.find(Image.KIND + target.imageId().orElseThrow())).isEmpty();
       cluster.perform(late);
       assertThat(cluster.again(target).state()).isInstanceOf(TargetState.Cancelled.class);
@@ -184,10 +184,10 @@ class LifecycleTest {
     assertThat(after.imageId()).isEqualTo(before.imageId());
     assertThat(after.snapshots()).doesNotContainAnyElementsOf(before.snapshots());
     assertThat(cluster.image(after).snapshots()).isEqualTo(after.snapshots());
-    assertThat(cluster.job(after.jobId()).state()).isEqualTo(CopyJob.State.RUNNING);
+    assertThat(cluster.job(after.jobId()).state()).isEqualTo(JobState.RUNNING);
     cluster.work();
     assertThat(cluster.image(after).status()).isEqualTo(Image.Status.AVAILABLE);
-    assertThat(cluster.job(after.jobId()).state()).isEqualTo(CopyJob.State.SUCCEEDED);
+    assertThat(cluster.job(after.jobId()).state()).isEqualTo(JobState.SUCCEEDED);
   }
 
   @Test
@@ -241,7 +241,7 @@ class LifecycleTest {
     cluster.refusal(ACME, new Command.ControlJob(job, Optional.empty(), Action.RETRY));
 
     assertThat(cluster.target(job, SOUTH).round()).isEqualTo(1);
-    assertThat(cluster.job(job).state()).isEqualTo(CopyJob.State.FAILED);
+    assertThat(cluster.job(job).state()).isEqualTo(JobState.FAILED);
   }
 
   @Test
@@ -271,10 +271,10 @@ class LifecycleTest {
 
     cluster.work();
 
-    assertThat(cluster.job(job).state()).isEqualTo(CopyJob.State.PARTIALLY_SUCCEEDED);
+    assertThat(cluster.job(job).state()).isEqualTo(JobState.PARTIALLY_SUCCEEDED);
     cluster.command(ACME, new Command.ControlJob(job, Optional.of(SOUTH), Action.RETRY));
     cluster.work();
-    assertThat(cluster.job(job).state()).isEqualTo(CopyJob.State.SUCCEEDED);
+    assertThat(cluster.job(job).state()).isEqualTo(JobState.SUCCEEDED);
   }
 
   @Test

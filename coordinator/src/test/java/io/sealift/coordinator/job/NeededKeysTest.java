@@ -4,6 +4,8 @@ import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
+import io.sealift.api.KeyRingCondition;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.key.KeyDirectives;
@@ -11,7 +13,6 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyRingRecord;
-import io.sealift.coordinator.state.KeyRingRecord.Condition;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.coordinator.state.RegionKey;
@@ -55,7 +56,7 @@ class NeededKeysTest {
   @BeforeEach
   void anImageThatOnlyTheStoreHas() {
     new Changes(cluster.state, cluster.now)
-        .put(new Account(ROOT, Account.Role.ADMINISTRATOR, List.of(), cluster.now));
+        .put(new Account(ROOT, AccountRole.ADMINISTRATOR, List.of(), cluster.now));
     cluster.agents(NORTH, 4, 4);
     ringHas(List.of());
     key = cluster.key(ACME, NORTH);
@@ -136,13 +137,13 @@ class NeededKeysTest {
     rebuildMeets(key, 2);
     ringHas(List.of());
 
-    assertThat(ring().condition()).isEqualTo(Condition.OUTDATED);
+    assertThat(ring().condition()).isEqualTo(KeyRingCondition.OUTDATED);
     assertThat(refusedRotation()).contains("is outdated");
     assertThat(agentsMayRotate()).isFalse();
 
     newestRingHas(key);
 
-    assertThat(ring().condition()).isEqualTo(Condition.IN_ORDER);
+    assertThat(ring().condition()).isEqualTo(KeyRingCondition.IN_ORDER);
     assertThat(agentsMayRotate()).isTrue();
     assertThat(cluster.state.image(newer.imageId())).isPresent();
   }
@@ -150,11 +151,11 @@ class NeededKeysTest {
   @Test
   void theImagesOfAnUnknownKeyComeBackWithTheNewestRing() {
     rebuildMeets(UNKNOWN, 1);
-    assertThat(ring().condition()).isEqualTo(Condition.OUTDATED);
+    assertThat(ring().condition()).isEqualTo(KeyRingCondition.OUTDATED);
 
     newestRingHas(UNKNOWN);
 
-    assertThat(ring().condition()).isEqualTo(Condition.IN_ORDER);
+    assertThat(ring().condition()).isEqualTo(KeyRingCondition.IN_ORDER);
     assertThat(cluster.state.image(newer.imageId())).isPresent();
   }
 
@@ -165,12 +166,12 @@ class NeededKeysTest {
         .singleElement()
         .asString()
         .startsWith("version 3 of key %s would be lost".formatted(key));
-    assertThat(ring().condition()).isEqualTo(Condition.OUTDATED);
+    assertThat(ring().condition()).isEqualTo(KeyRingCondition.OUTDATED);
 
     accept(Effect.ADD);
     rebuildMeets(key, 3);
 
-    assertThat(ring().condition()).isEqualTo(Condition.IN_ORDER);
+    assertThat(ring().condition()).isEqualTo(KeyRingCondition.IN_ORDER);
     assertThat(cluster.key(key).orElseThrow().lostVersions()).containsExactly(2, 3);
     assertThat(cluster.state.image(older.imageId())).contains(older);
     assertThat(stores.has(newer)).isTrue();
@@ -182,14 +183,14 @@ class NeededKeysTest {
     accept(Effect.ADD);
     rebuildMeets(UNKNOWN, 1);
 
-    assertThat(ring().condition()).isEqualTo(Condition.IN_ORDER);
+    assertThat(ring().condition()).isEqualTo(KeyRingCondition.IN_ORDER);
     assertThat(cluster.state.image(older.imageId())).contains(older);
   }
 
   @Test
   void theRingOfAnUnknownStoreIsGivenUpOnlyOnce() {
     Changes changes = new Changes(cluster.state, cluster.now);
-    var missing = new KeyRingRecord.Problem(Condition.MISSING, TestStores.AGENT, "no ring");
+    var missing = new KeyRingRecord.Problem(KeyRingCondition.MISSING, TestStores.AGENT, "no ring");
     changes.put(new UnknownStore(NORTH));
     changes.put(
         new KeyRingRecord(
@@ -199,7 +200,7 @@ class NeededKeysTest {
 
     for (int rebuild = 0; rebuild < 2; rebuild++) {
       rebuildMeets(UNKNOWN, 1);
-      assertThat(ring().condition()).isEqualTo(Condition.IN_ORDER);
+      assertThat(ring().condition()).isEqualTo(KeyRingCondition.IN_ORDER);
     }
     assertThat(ring().storeKeys().gone()).contains(UNKNOWN);
     assertThat(stores.has(newer)).isTrue();
@@ -210,14 +211,14 @@ class NeededKeysTest {
     rebuildMeets(UNKNOWN, 1);
     ringHas(List.of(), UNKNOWN);
 
-    assertThat(ring().condition()).isEqualTo(Condition.IN_ORDER);
+    assertThat(ring().condition()).isEqualTo(KeyRingCondition.IN_ORDER);
   }
 
   @Test
   void aVersionThatNoKeyCanHaveIsOnlyDamage() {
     rebuildMeets(key, KeyRotation.MAX_VERSIONS + 1);
 
-    assertThat(ring().condition()).isEqualTo(Condition.IN_ORDER);
+    assertThat(ring().condition()).isEqualTo(KeyRingCondition.IN_ORDER);
   }
 
   @Test
@@ -243,7 +244,7 @@ class NeededKeysTest {
             true);
     stores.replaceJournal(Map.of());
     new Changes(cluster.state, cluster.now)
-        .put(new Account(ROOT, Account.Role.ADMINISTRATOR, List.of(), cluster.now));
+        .put(new Account(ROOT, AccountRole.ADMINISTRATOR, List.of(), cluster.now));
     cluster.agents(NORTH, 4, 4);
     cluster.report(start);
     cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.TELL));

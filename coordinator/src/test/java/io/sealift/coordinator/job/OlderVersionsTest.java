@@ -5,8 +5,8 @@ import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.ImportRequest;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;

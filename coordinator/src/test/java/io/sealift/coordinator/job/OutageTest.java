@@ -16,7 +16,6 @@ import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.view.JobReader;
-import io.sealift.coordinator.view.TargetJson;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.CopyJobId;
@@ -241,7 +240,7 @@ class OutageTest {
     return new JobReader(progress, agents, Duration.ZERO)
         .job(cluster.state, ACME, target.jobId(), cluster.now)
         .flatMap(job -> job.targets().get(0).waitingReason())
-        .map(TargetJson.FailureJson::code);
+        .map(reason -> FailureCode.valueOf(reason.code().text()));
   }
 
   @Test

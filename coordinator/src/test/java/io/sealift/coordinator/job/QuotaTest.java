@@ -7,12 +7,13 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
+import io.sealift.api.JobState;
 import io.sealift.api.Refusal;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.job.version.Replicator;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
@@ -35,9 +36,8 @@ class QuotaTest {
   private final TestCluster cluster = withAccounts(new TestCluster());
 
   private static TestCluster withAccounts(TestCluster cluster) {
-    cluster.state.apply(
-        Account.KIND + ROOT, TestAccounts.account(ROOT, Account.Role.ADMINISTRATOR));
-    cluster.state.apply(Account.KIND + ACME, TestAccounts.account(ACME, Account.Role.OPERATOR));
+    cluster.state.apply(Account.KIND + ROOT, TestAccounts.account(ROOT, AccountRole.ADMINISTRATOR));
+    cluster.state.apply(Account.KIND + ACME, TestAccounts.account(ACME, AccountRole.OPERATOR));
     return cluster;
   }
 
@@ -111,7 +111,7 @@ class QuotaTest {
     cluster.done(ROOT, quota(SOUTH, used(NORTH)));
     cluster.control(job, Command.Action.RETRY);
     cluster.work();
-    assertThat(cluster.job(job).state()).isEqualTo(CopyJob.State.SUCCEEDED);
+    assertThat(cluster.job(job).state()).isEqualTo(JobState.SUCCEEDED);
   }
 
   @Test
@@ -173,7 +173,7 @@ class QuotaTest {
         .startsWith("NOT_FOUND");
 
     cluster.done(ROOT, cancel);
-    assertThat(cluster.job(job).state()).isEqualTo(CopyJob.State.CANCELLED);
+    assertThat(cluster.job(job).state()).isEqualTo(JobState.CANCELLED);
     assertThat(used(NORTH)).isZero();
   }
 }

@@ -9,6 +9,7 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.Command;
@@ -44,7 +45,7 @@ class RebuildTest {
 
   private final TestCluster cluster = new TestCluster();
   private final TestStores stores = new TestStores(cluster);
-  private final Account root = TestAccounts.account(ROOT, Account.Role.ADMINISTRATOR);
+  private final Account root = TestAccounts.account(ROOT, AccountRole.ADMINISTRATOR);
 
   @BeforeEach
   void start() {

@@ -20,7 +20,7 @@ import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TestRegions;
-import io.sealift.coordinator.view.RestoreJson;
+import io.sealift.coordinator.view.RestoreReader;
 import io.sealift.copy.KeyRingId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.AgentMessage;
@@ -127,7 +127,7 @@ class RegionsTest {
     web.down.add(EAST);
     web.stores.backUp();
     web.stores.restore();
-    assertThat(RestoreJson.of(cluster.state).suspendedRegions()).containsExactly(EAST);
+    assertThat(RestoreReader.read(cluster.state).suspendedRegions()).containsExactly(EAST);
 
     assertThat(web.administer(new Command.ConfirmRestore(List.of("region:east")))).isEmpty();
 

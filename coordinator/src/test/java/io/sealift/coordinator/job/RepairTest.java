@@ -7,17 +7,18 @@ import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static io.sealift.coordinator.job.TestCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
+import io.sealift.api.JobState;
+import io.sealift.api.OperationState;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.lifecycle.SnapshotHealth;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
@@ -139,7 +140,7 @@ class RepairTest {
     Image middle = world.copy(image, SOUTH);
     world.copy(middle, WEST);
     delete(middle);
-    put(new Account(ACME, Account.Role.OPERATOR, List.of(), cluster.now));
+    put(new Account(ACME, AccountRole.OPERATOR, List.of(), cluster.now));
 
     world.damage(image);
 
@@ -158,7 +159,7 @@ class RepairTest {
     put(
         new Account(
             BOLD,
-            Account.Role.OPERATOR,
+            AccountRole.OPERATOR,
             List.of(new Account.StoredAccessKey("k", "sealed", true)),
             cluster.now));
     cluster.done(
@@ -170,7 +171,7 @@ class RepairTest {
         cluster.accepted(
             BOLD, new Command.SubmitCopy(TestCluster.copy("t", image, TestCluster.to(NORTH))));
     cluster.work();
-    assertThat(cluster.job(job).state()).isEqualTo(CopyJob.State.SUCCEEDED);
+    assertThat(cluster.job(job).state()).isEqualTo(JobState.SUCCEEDED);
 
     world.damage(image);
 
@@ -262,7 +263,7 @@ class RepairTest {
 
     delete(image);
 
-    assertThat(cluster.job(job).state()).isEqualTo(CopyJob.State.CANCELLED);
+    assertThat(cluster.job(job).state()).isEqualTo(JobState.CANCELLED);
     assertThat(cluster.state.snapshots().in(NORTH)).isEmpty();
     assertThat(cluster.state.all(Repair.class, Repair.KIND)).isEmpty();
   }
@@ -279,7 +280,7 @@ class RepairTest {
 
     CopyJobId other = cluster.accepted(ACME, repair(Optional.of(WEST)));
 
-    assertThat(cluster.job(running.head().jobId()).state()).isEqualTo(CopyJob.State.CANCELLED);
+    assertThat(cluster.job(running.head().jobId()).state()).isEqualTo(JobState.CANCELLED);
     assertThat(cluster.job(other).sourceRegion()).contains(WEST);
     assertRepaired();
   }
@@ -303,12 +304,12 @@ class RepairTest {
     cluster.tasks.clear();
     world.damage(image);
     assertRepaired();
-    assertThat(cluster.job(copy.jobId()).state()).isEqualTo(CopyJob.State.FAILED);
+    assertThat(cluster.job(copy.jobId()).state()).isEqualTo(JobState.FAILED);
 
     cluster.control(copy.jobId(), Command.Action.RETRY);
     cluster.work();
 
-    assertThat(cluster.job(copy.jobId()).state()).isEqualTo(CopyJob.State.SUCCEEDED);
+    assertThat(cluster.job(copy.jobId()).state()).isEqualTo(JobState.SUCCEEDED);
   }
 
   @Test
@@ -332,11 +333,11 @@ class RepairTest {
     CopyJobId waiting = cluster.accepted(ACME, new Command.VerifyImage(image.imageId()));
     cluster.work();
     assertThat(world.now(image).snapshots()).doesNotContain(disk);
-    assertThat(cluster.operation(waiting).state()).isEqualTo(Operation.State.RUNNING);
+    assertThat(cluster.operation(waiting).state()).isEqualTo(OperationState.RUNNING);
 
     cluster.perform(slow);
     cluster.work();
 
-    assertThat(cluster.operation(waiting).state()).isEqualTo(Operation.State.SUCCEEDED);
+    assertThat(cluster.operation(waiting).state()).isEqualTo(OperationState.SUCCEEDED);
   }
 }

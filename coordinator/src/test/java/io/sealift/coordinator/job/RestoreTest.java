@@ -9,13 +9,14 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
+import io.sealift.api.JobState;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.StackCommand;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
@@ -55,7 +56,7 @@ class RestoreTest {
       Account account =
           new Account(
               id,
-              Account.Role.OPERATOR,
+              AccountRole.OPERATOR,
               List.of(new Account.StoredAccessKey("ak-" + id, "sealed", true)),
               cluster.now);
       cluster.state.apply(account.key(), account);
@@ -104,7 +105,7 @@ class RestoreTest {
     restoreAndCompare();
 
     assertThat(cluster.image(target)).isEqualTo(moved);
-    assertThat(cluster.job(target.jobId()).state()).isEqualTo(CopyJob.State.SUCCEEDED);
+    assertThat(cluster.job(target.jobId()).state()).isEqualTo(JobState.SUCCEEDED);
     assertThat(stores.has(moved)).isTrue();
     assertThat(status(source)).isEqualTo(Image.Status.LOST);
   }
@@ -204,7 +205,7 @@ class RestoreTest {
     cluster.fail(segment, FailureCode.SOURCE_GONE);
     stores.work();
 
-    Account root = TestAccounts.account(new AccountId("root"), Account.Role.ADMINISTRATOR);
+    Account root = TestAccounts.account(new AccountId("root"), AccountRole.ADMINISTRATOR);
     cluster.state.apply(root.key(), root);
     cluster.accepted(
         new AccountId("root"), new Command.RebuildRegion(SOUTH.value(), Operation.Effect.ADD));
@@ -249,7 +250,7 @@ class RestoreTest {
     agents(SOUTH);
     stores.work();
 
-    assertThat(cluster.job(job).state()).isEqualTo(CopyJob.State.SUCCEEDED);
+    assertThat(cluster.job(job).state()).isEqualTo(JobState.SUCCEEDED);
   }
 
   @Test

@@ -7,6 +7,7 @@ import static io.sealift.coordinator.job.TestCluster.WEST;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.JobJson;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.FamilyCommand.VersionAction;
 import io.sealift.coordinator.job.batch.Changes;
@@ -19,7 +20,6 @@ import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Version;
-import io.sealift.coordinator.view.JobJson;
 import io.sealift.coordinator.view.JobReader;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;

@@ -5,6 +5,7 @@ import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CopyTask;
@@ -43,7 +44,7 @@ class ScrubTest {
   private final TestDamage world = new TestDamage(cluster);
 
   ScrubTest() {
-    put(new Account(ROOT, Account.Role.ADMINISTRATOR, List.of(), cluster.now));
+    put(new Account(ROOT, AccountRole.ADMINISTRATOR, List.of(), cluster.now));
   }
 
   private void put(Entity entity) {

@@ -8,6 +8,7 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
 import io.sealift.coordinator.command.CatalogCommand.ChangeTags;
 import io.sealift.coordinator.command.CatalogCommand.Removed;
 import io.sealift.coordinator.command.CatalogCommand.Resource;
@@ -32,7 +33,7 @@ class SharedCopyTest {
   @BeforeEach
   void share() {
     cluster.agents(NORTH, 4, 4);
-    Account bold = TestAccounts.account(BOLD, Account.Role.OPERATOR);
+    Account bold = TestAccounts.account(BOLD, AccountRole.OPERATOR);
     cluster.state.apply(bold.key(), bold);
     cluster.done(
         ACME,

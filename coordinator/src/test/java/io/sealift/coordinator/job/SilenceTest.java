@@ -7,10 +7,10 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.OperationState;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.CopyTask;
-import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
@@ -62,7 +62,7 @@ class SilenceTest {
     assertThat(cluster.tasks).isEmpty();
     assertThat(task(task).failures()).isZero();
     cluster.perform(task);
-    assertThat(cluster.operation(verification).state()).isEqualTo(Operation.State.SUCCEEDED);
+    assertThat(cluster.operation(verification).state()).isEqualTo(OperationState.SUCCEEDED);
   }
 
   @Test
@@ -171,7 +171,7 @@ class SilenceTest {
       cluster.fail(task, FailureCode.STORE_FAILED);
       cluster.pass(Duration.ofSeconds(16));
     }
-    assertThat(cluster.operation(verification).state()).isEqualTo(Operation.State.RUNNING);
+    assertThat(cluster.operation(verification).state()).isEqualTo(OperationState.RUNNING);
 
     for (int more = 1; more <= 4; more++) {
       TaskMessage task = cluster.take(TaskMessage.VerifySnapshots.class);
@@ -180,7 +180,7 @@ class SilenceTest {
       cluster.pass(Duration.ofSeconds(16));
     }
 
-    assertThat(cluster.operation(verification).state()).isEqualTo(Operation.State.FAILED);
+    assertThat(cluster.operation(verification).state()).isEqualTo(OperationState.FAILED);
   }
 
   @Test

@@ -8,6 +8,8 @@ import static io.sealift.coordinator.job.TestCluster.WEST;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
+import io.sealift.api.JobState;
 import io.sealift.coordinator.alibaba.rpc.DocumentedErrors;
 import io.sealift.coordinator.alibaba.rpc.Product;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
@@ -25,7 +27,6 @@ import io.sealift.coordinator.job.EcsCommands.ServiceError;
 import io.sealift.coordinator.job.batch.EngineTime;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.Account.Role;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
@@ -108,7 +109,7 @@ class StackTest {
     agents();
     Stack stack = created(request("everywhere", to(SOUTH), to(WEST)));
     cluster.work();
-    assertThat(cluster.job(stack.jobId()).state()).isEqualTo(CopyJob.State.SUCCEEDED);
+    assertThat(cluster.job(stack.jobId()).state()).isEqualTo(JobState.SUCCEEDED);
     Image image = cluster.image(cluster.target(stack.jobId(), SOUTH));
     cluster.pass(Duration.ofDays(31));
     assertThat(stack(stack.stackId())).contains(stack);
@@ -170,7 +171,7 @@ class StackTest {
 
     cluster.pass(Duration.ofHours(1));
 
-    assertThat(cluster.job(stack.jobId()).state()).isEqualTo(CopyJob.State.PARTIALLY_SUCCEEDED);
+    assertThat(cluster.job(stack.jobId()).state()).isEqualTo(JobState.PARTIALLY_SUCCEEDED);
     assertThat(stack(stack.stackId())).isPresent();
     cluster.done(ACME, new DeleteStack(NORTH.value(), stack.stackId(), Kept.ALL));
     assertThat(stack(stack.stackId()).map(Stack::isDeleted)).contains(true);
@@ -218,14 +219,14 @@ class StackTest {
 
     cluster.pass(Duration.ofMinutes(1));
 
-    assertThat(cluster.job(stack.jobId()).state()).isEqualTo(CopyJob.State.CANCELLED);
+    assertThat(cluster.job(stack.jobId()).state()).isEqualTo(JobState.CANCELLED);
     assertThat(cluster.state.all(Image.class, Image.KIND)).containsExactly(source);
     assertThat(stack(stack.stackId()).flatMap(Stack::rollback)).contains(Rollback.DONE);
   }
 
   @Test
   void aCopyThatOthersUseIsNotTakenBack() {
-    Account bold = TestAccounts.account(BOLD, Role.OPERATOR);
+    Account bold = TestAccounts.account(BOLD, AccountRole.OPERATOR);
     cluster.state.apply(bold.key(), bold);
     agents();
     Stack stack = created(request("everywhere", to(SOUTH), to(WEST)));
@@ -283,7 +284,7 @@ class StackTest {
 
     cluster.done(ACME, new DeleteStack(NORTH.value(), stack.stackId(), Kept.NONE));
 
-    assertThat(cluster.job(stack.jobId()).state()).isEqualTo(CopyJob.State.CANCELLED);
+    assertThat(cluster.job(stack.jobId()).state()).isEqualTo(JobState.CANCELLED);
     assertThat(cluster.state.all(Image.class, Image.KIND)).containsExactly(source);
     Stack another = created(request("everywhere", to(SOUTH)));
     cluster.work();
@@ -308,7 +309,7 @@ class StackTest {
 
     cluster.pass(Duration.ofMinutes(11));
 
-    assertThat(cluster.job(stack.jobId()).state()).isEqualTo(CopyJob.State.CANCELLED);
+    assertThat(cluster.job(stack.jobId()).state()).isEqualTo(JobState.CANCELLED);
     assertThat(stack(stack.stackId())).isPresent();
   }
 
@@ -348,10 +349,10 @@ class StackTest {
         ACME, new Command.ControlJob(stack.jobId(), Optional.empty(), Command.Action.RETRY));
     cluster.pass(Duration.ofMinutes(1));
 
-    assertThat(cluster.job(stack.jobId()).state()).isEqualTo(CopyJob.State.RUNNING);
+    assertThat(cluster.job(stack.jobId()).state()).isEqualTo(JobState.RUNNING);
     agents();
     cluster.work();
-    assertThat(cluster.job(stack.jobId()).state()).isEqualTo(CopyJob.State.SUCCEEDED);
+    assertThat(cluster.job(stack.jobId()).state()).isEqualTo(JobState.SUCCEEDED);
   }
 
   @Test

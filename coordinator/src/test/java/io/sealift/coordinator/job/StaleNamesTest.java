@@ -3,8 +3,8 @@ package io.sealift.coordinator.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.ImportRequest;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.TaskId;

@@ -6,6 +6,7 @@ import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
@@ -156,7 +157,7 @@ class StoreTest {
   }
 
   private void administrator() {
-    Account root = TestAccounts.account(ROOT, Account.Role.ADMINISTRATOR);
+    Account root = TestAccounts.account(ROOT, AccountRole.ADMINISTRATOR);
     cluster.state.apply(root.key(), root);
   }
 

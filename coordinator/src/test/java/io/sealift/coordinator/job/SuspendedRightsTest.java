@@ -7,6 +7,9 @@ import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static io.sealift.coordinator.job.TestCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
+import io.sealift.api.Open;
+import io.sealift.api.OperationJson;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
@@ -15,8 +18,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Suspended;
-import io.sealift.coordinator.view.OperationJson;
-import io.sealift.coordinator.view.RestoreJson;
+import io.sealift.coordinator.view.RestoreReader;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyId;
 import io.sealift.protocol.KeyDescription;
@@ -41,7 +43,7 @@ class SuspendedRightsTest {
       Account account =
           new Account(
               id,
-              Account.Role.OPERATOR,
+              AccountRole.OPERATOR,
               List.of(new Account.StoredAccessKey("ak-" + id, "sealed", true)),
               cluster.now);
       cluster.state.apply(account.key(), account);
@@ -80,7 +82,7 @@ class SuspendedRightsTest {
     assertThat(enabledKeys()).containsExactly("ak-acme", "ak-new", "ak-bold");
     assertThat(cluster.state.images().relation(BOLD, image)).isPresent();
     assertThat(Restore.of(cluster.state)).isEmpty();
-    assertThat(RestoreJson.of(cluster.state).regions()).as("the reports stay").hasSize(3);
+    assertThat(RestoreReader.read(cluster.state).regions()).as("the reports stay").hasSize(3);
   }
 
   @Test
@@ -91,11 +93,11 @@ class SuspendedRightsTest {
 
     stores.restore();
 
-    assertThat(RestoreJson.of(cluster.state).keyChanges())
+    assertThat(RestoreReader.read(cluster.state).keyChanges())
         .extracting(OperationJson::kind)
-        .containsExactly(OperationJson.Kind.KEY_DISABLE);
+        .containsExactly(Open.of(OperationJson.Kind.KEY_DISABLE));
     cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
-    assertThat(RestoreJson.of(cluster.state).keyChanges()).isEmpty();
+    assertThat(RestoreReader.read(cluster.state).keyChanges()).isEmpty();
   }
 
   @Test

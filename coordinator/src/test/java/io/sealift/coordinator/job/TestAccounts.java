@@ -1,7 +1,7 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.api.AccountRole;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.Account.Role;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.copy.AccountId;
 import java.time.Instant;
@@ -11,11 +11,11 @@ import java.util.Arrays;
 final class TestAccounts {
   private TestAccounts() {}
 
-  static Account account(AccountId id, Role role) {
+  static Account account(AccountId id, AccountRole role) {
     return account(id, role, "ak-" + id);
   }
 
-  static Account account(AccountId id, Role role, String... keys) {
+  static Account account(AccountId id, AccountRole role, String... keys) {
     return new Account(
         id,
         role,

@@ -2,11 +2,12 @@ package io.sealift.coordinator.job;
 
 import static java.util.Optional.empty;
 
+import io.sealift.api.ImportRequest;
 import io.sealift.api.Refusal;
+import io.sealift.api.TransferApi.UploadedDisk;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
-import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.job.batch.RefusedRequest;
@@ -312,8 +313,7 @@ final class TestCluster {
 
   static Command.CompleteImport complete(TargetCopy target, Integer... segments) {
     return new Command.CompleteImport(
-        target.jobId(),
-        List.of(new Command.UploadedDisk(target.snapshots().get(0), List.of(segments))));
+        target.jobId(), List.of(new UploadedDisk(target.snapshots().get(0), List.of(segments))));
   }
 
   static CopyTargetRequest to(RegionId region) {

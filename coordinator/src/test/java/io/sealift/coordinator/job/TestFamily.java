@@ -6,13 +6,15 @@ import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
+import io.sealift.api.ImportRequest;
 import io.sealift.api.Refusal;
+import io.sealift.api.TargetJson;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.command.FamilyCommand.VersionAction;
-import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.job.version.Replicator;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
@@ -27,7 +29,6 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.view.JobReader;
-import io.sealift.coordinator.view.TargetJson;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyId;
@@ -66,7 +67,7 @@ final class TestFamily {
     stores = new TestStores(cluster);
     versions = new FamilyVersions(cluster.state, WEB);
     for (AccountId id : List.of(ACME, BOLD)) {
-      Account account = TestAccounts.account(id, Account.Role.OPERATOR);
+      Account account = TestAccounts.account(id, AccountRole.OPERATOR);
       cluster.state.apply(account.key(), account);
     }
     work();
@@ -322,7 +323,7 @@ final class TestFamily {
       Account root =
           new Account(
               Account.FIRST_ADMINISTRATOR,
-              Account.Role.ADMINISTRATOR,
+              AccountRole.ADMINISTRATOR,
               List.of(new Account.StoredAccessKey("ak-root", "sealed", true)),
               cluster.now);
       cluster.state.apply(root.key(), root);

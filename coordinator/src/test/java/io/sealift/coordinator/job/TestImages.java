@@ -1,8 +1,8 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.api.ImportRequest;
 import io.sealift.coordinator.command.CatalogCommand.CreateSnapshot;
 import io.sealift.coordinator.command.CatalogCommand.CreateSnapshotRequest;
-import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.rules.DiskIds;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;

@@ -2,6 +2,7 @@ package io.sealift.coordinator.job;
 
 import static java.util.Optional.empty;
 
+import io.sealift.api.VersionApi.RuleTarget;
 import io.sealift.coordinator.command.FamilyCommand.Replicate;
 import io.sealift.copy.RegionId;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import java.util.stream.Stream;
 /** Builds the command that sets or changes a replication rule. */
 final class TestRule {
   private final String name;
-  private final List<Replicate.RuleTarget> targets = new ArrayList<>();
+  private final List<RuleTarget> targets = new ArrayList<>();
   private Optional<Boolean> all = empty();
   private Optional<List<String>> optional = empty();
   private Optional<Integer> keep = empty();
@@ -27,13 +28,12 @@ final class TestRule {
   /** Starts a rule for {@code web}. Without regions, it keeps those of the old rule. */
   static TestRule to(RegionId... regions) {
     TestRule rule = new TestRule("web");
-    Stream.of(regions)
-        .forEach(region -> rule.targets.add(new Replicate.RuleTarget(region.value(), empty())));
+    Stream.of(regions).forEach(region -> rule.targets.add(new RuleTarget(region.value(), empty())));
     return rule;
   }
 
   TestRule key(RegionId region, String key) {
-    targets.add(new Replicate.RuleTarget(region.value(), Optional.of(key)));
+    targets.add(new RuleTarget(region.value(), Optional.of(key)));
     return this;
   }
 

@@ -1,8 +1,9 @@
 package io.sealift.coordinator.job;
 
+import io.sealift.api.ImportRequest;
+import io.sealift.api.TransferApi.UploadedDisk;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.HealthCommand;
-import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.lifecycle.SnapshotHealth;
 import io.sealift.coordinator.job.region.RestoreMark;
@@ -178,9 +179,7 @@ final class TestStores {
         upload.account(),
         new Command.CompleteImport(
             upload.jobId(),
-            upload.snapshots().stream()
-                .map(id -> new Command.UploadedDisk(id, List.of(0)))
-                .toList()));
+            upload.snapshots().stream().map(id -> new UploadedDisk(id, List.of(0))).toList()));
   }
 
   Image imported(AccountId account) {

@@ -6,6 +6,8 @@ import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
+import io.sealift.api.RestoreJson;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.FamilyCommand.Replicate;
 import io.sealift.coordinator.command.FamilyCommand.VersionAction;
@@ -16,7 +18,7 @@ import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.UnreadSnapshots;
 import io.sealift.coordinator.state.Version;
-import io.sealift.coordinator.view.RestoreJson;
+import io.sealift.coordinator.view.RestoreReader;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyId;
@@ -148,7 +150,7 @@ class VersionRestoreTest {
   @Test
   void aRebuildBringsBackNamesNumbersAndLabelsAndAsksForAConfirmation() {
     importLabelled();
-    Account admin = TestAccounts.account(ADMIN, Account.Role.ADMINISTRATOR);
+    Account admin = TestAccounts.account(ADMIN, AccountRole.ADMINISTRATOR);
     web.stores.replaceJournal(
         Map.of(admin.key(), admin, Account.KIND + ACME, cluster.state.account(ACME).orElseThrow()));
     web.work();
@@ -202,13 +204,13 @@ class VersionRestoreTest {
     assertThat(Restore.isUnconfirmed(cluster.state)).as("keys are destroyed on time").isFalse();
     assertThat(web.availableIn(SOUTH)).containsExactly(1, 2);
     assertThat(web.latest()).isEqualTo(1);
-    RestoreJson shown = RestoreJson.of(cluster.state);
+    RestoreJson shown = RestoreReader.read(cluster.state);
     assertThat(shown.confirmed()).isFalse();
     assertThat(shown.restoredAt()).isPresent();
     assertThat(shown.rules()).extracting(RestoreJson.HeldRule::name).containsExactly("web");
 
     confirm();
     assertThat(web.latest()).isEqualTo(2);
-    assertThat(RestoreJson.of(cluster.state).confirmed()).isTrue();
+    assertThat(RestoreReader.read(cluster.state).confirmed()).isTrue();
   }
 }

@@ -8,12 +8,12 @@ import static io.sealift.coordinator.job.TestCluster.WEST;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.JobState;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CopyOption;
 import io.sealift.coordinator.command.FamilyCommand.VersionAction;
 import io.sealift.coordinator.rules.ImageReference;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageIndex.Relation;
 import io.sealift.coordinator.state.ImageIndex.Stage;
@@ -117,7 +117,7 @@ class VersionsTest {
     CopyJobId again =
         cluster.accepted(ACME, new Command.SubmitCopy(web.copy("web", TestCluster.to(SOUTH))));
 
-    assertThat(cluster.job(again).state()).isEqualTo(CopyJob.State.SUCCEEDED);
+    assertThat(cluster.job(again).state()).isEqualTo(JobState.SUCCEEDED);
     assertThat(cluster.target(again, SOUTH).imageId()).isEqualTo(first.imageId());
     assertThat(cluster.tasks).isEmpty();
   }

@@ -4,6 +4,8 @@ import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
+import io.sealift.api.OperationState;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.Command;
@@ -42,7 +44,7 @@ class WaitingOperationTest {
   }
 
   private TaskMessage.ReadManifests rebuild() {
-    Account administrator = TestAccounts.account(ACME, Account.Role.ADMINISTRATOR);
+    Account administrator = TestAccounts.account(ACME, AccountRole.ADMINISTRATOR);
     cluster.state.apply(administrator.key(), administrator);
     cluster.agents(NORTH, 4, 4);
     cluster.accepted(ACME, new Command.RebuildRegion(NORTH.value(), Operation.Effect.ADD));
@@ -70,7 +72,7 @@ class WaitingOperationTest {
         new ReportMessage.ManifestsRead(
             task.head(), cluster.attempt(), new AgentId("one"), Optional.empty()));
 
-    assertThat(cluster.operation(id).state()).isEqualTo(Operation.State.CANCELLED);
+    assertThat(cluster.operation(id).state()).isEqualTo(OperationState.CANCELLED);
     assertThat(cluster.state.image(image.imageId())).contains(image);
     assertThat(cluster.state.task(task.head().taskId())).isEmpty();
     assertThat(Rebuilding.mayDelete(cluster.state, NORTH)).isTrue();
@@ -103,7 +105,7 @@ class WaitingOperationTest {
     cluster.done(ACME, cancel);
     cluster.done(ACME, cancel);
 
-    assertThat(cluster.operation(id).state()).isEqualTo(Operation.State.CANCELLED);
+    assertThat(cluster.operation(id).state()).isEqualTo(OperationState.CANCELLED);
   }
 
   @Test
@@ -122,12 +124,12 @@ class WaitingOperationTest {
   @Test
   void anAdministratorCancelsTheOperationOfAnotherAccount() {
     CopyJobId id = verify(cluster.image(0));
-    Account administrator = TestAccounts.account(TestCluster.BOLD, Account.Role.ADMINISTRATOR);
+    Account administrator = TestAccounts.account(TestCluster.BOLD, AccountRole.ADMINISTRATOR);
     cluster.state.apply(administrator.key(), administrator);
 
     cluster.done(TestCluster.BOLD, new Command.CancelOperation(id));
 
-    assertThat(cluster.operation(id).state()).isEqualTo(Operation.State.CANCELLED);
+    assertThat(cluster.operation(id).state()).isEqualTo(OperationState.CANCELLED);
   }
 
   /** Its task may wait in Kafka for a day, and an agent runs a task without a directive. */
@@ -158,13 +160,13 @@ class WaitingOperationTest {
 
     cluster.work();
 
-    assertThat(cluster.operation(second).state()).isEqualTo(Operation.State.SUCCEEDED);
+    assertThat(cluster.operation(second).state()).isEqualTo(OperationState.SUCCEEDED);
   }
 
   @Test
   void theVerificationsOfAnAccountHaveALimitAndEndWithItsLastKey() {
-    Account account = TestAccounts.account(ACME, Account.Role.OPERATOR);
-    Account administrator = TestAccounts.account(TestCluster.BOLD, Account.Role.ADMINISTRATOR);
+    Account account = TestAccounts.account(ACME, AccountRole.OPERATOR);
+    Account administrator = TestAccounts.account(TestCluster.BOLD, AccountRole.ADMINISTRATOR);
     List.of(account, administrator).forEach(each -> cluster.state.apply(each.key(), each));
     Image image = cluster.image(0);
     IntStream.range(0, 50).mapToObj(i -> cluster.image(0)).toList().forEach(this::verify);

@@ -8,6 +8,8 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
+import io.sealift.api.OperationState;
 import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
 import io.sealift.coordinator.command.AccountCommand.KeyChange;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
@@ -19,11 +21,9 @@ import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.Account.Role;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Status;
-import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AccountId;
@@ -58,12 +58,12 @@ class WithdrawnRightsTest {
     cluster = begun;
     image = cluster.image(0, 1);
     cluster.agents(NORTH, 4, 4);
-    account(BOLD, Role.OPERATOR, "ak-bold", "ak-bold-2");
-    account(ROOT, Role.ADMINISTRATOR, "ak-root");
+    account(BOLD, AccountRole.OPERATOR, "ak-bold", "ak-bold-2");
+    account(ROOT, AccountRole.ADMINISTRATOR, "ak-root");
     shared(List.of(BOLD.value()), List.of());
   }
 
-  private void account(AccountId id, Role role, String... keys) {
+  private void account(AccountId id, AccountRole role, String... keys) {
     Account account = TestAccounts.account(id, role, keys);
     cluster.state.apply(account.key(), account);
   }
@@ -211,10 +211,10 @@ class WithdrawnRightsTest {
     CopyJobId verification = cluster.accepted(BOLD, new Command.VerifyImage(own.imageId()));
 
     change("ak-bold", KeyChange.DELETE);
-    assertThat(cluster.operation(verification).state()).isEqualTo(Operation.State.RUNNING);
+    assertThat(cluster.operation(verification).state()).isEqualTo(OperationState.RUNNING);
     change("ak-bold-2", KeyChange.DISABLE);
 
-    assertThat(cluster.operation(verification).state()).isEqualTo(Operation.State.CANCELLED);
+    assertThat(cluster.operation(verification).state()).isEqualTo(OperationState.CANCELLED);
     assertThat(cluster.last.directedJobs()).containsExactly(verification);
   }
 

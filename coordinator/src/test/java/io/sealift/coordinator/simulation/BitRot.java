@@ -2,6 +2,7 @@ package io.sealift.coordinator.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.JobState;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
@@ -163,7 +164,7 @@ final class BitRot {
     boolean isPaused =
         Repair.of(view, snapshot.snapshotId())
             .flatMap(repair -> view.job(repair.jobId()))
-            .filter(job -> job.state() == CopyJob.State.CANCELLED)
+            .filter(job -> job.state() == JobState.CANCELLED)
             .flatMap(CopyJob::finishedAt)
             .filter(scheduler.now().plus(LATER.minusDays(1))::isBefore)
             .isPresent();

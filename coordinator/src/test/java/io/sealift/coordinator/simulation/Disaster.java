@@ -2,6 +2,7 @@ package io.sealift.coordinator.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountRole;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
@@ -74,7 +75,7 @@ final class Disaster {
       Account account =
           new Account(
               id,
-              id.equals(ADMIN) ? Account.Role.ADMINISTRATOR : Account.Role.OPERATOR,
+              id.equals(ADMIN) ? AccountRole.ADMINISTRATOR : AccountRole.OPERATOR,
               IntStream.range(0, 4)
                   .mapToObj(i -> new Account.StoredAccessKey("ak-" + id + i, "sealed", true))
                   .toList(),

@@ -1,5 +1,7 @@
 package io.sealift.coordinator.simulation;
 
+import io.sealift.api.JobState;
+import io.sealift.api.OperationState;
 import io.sealift.api.Refusal;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.ClusterState;
@@ -216,7 +218,7 @@ final class ReferenceModel {
   private void checkJob(CopyJob job) {
     CopyJobId known = tokens.putIfAbsent(job.account() + "/" + job.requestToken(), job.jobId());
     require(known == null || known.equals(job.jobId()), "R1: two jobs of one token", job);
-    CopyJob.State wantedState =
+    JobState wantedState =
         TargetMoves.outcome(
             job.targets().stream()
                 .map(
@@ -321,7 +323,7 @@ final class ReferenceModel {
     view.all(CopyTask.class, CopyTask.KIND).forEach(task -> problems.add(task.toString()));
     view.all(Garbage.class, Garbage.KIND).forEach(garbage -> problems.add(garbage.toString()));
     all(Operation.class, Operation.KIND)
-        .filter(operation -> operation.state() == Operation.State.RUNNING)
+        .filter(operation -> operation.state() == OperationState.RUNNING)
         .forEach(operation -> problems.add(operation.toString()));
     commands.keySet().stream()
         .filter(id -> !outcomes.containsKey(id))

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.simulation;
 
+import io.sealift.api.JobState;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.engine.JobJournal;
@@ -137,7 +138,7 @@ final class SimulatedCoordinator {
             cluster.committed);
     List<CopyJobId> running =
         claimed.state().all(CopyJob.class, CopyJob.KIND).stream()
-            .filter(job -> job.state() == CopyJob.State.RUNNING)
+            .filter(job -> job.state() == JobState.RUNNING)
             .map(CopyJob::jobId)
             .toList();
     cluster.controls.addAll(

@@ -1,10 +1,11 @@
 package io.sealift.coordinator.simulation;
 
+import io.sealift.api.ImportRequest;
+import io.sealift.api.JobState;
 import io.sealift.coordinator.command.CatalogCommand.CreateImage;
 import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
-import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.rules.CreateImageRules;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
@@ -92,7 +93,7 @@ final class SimulatedCrowd {
         cluster
             .model
             .all(CopyJob.class, CopyJob.KIND)
-            .filter(job -> job.account().equals(CROWD) && job.state() == CopyJob.State.RUNNING)
+            .filter(job -> job.account().equals(CROWD) && job.state() == JobState.RUNNING)
             .forEach(
                 job ->
                     command(

@@ -1,11 +1,12 @@
 package io.sealift.coordinator.simulation;
 
+import io.sealift.api.ImportRequest;
+import io.sealift.api.TransferApi.UploadedDisk;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
-import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RegionKey;
@@ -335,11 +336,11 @@ final class SimulatedUsers {
     for (TargetCopy target : cluster.model.openImports()) {
       if (target.state() instanceof TargetState.Creating) {
         boolean complete = true;
-        List<Command.UploadedDisk> disks = new ArrayList<>();
+        List<UploadedDisk> disks = new ArrayList<>();
         for (var id : target.snapshots()) {
           Snapshot snapshot = cluster.model.snapshot(id);
           NavigableMap<Integer, String> plain = cluster.model.uploaded(snapshot, scheduler);
-          disks.add(new Command.UploadedDisk(id, List.copyOf(plain.keySet())));
+          disks.add(new UploadedDisk(id, List.copyOf(plain.keySet())));
           for (Integer segment : plain.keySet()) {
             if (!cluster.model.isSealed(id, segment)) {
               complete = false;

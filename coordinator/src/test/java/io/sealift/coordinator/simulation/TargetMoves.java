@@ -1,6 +1,6 @@
 package io.sealift.coordinator.simulation;
 
-import io.sealift.coordinator.state.CopyJob;
+import io.sealift.api.JobState;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.protocol.JobEventMessage;
@@ -46,19 +46,17 @@ final class TargetMoves {
   }
 
   /** Returns the state that a job with these targets must have. */
-  static CopyJob.State outcome(List<TargetState> targets) {
+  static JobState outcome(List<TargetState> targets) {
     long available = targets.stream().filter(TargetState.Available.class::isInstance).count();
     if (!targets.stream().allMatch(TargetState::isEnd)) {
-      return CopyJob.State.RUNNING;
+      return JobState.RUNNING;
     }
     if (available > 0) {
-      return available == targets.size()
-          ? CopyJob.State.SUCCEEDED
-          : CopyJob.State.PARTIALLY_SUCCEEDED;
+      return available == targets.size() ? JobState.SUCCEEDED : JobState.PARTIALLY_SUCCEEDED;
     }
     return targets.stream().anyMatch(TargetState.CreateFailed.class::isInstance)
-        ? CopyJob.State.FAILED
-        : CopyJob.State.CANCELLED;
+        ? JobState.FAILED
+        : JobState.CANCELLED;
   }
 
   static String name(TargetState state) {

@@ -1,13 +1,14 @@
 package io.sealift.coordinator.simulation;
 
+import io.sealift.api.ImportRequest;
+import io.sealift.api.JobState;
+import io.sealift.api.VersionApi.RuleTarget;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.command.FamilyCommand.Replicate;
 import io.sealift.coordinator.command.FamilyCommand.VersionAction;
-import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.RegionKey;
@@ -130,9 +131,9 @@ final class VersionUsers {
   }
 
   private void replicate(FamilyId id) {
-    List<Replicate.RuleTarget> targets =
+    List<RuleTarget> targets =
         someRegions(70).stream()
-            .map(region -> new Replicate.RuleTarget(region.value(), key(id.account(), region)))
+            .map(region -> new RuleTarget(region.value(), key(id.account(), region)))
             .toList();
     Optional<Integer> keep = maybe(80, scheduler.between(1, 3));
     cluster.command(
@@ -241,7 +242,7 @@ final class VersionUsers {
                           List.of(),
                           List.of("bold"))));
       copies(family)
-          .filter(copy -> is(copy, CopyJob.State.CANCELLED))
+          .filter(copy -> is(copy, JobState.CANCELLED))
           .forEach(copy -> control(family, copy, Command.Action.RETRY));
       family.rule().ifPresent(rule -> shortenWaits(family, rule));
     }
@@ -259,7 +260,7 @@ final class VersionUsers {
             .containsAll(target.snapshots());
   }
 
-  private boolean is(Version.Copy copy, CopyJob.State state) {
+  private boolean is(Version.Copy copy, JobState state) {
     return view.job(copy.jobId()).filter(job -> job.state() == state).isPresent();
   }
 
@@ -274,7 +275,7 @@ final class VersionUsers {
             .flatMap(version -> version.expiredAt().stream())
             .anyMatch(at -> at.isBefore(scheduler.now().plusSeconds(3_600 * 100 + 1)));
     if (hasOldExpiry
-        || copies(family).anyMatch(copy -> copy.tries() > 1 && is(copy, CopyJob.State.FAILED))) {
+        || copies(family).anyMatch(copy -> copy.tries() > 1 && is(copy, JobState.FAILED))) {
       cluster.setClocks(ahead);
       cluster.command(
           family.id().account(),

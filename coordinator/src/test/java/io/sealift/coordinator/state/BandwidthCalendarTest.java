@@ -3,6 +3,7 @@ package io.sealift.coordinator.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.sealift.api.BandwidthCalendar;
 import io.sealift.api.WeeklyHours;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.coordinator.command.RegionChange;
+import io.sealift.api.RegionChange;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.RegionId;

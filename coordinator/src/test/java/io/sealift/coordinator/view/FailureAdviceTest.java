@@ -2,7 +2,7 @@ package io.sealift.coordinator.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.state.CopyJob;
+import io.sealift.api.JobKind;
 import io.sealift.copy.FailureCode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -11,7 +11,6 @@ class FailureAdviceTest {
   @ParameterizedTest
   @EnumSource(FailureCode.class)
   void noRetryIsAdvisedThatWouldBeRefused(FailureCode code) {
-    assertThat(FailureAdvice.of(code, CopyJob.Kind.SNAPSHOT_COPY))
-        .doesNotContainIgnoringCase("retry");
+    assertThat(FailureAdvice.of(code, JobKind.SNAPSHOT_COPY)).doesNotContainIgnoringCase("retry");
   }
 }

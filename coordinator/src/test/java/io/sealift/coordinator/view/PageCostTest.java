@@ -4,6 +4,8 @@ import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.ClusterState;
@@ -66,8 +68,8 @@ class PageCostTest {
         new CopyJob(
             job,
             ALICE,
-            CopyJob.Kind.IMPORT,
-            runs ? CopyJob.State.RUNNING : CopyJob.State.FAILED,
+            JobKind.IMPORT,
+            runs ? JobState.RUNNING : JobState.FAILED,
             new RequestToken("t-" + number),
             empty(),
             empty(),

@@ -2,6 +2,8 @@ package io.sealift.coordinator.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.FamilyId;
@@ -165,8 +167,8 @@ class PastCopiesTest {
         new CopyJob(
             target.jobId(),
             target.account(),
-            CopyJob.Kind.COPY,
-            CopyJob.State.SUCCEEDED,
+            JobKind.COPY,
+            JobState.SUCCEEDED,
             new RequestToken("t-" + jobs),
             Optional.of(new RegionId(source)),
             Optional.empty(),

@@ -2,6 +2,8 @@ package io.sealift.coordinator.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.TargetCopy;
@@ -75,8 +77,8 @@ final class QueuePlacesTest {
         new CopyJob(
             id,
             new AccountId("alice"),
-            CopyJob.Kind.COPY,
-            CopyJob.State.RUNNING,
+            JobKind.COPY,
+            JobState.RUNNING,
             new RequestToken("t" + number),
             Optional.empty(),
             Optional.empty(),

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
@@ -39,7 +39,7 @@ public final class AccessKeyRotate extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     String keys = "/v1/accounts/%s/keys".formatted(PathSteps.require("ACCOUNT", accountId));
     String old = keys + "/" + PathSteps.require("KEY", accessKeyId);
@@ -49,7 +49,7 @@ public final class AccessKeyRotate extends ClientCommand {
   }
 
   /** The request for a key with the same scope and description. */
-  private ObjectNode successor(RestClient client)
+  private ObjectNode successor(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     ObjectNode old =
         AccountList.keys(AccountList.accounts(client, Optional.of(accountId))).stream()

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
-import io.sealift.client.RestClient;
 import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
@@ -44,7 +44,7 @@ public final class AccountCreate extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException {
     ObjectNode body =
         StrictJson.mapper().createObjectNode().put("accountId", accountId).put("role", role.name());

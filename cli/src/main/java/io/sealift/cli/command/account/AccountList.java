@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -37,7 +37,7 @@ public final class AccountList extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     List<JsonNode> accounts = accounts(client, Optional.ofNullable(accountId));
     ObjectNode result = StrictJson.mapper().createObjectNode();
@@ -83,7 +83,7 @@ public final class AccountList extends ClientCommand {
     return Duration.between(at, now).toHours() < 1 ? "last hour" : Amounts.age(at, now);
   }
 
-  static List<JsonNode> accounts(RestClient client, Optional<String> accountId)
+  static List<JsonNode> accounts(ApiClient client, Optional<String> accountId)
       throws IOException, InterruptedException, CommandFailure {
     List<JsonNode> accounts =
         client

@@ -1,13 +1,15 @@
 package io.sealift.cli.command.account;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.AccountApi;
+import io.sealift.api.AccountApi.NewResourceGroup;
+import io.sealift.api.AccountApi.ResourceGroupCreated;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -23,13 +25,12 @@ public final class ResourceGroupCreate extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException {
-    JsonNode made =
-        client.post(
-            "/v1/resource-groups", StrictJson.mapper().createObjectNode().put("name", name));
+    ResourceGroupCreated made =
+        client.call(AccountApi.CREATE_RESOURCE_GROUP, new NewResourceGroup(name, Optional.empty()));
     printout.result(made);
-    printout.line(made.path("resourceGroupId").asText());
+    printout.line(made.resourceGroupId());
     return ExitCode.DONE;
   }
 }

@@ -3,7 +3,7 @@ package io.sealift.cli.command.account;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
@@ -23,7 +23,7 @@ public final class ResourceGroupDelete extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     String path = "/v1/resource-groups/" + PathSteps.require("GROUP", groupId);
     printout.result(client.delete(path, Map.of()));

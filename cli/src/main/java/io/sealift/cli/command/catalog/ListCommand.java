@@ -7,7 +7,7 @@ import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
@@ -37,7 +37,7 @@ public final class ListCommand extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     Map<String, String> query = new TreeMap<>();
     for (Listing.Filter filter : listing.filters()) {
@@ -71,7 +71,7 @@ public final class ListCommand extends ClientCommand {
   }
 
   /** The archive answers with short pages, also if the limit is higher. */
-  private void addFurtherPages(RestClient client, Map<String, String> query, ObjectNode answer)
+  private void addFurtherPages(ApiClient client, Map<String, String> query, ObjectNode answer)
       throws IOException, InterruptedException {
     int total = answer.path("total").asInt();
     int wanted =

@@ -6,7 +6,7 @@ import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Details;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
@@ -29,7 +29,7 @@ public final class ShowCommand extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     JsonNode found = object.find(client, kind);
     printout.result(found);

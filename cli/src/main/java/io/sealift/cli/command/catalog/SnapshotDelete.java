@@ -4,7 +4,7 @@ import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
@@ -24,7 +24,7 @@ public final class SnapshotDelete extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     String id = object.idToDelete(client, ObjectFinder.Kind.SNAPSHOT);
     printout.result(client.delete("/v1/snapshots/" + id, Map.of()));

@@ -9,7 +9,7 @@ import io.sealift.cli.command.FollowingCommand;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.StartedCopy;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -43,9 +43,9 @@ public final class CopyCommand extends FollowingCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    RestClient starting = wait ? client.withTimeout(JobWatcher.START_TIMEOUT) : client;
+    ApiClient starting = wait ? client.withTimeout(JobWatcher.START_TIMEOUT) : client;
     JsonNode original = source.find(starting, kind);
     noteVersion(original);
     ObjectNode request = copy.request(starting, kind, original);

@@ -11,7 +11,7 @@ import io.sealift.cli.argument.Priority;
 import io.sealift.cli.argument.RegionAndKey;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.argument.TransferOption;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
@@ -103,7 +103,7 @@ public final class CopyOptions {
   }
 
   /** The request to copy this image or snapshot. */
-  ObjectNode request(RestClient client, ObjectFinder.Kind kind, JsonNode source)
+  ObjectNode request(ApiClient client, ObjectFinder.Kind kind, JsonNode source)
       throws IOException, InterruptedException, CommandFailure {
     ObjectNode request = StrictJson.mapper().createObjectNode();
     request.put("requestToken", requestToken == null ? "cli-" + UUID.randomUUID() : requestToken);
@@ -127,7 +127,7 @@ public final class CopyOptions {
   }
 
   /** The values of {@code --to}. {@code all} means every region but the source's. */
-  private List<String> targets(RestClient client, String source)
+  private List<String> targets(ApiClient client, String source)
       throws IOException, InterruptedException, CommandFailure {
     Optional<String> all = RegionAndKey.allIn(targets);
     return all.isEmpty()
@@ -138,7 +138,7 @@ public final class CopyOptions {
             Regions.all(client).stream().filter(region -> !region.equals(source)).toList());
   }
 
-  private ObjectNode target(RestClient client, ObjectFinder.Kind kind, String text)
+  private ObjectNode target(ApiClient client, ObjectFinder.Kind kind, String text)
       throws IOException, InterruptedException, CommandFailure {
     RegionAndKey to = RegionAndKey.parse(text);
     String region = to.region();

@@ -9,8 +9,8 @@ import io.sealift.cli.argument.TransferOption;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
-import io.sealift.client.RestClient;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.client.disk.OutputDevice;
 import io.sealift.client.report.Amounts;
@@ -72,7 +72,7 @@ public final class ImageExport extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     if (disk != null && disk < 0) {
       throw new CommandFailure(ExitCode.USAGE, "--disk: must be 0 or more");
@@ -85,7 +85,7 @@ public final class ImageExport extends ClientCommand {
     }
   }
 
-  private void export(RestClient client, Printout printout, ExportOutput.Kind kind)
+  private void export(ApiClient client, Printout printout, ExportOutput.Kind kind)
       throws IOException, InterruptedException, CommandFailure {
     boolean isStream = kind == ExportOutput.Kind.STREAM;
     if (isStream && printout.asJson()) {
@@ -125,9 +125,9 @@ public final class ImageExport extends ClientCommand {
     }
   }
 
-  private DiskDownload.Route route(RestClient client, JsonNode found, int connectionCount)
+  private DiskDownload.Route route(ApiClient client, JsonNode found, int connectionCount)
       throws IOException, InterruptedException, CommandFailure {
-    RestClient withLongTimeout = client.withTimeout(JobWatcher.TIMEOUT);
+    ApiClient withLongTimeout = client.withTimeout(JobWatcher.TIMEOUT);
     ObjectNode empty = StrictJson.mapper().createObjectNode();
     String path = "/v1/images/%s/download".formatted(found.path("imageId").asText());
     TransferOffer.Source offers =

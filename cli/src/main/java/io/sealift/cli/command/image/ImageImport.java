@@ -7,8 +7,8 @@ import io.sealift.cli.command.FollowingCommand;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
-import io.sealift.client.RestClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.disk.LocalDisk;
 import io.sealift.client.disk.LocalFileException;
@@ -95,7 +95,7 @@ public final class ImageImport extends FollowingCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     FileArgument given = FileArgument.parse(argument, "FILE");
     files.check(given);
@@ -106,7 +106,7 @@ public final class ImageImport extends FollowingCommand {
     }
   }
 
-  private ExitCode run(RestClient client, Printout printout, FileArgument given, ImportInput origin)
+  private ExitCode run(ApiClient client, Printout printout, FileArgument given, ImportInput origin)
       throws IOException, InterruptedException, CommandFailure {
     file = origin.path();
     ObjectNode typed = options.typed(client, given);
@@ -148,7 +148,7 @@ public final class ImageImport extends FollowingCommand {
     }
   }
 
-  private ExitCode finish(RestClient client, Printout printout, ObjectNode result)
+  private ExitCode finish(ApiClient client, Printout printout, ObjectNode result)
       throws IOException, InterruptedException, CommandFailure {
     try {
       if (wait && !result.path("withdrawn").asBoolean()) {
@@ -161,7 +161,7 @@ public final class ImageImport extends FollowingCommand {
   }
 
   private ObjectNode importDisks(
-      RestClient client, Printout printout, InspectedFiles source, ObjectNode typed)
+      ApiClient client, Printout printout, InspectedFiles source, ObjectNode typed)
       throws IOException, InterruptedException, CommandFailure {
     ImportState state =
         requestToken == null
@@ -187,7 +187,7 @@ public final class ImageImport extends FollowingCommand {
   }
 
   private ObjectNode importIfNew(
-      RestClient client,
+      ApiClient client,
       Printout printout,
       InspectedFiles source,
       ObjectNode request,
@@ -231,7 +231,7 @@ public final class ImageImport extends FollowingCommand {
   }
 
   private ObjectNode upToDate(
-      RestClient client, Printout printout, ObjectNode request, NewestVersion.IsSame same)
+      ApiClient client, Printout printout, ObjectNode request, NewestVersion.IsSame same)
       throws IOException, InterruptedException, CommandFailure {
     UnchangedImport.Follower follower =
         started -> {
@@ -245,7 +245,7 @@ public final class ImageImport extends FollowingCommand {
             .finish(request, same));
   }
 
-  private void awaitRelease(RestClient client, ObjectNode result)
+  private void awaitRelease(ApiClient client, ObjectNode result)
       throws IOException, InterruptedException, CommandFailure {
     String name = result.path("family").asText();
     onEarlyEnd("the rule goes on; see: %s image list %s".formatted(spec().root().name(), name));
@@ -270,7 +270,7 @@ public final class ImageImport extends FollowingCommand {
 
   /** Uploads the disks of an accepted import, and returns the command's result. */
   private ObjectNode send(
-      RestClient client,
+      ApiClient client,
       Printout printout,
       InspectedFiles source,
       JsonNode accepted,
@@ -323,7 +323,7 @@ public final class ImageImport extends FollowingCommand {
   }
 
   private JsonNode start(
-      RestClient client, JsonNode request, ImportState state, Optional<Integer> after)
+      ApiClient client, JsonNode request, ImportState state, Optional<Integer> after)
       throws IOException, InterruptedException {
     ObjectNode body = request.<ObjectNode>deepCopy().put("requestToken", state.token());
     after.ifPresent(number -> body.put("afterVersion", number));

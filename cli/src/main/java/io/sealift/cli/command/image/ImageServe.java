@@ -6,8 +6,8 @@ import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
-import io.sealift.client.RestClient;
 import io.sealift.client.remote.RemoteImages;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -85,7 +85,7 @@ public final class ImageServe extends ClientCommand {
 
   @Override
   @SuppressWarnings("try") // The NBD server only has to run.
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     urls.check();
     if (socketGroup != null && socket == null) {
@@ -133,7 +133,7 @@ public final class ImageServe extends ClientCommand {
   }
 
   /** Refuses at once if the server could answer no request. */
-  private Optional<JsonNode> find(RestClient client, String where)
+  private Optional<JsonNode> find(ApiClient client, String where)
       throws IOException, InterruptedException, CommandFailure {
     if (name == null) {
       Regions.requireInScope(client, where);

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.version.Families;
 import io.sealift.cli.terminal.Waits;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
@@ -26,11 +26,11 @@ final class ImportJob {
   private static final int CONFLICT = 409;
   private static final int MAX_CONFLICTS = 5;
 
-  private final RestClient client;
+  private final ApiClient client;
   private final String jobId;
   private boolean uploaded;
 
-  ImportJob(RestClient client, String jobId) {
+  ImportJob(ApiClient client, String jobId) {
     this.client = client.withTimeout(JobWatcher.TIMEOUT);
     this.jobId = jobId;
   }

@@ -7,7 +7,7 @@ import io.sealift.cli.argument.LabelOptions;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.argument.TransferOption;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.input.Compression;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -77,7 +77,7 @@ final class ImportOptions {
   }
 
   /** The request without the disks, with the key and the base as the user typed them. */
-  ObjectNode typed(RestClient client, FileArgument file)
+  ObjectNode typed(ApiClient client, FileArgument file)
       throws IOException, InterruptedException, CommandFailure {
     if (name == null && file.fileName().isEmpty()) {
       throw new CommandFailure(
@@ -102,7 +102,7 @@ final class ImportOptions {
    * @param isRepeated whether the user keeps the token, so that the base may be gone
    */
   ObjectNode resolved(
-      RestClient client, ObjectNode typed, boolean isRepeated, Consumer<String> notes)
+      ApiClient client, ObjectNode typed, boolean isRepeated, Consumer<String> notes)
       throws IOException, InterruptedException, CommandFailure {
     String chosen = typed.path("region").asText();
     ObjectNode request = typed.deepCopy().remove(List.of(KEY, BASE));

@@ -3,7 +3,7 @@ package io.sealift.cli.command.image;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.disk.DiskFile;
 import io.sealift.file.AtomicFile;
@@ -115,7 +115,7 @@ final class ImportState {
   /**
    * Ends the job of an earlier run if it must not be continued. Returns the state to go on with.
    */
-  ImportState current(RestClient client, Path image, Consumer<String> notes)
+  ImportState current(ApiClient client, Path image, Consumer<String> notes)
       throws IOException, InterruptedException {
     if (outdatedJob.isPresent()) {
       notes.accept(

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.argument.KeyChoice;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.version.Families;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
-import io.sealift.client.RestClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.client.report.ProgressDisplay;
@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * @param notes takes lines for people
  */
 record NewestVersion(
-    RestClient client,
+    ApiClient client,
     JsonNode request,
     Supplier<ImageUpload> uploads,
     ProgressDisplay display,
@@ -89,7 +89,7 @@ record NewestVersion(
    * Returns the newest version, or a withdrawn one, if it came from a file with the request's
    * checksum, and has a usable copy. Reads no disk.
    */
-  static Optional<IsSame> withSameFile(RestClient client, JsonNode request, ImportInput origin)
+  static Optional<IsSame> withSameFile(ApiClient client, JsonNode request, ImportInput origin)
       throws IOException, InterruptedException {
     JsonNode file = request.path("importedFrom");
     List<JsonNode> versions =
@@ -143,7 +143,7 @@ record NewestVersion(
   }
 
   /** Returns empty if the image was deleted meanwhile, or is outside the access key's scope. */
-  private static Optional<JsonNode> image(RestClient client, JsonNode copy)
+  private static Optional<JsonNode> image(ApiClient client, JsonNode copy)
       throws IOException, InterruptedException {
     if (!copy.has("imageId")) {
       return Optional.empty();

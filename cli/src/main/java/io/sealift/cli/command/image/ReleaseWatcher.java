@@ -6,7 +6,7 @@ import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.version.Families;
 import io.sealift.cli.terminal.Waits;
 import io.sealift.cli.terminal.Wording;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  * @param notes takes a line whenever a region waits for another reason
  */
 record ReleaseWatcher(
-    RestClient client,
+    ApiClient client,
     String name,
     int number,
     ProgressDisplay display,

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.StartedCopy;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
-import io.sealift.client.RestClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @param notes takes lines for people
  */
 record UnchangedImport(
-    RestClient client, Consumer<JsonNode> printId, Follower follower, Consumer<String> notes) {
+    ApiClient client, Consumer<JsonNode> printId, Follower follower, Consumer<String> notes) {
   /** Shows a copy to the user, and returns its ended job. */
   @FunctionalInterface
   interface Follower {

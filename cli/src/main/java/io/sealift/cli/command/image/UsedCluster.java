@@ -2,7 +2,7 @@ package io.sealift.cli.command.image;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.command.JobWatcher;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Map;
@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /** The cluster and the account of an import or an export, so that the user notices a wrong one. */
 record UsedCluster(URI endpoint, String accountId) {
   /** Asks the coordinator for the account, and notes one line. */
-  static UsedCluster announce(RestClient client, String source, Consumer<String> notes)
+  static UsedCluster announce(ApiClient client, String source, Consumer<String> notes)
       throws IOException, InterruptedException {
     String account =
         client

@@ -6,7 +6,7 @@ import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
@@ -39,7 +39,7 @@ public final class JobAction extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     ObjectNode body = StrictJson.mapper().createObjectNode();
     if (region != null) {

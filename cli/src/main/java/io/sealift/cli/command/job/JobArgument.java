@@ -2,7 +2,7 @@ package io.sealift.cli.command.job;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.argument.ObjectFinder;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import java.io.IOException;
 import java.util.Optional;
@@ -17,12 +17,12 @@ final class JobArgument {
   private String given = "";
 
   /** Finds the job. */
-  JsonNode find(RestClient client) throws IOException, InterruptedException, CommandFailure {
+  JsonNode find(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     return new ObjectFinder(client).find(ObjectFinder.Kind.JOB, given, Optional.empty());
   }
 
   /** Finds the job's id. */
-  String id(RestClient client) throws IOException, InterruptedException, CommandFailure {
+  String id(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     return new ObjectFinder(client).id(ObjectFinder.Kind.JOB, given, Optional.empty());
   }
 }

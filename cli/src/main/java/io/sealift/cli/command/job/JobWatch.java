@@ -3,7 +3,7 @@ package io.sealift.cli.command.job;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.command.FollowingCommand;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
@@ -22,7 +22,7 @@ public final class JobWatch extends FollowingCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     String jobId = job.find(client).path("jobId").asText();
     JsonNode ended = follow(client, jobId);

@@ -4,7 +4,7 @@ import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
@@ -28,7 +28,7 @@ public final class OperationCancel extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     String id = new ObjectFinder(client).id(ObjectFinder.Kind.OPERATION, given, Optional.empty());
     String path = "/v1/operations/%s/cancel".formatted(PathSteps.require("operation", id));

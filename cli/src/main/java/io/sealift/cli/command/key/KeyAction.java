@@ -6,7 +6,7 @@ import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
@@ -31,7 +31,7 @@ public final class KeyAction extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     ObjectNode body = StrictJson.mapper().createObjectNode();
     boolean deletes = spec().optionsMap().containsKey(DAYS);

@@ -6,7 +6,7 @@ import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
@@ -47,7 +47,7 @@ public final class KeyCreate extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     String chosen = Regions.choose(client, Optional.ofNullable(region));
     ObjectNode body = StrictJson.mapper().createObjectNode().put("region", chosen);
@@ -72,7 +72,7 @@ public final class KeyCreate extends ClientCommand {
   }
 
   /** The user's key of this name. One that cannot be used is not what the user asks for. */
-  private Optional<String> known(RestClient client, String chosen)
+  private Optional<String> known(ApiClient client, String chosen)
       throws IOException, InterruptedException {
     return name == null
         ? Optional.empty()
@@ -90,7 +90,7 @@ public final class KeyCreate extends ClientCommand {
             .findFirst();
   }
 
-  private String create(RestClient client, ObjectNode body, Printout printout)
+  private String create(ApiClient client, ObjectNode body, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     JsonNode accepted = client.post("/v1/keys", body);
     Operations.await(this, client, accepted, printout);

@@ -5,7 +5,7 @@ import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
@@ -32,7 +32,7 @@ public final class AcceptStoreCommand extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     JsonNode begun =
         client.post(

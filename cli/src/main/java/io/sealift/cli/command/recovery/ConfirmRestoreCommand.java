@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
@@ -55,7 +55,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     ObjectNode restore = compared(client);
     if (!restore.has("restoredAt") && !restore.path("regions").isEmpty()) {
@@ -107,7 +107,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   }
 
   /** Waits a while for running comparisons, so that their results are listed. */
-  private static ObjectNode compared(RestClient client) throws IOException, InterruptedException {
+  private static ObjectNode compared(ApiClient client) throws IOException, InterruptedException {
     Retries retries = new Retries(Backoff.POLL, TIMEOUT);
     while (true) {
       JsonNode restore = client.get("/v1/restore", Map.of());

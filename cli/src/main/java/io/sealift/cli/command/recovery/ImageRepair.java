@@ -7,7 +7,7 @@ import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.FollowingCommand;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
@@ -45,7 +45,7 @@ public final class ImageRepair extends FollowingCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     JsonNode found = broken(client, image.find(client, ObjectFinder.Kind.IMAGE));
     String imageId = found.path("imageId").asText();
@@ -80,7 +80,7 @@ public final class ImageRepair extends FollowingCommand {
   }
 
   /** A name without a region means the version's only broken image. */
-  private JsonNode broken(RestClient client, JsonNode found)
+  private JsonNode broken(ApiClient client, JsonNode found)
       throws IOException, InterruptedException, CommandFailure {
     if (image.region().isPresent() || found.path("imageId").asText().startsWith(image.name())) {
       return found;

@@ -8,7 +8,7 @@ import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -49,7 +49,7 @@ public final class RebuildCommand extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     Map<String, JsonNode> begun = new LinkedHashMap<>();
     Map<String, CommandFailure> failed = new LinkedHashMap<>();
@@ -93,7 +93,7 @@ public final class RebuildCommand extends ClientCommand {
   }
 
   /** A region without an agent must not hide the reports of the others. */
-  private List<String> waitingLast(RestClient client, Map<String, JsonNode> begun)
+  private List<String> waitingLast(ApiClient client, Map<String, JsonNode> begun)
       throws IOException, InterruptedException, CommandFailure {
     List<String> first = new ArrayList<>();
     List<String> last = new ArrayList<>();
@@ -116,7 +116,7 @@ public final class RebuildCommand extends ClientCommand {
             .collect(Collectors.joining("\n")));
   }
 
-  private List<String> wanted(RestClient client) throws IOException, InterruptedException {
+  private List<String> wanted(ApiClient client) throws IOException, InterruptedException {
     if (!regions.isEmpty()) {
       return regions.stream().distinct().toList();
     }

@@ -5,7 +5,7 @@ import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
@@ -35,7 +35,7 @@ public final class RegionAdd extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     RegionId id = RegionOption.parse("REGION", region);
     boolean exists = Regions.all(client).contains(id.value());

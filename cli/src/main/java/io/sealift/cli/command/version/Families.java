@@ -2,7 +2,7 @@ package io.sealift.cli.command.version;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.argument.ObjectFinder;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import java.io.IOException;
 import java.util.Map;
@@ -18,7 +18,7 @@ public final class Families {
    *
    * @param newest how many versions it shows, besides the latest
    */
-  public static JsonNode own(RestClient client, String name, int newest)
+  public static JsonNode own(ApiClient client, String name, int newest)
       throws IOException, InterruptedException {
     return client
         .get("/v1/families", Map.of("name", name, "versions", Integer.toString(newest)))
@@ -27,7 +27,7 @@ public final class Families {
   }
 
   /** The text for the API. Only the beginning of an id must be completed. */
-  static String reference(RestClient client, String given)
+  static String reference(ApiClient client, String given)
       throws IOException, InterruptedException, CommandFailure {
     ObjectFinder finder = new ObjectFinder(client);
     if (ObjectFinder.Kind.IMAGE.hasIdForm(given) && own(client, given, 1).isMissingNode()) {

@@ -6,7 +6,7 @@ import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.copy.Counted;
@@ -48,7 +48,7 @@ public final class ImageDelete extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     if (!allVersions && ObjectFinder.Kind.IMAGE.mayBeginId(image.name())) {
       String id = image.id(client, ObjectFinder.Kind.IMAGE);

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
@@ -66,7 +66,7 @@ public final class ImageList extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     Map<String, String> query = new TreeMap<>();
     Optional.ofNullable(name)
@@ -96,7 +96,7 @@ public final class ImageList extends ClientCommand {
   }
 
   /** A shared image never has a bare name, so that no script takes it for an own one. */
-  private ObjectNode list(RestClient client, String kind, Map<String, String> query)
+  private ObjectNode list(ApiClient client, String kind, Map<String, String> query)
       throws IOException, InterruptedException {
     String prefix = name == null ? "" : name.substring(0, name.indexOf('/') + 1);
     List<String> owners = new ArrayList<>(shared ? List.of() : List.of("self"));

@@ -9,7 +9,7 @@ import io.sealift.cli.argument.Regions;
 import io.sealift.cli.argument.TimeArgument;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
@@ -116,7 +116,7 @@ public final class ImageReplicate extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     ObjectNode changes = changes(client);
     if (stop && (dryRun || !changes.isEmpty())) {
@@ -166,7 +166,7 @@ public final class ImageReplicate extends ClientCommand {
     return family.at("/rule/regions").findValuesAsText("region");
   }
 
-  private ObjectNode changes(RestClient client)
+  private ObjectNode changes(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     ObjectNode body = StrictJson.mapper().createObjectNode();
     if (targets != null) {
@@ -193,7 +193,7 @@ public final class ImageReplicate extends ClientCommand {
     return body;
   }
 
-  private void addTargets(RestClient client, List<String> typed, ObjectNode body)
+  private void addTargets(ApiClient client, List<String> typed, ObjectNode body)
       throws IOException, InterruptedException, CommandFailure {
     Optional<String> all = RegionAndKey.allIn(typed);
     List<String> single =

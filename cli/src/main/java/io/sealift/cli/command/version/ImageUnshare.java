@@ -3,7 +3,7 @@ package io.sealift.cli.command.version;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
@@ -29,7 +29,7 @@ public final class ImageUnshare extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     if (share.accounts().isEmpty()) {
       String image = share.reference(client);

@@ -3,7 +3,7 @@ package io.sealift.cli.command.version;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.argument.ObjectFinder;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
@@ -51,7 +51,7 @@ final class ShareArguments {
   }
 
   /** The text for the API. */
-  String reference(RestClient client) throws IOException, InterruptedException, CommandFailure {
+  String reference(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (region == null) {
       return Families.reference(client, name);
     }
@@ -65,7 +65,7 @@ final class ShareArguments {
   }
 
   /** Sends the accounts in this field, and returns the answer. */
-  JsonNode send(RestClient client, String field)
+  JsonNode send(ApiClient client, String field)
       throws IOException, InterruptedException, CommandFailure {
     ObjectNode body = StrictJson.mapper().createObjectNode().put("image", reference(client));
     accounts().forEach(body.putArray(field)::add);

@@ -8,8 +8,8 @@ import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
-import io.sealift.client.RestClient;
 import io.sealift.client.remote.RemoteImage;
 import io.sealift.client.remote.RemoteImages;
 import io.sealift.client.report.CommandFailure;
@@ -79,7 +79,7 @@ public final class DiskCreate extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     checkOptions();
     JsonNode image = find(client);
@@ -124,8 +124,7 @@ public final class DiskCreate extends ClientCommand {
   }
 
   /** The disk depends on its region's key for its whole life, so the region is never guessed. */
-  private JsonNode find(RestClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  private JsonNode find(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     Optional<String> region =
         ObjectFinder.Kind.IMAGE.isWholeId(source.name())
             ? source.region()
@@ -144,7 +143,7 @@ public final class DiskCreate extends ClientCommand {
     return VmDiskFile.pathOf(output, number);
   }
 
-  private VmDiskFile write(RestClient client, JsonNode image, int number)
+  private VmDiskFile write(ApiClient client, JsonNode image, int number)
       throws IOException, InterruptedException, CommandFailure {
     ImageId imageId = new ImageId(image.path("imageId").asText());
     UUID diskId = UUID.randomUUID();
@@ -189,7 +188,7 @@ public final class DiskCreate extends ClientCommand {
                                 Map.Entry::getKey, field -> field.getValue().asText())))));
   }
 
-  private JsonNode newKey(RestClient client, ImageId imageId, UUID diskId)
+  private JsonNode newKey(ApiClient client, ImageId imageId, UUID diskId)
       throws IOException, InterruptedException {
     ObjectNode body = StrictJson.mapper().createObjectNode().put("diskId", diskId.toString());
     if (key != null) {
@@ -198,7 +197,7 @@ public final class DiskCreate extends ClientCommand {
     return client.postRepeatable("/v1/images/%s/disk-keys".formatted(imageId), body);
   }
 
-  private void copy(RestClient client, JsonNode image, int number, VmDiskWriter writer)
+  private void copy(ApiClient client, JsonNode image, int number, VmDiskWriter writer)
       throws IOException, InterruptedException, CommandFailure {
     try (ProgressDisplay display = progress();
         RemoteImages images =

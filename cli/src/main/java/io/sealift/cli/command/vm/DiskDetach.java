@@ -3,7 +3,7 @@ package io.sealift.cli.command.vm;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
@@ -49,7 +49,7 @@ public final class DiskDetach extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     DiskHolds holds = new DiskHolds(client);
     if (file != null && imageId == null && holdId == null) {

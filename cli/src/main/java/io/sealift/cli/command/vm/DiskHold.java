@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.remote.RemoteImages;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -43,7 +43,7 @@ public final class DiskHold extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout)
+  protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     VmDiskFile disk = VmDiskFile.read(file);
     if (!disk.isLinked()) {
@@ -58,7 +58,7 @@ public final class DiskHold extends ClientCommand {
   }
 
   /** Can be repeated after an interruption. */
-  private static VmDiskFile relink(RestClient client, VmDiskFile disk, Path socket)
+  private static VmDiskFile relink(ApiClient client, VmDiskFile disk, Path socket)
       throws IOException, InterruptedException, CommandFailure {
     JsonNode image =
         ReadableImage.find(client, disk.content().image(), Optional.of(disk.content().region()));

@@ -1,8 +1,8 @@
 package io.sealift.cli.command.vm;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.client.ApiClient;
 import io.sealift.client.HostName;
-import io.sealift.client.RestClient;
 import io.sealift.client.RestFailure;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Adds and removes the holds of this machine's disks. A copy of a disk needs its own hold. */
-record DiskHolds(RestClient client) {
+record DiskHolds(ApiClient client) {
   private static final int NOT_FOUND = 404;
 
   /** Returns the answer of the API. A repetition adds no second hold. */

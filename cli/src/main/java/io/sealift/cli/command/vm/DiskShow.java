@@ -2,7 +2,7 @@ package io.sealift.cli.command.vm;
 
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.copy.ImageId;
@@ -31,7 +31,7 @@ public final class DiskShow extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(RestClient client, Printout printout) throws IOException, CommandFailure {
+  protected ExitCode run(ApiClient client, Printout printout) throws IOException, CommandFailure {
     List<VmDiskFile> disks = new ArrayList<>(List.of(VmDiskFile.read(file)));
     while (Files.exists(VmDiskFile.keyFileOf(VmDiskFile.pathOf(file, disks.size())))) {
       disks.add(VmDiskFile.read(VmDiskFile.pathOf(file, disks.size())));

@@ -2,8 +2,8 @@ package io.sealift.cli.command.vm;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
-import io.sealift.client.RestClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -121,7 +121,7 @@ record VmDiskFile(Path path, KeyFile content) {
   }
 
   /** Asks the region to unwrap the passphrase. Empty for a plain disk. */
-  Optional<String> passphrase(RestClient client)
+  Optional<String> passphrase(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     if (content.wrapped().isEmpty()) {
       return Optional.empty();

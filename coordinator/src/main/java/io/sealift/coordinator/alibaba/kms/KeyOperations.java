@@ -1,5 +1,6 @@
 package io.sealift.coordinator.alibaba.kms;
 
+import io.sealift.api.OperationState;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.command.Command;
@@ -27,7 +28,7 @@ record KeyOperations(KmsServices services) {
               503, "ServiceUnavailableTemporary", "The region's agents have not answered yet.")
           : new CompletionException(problem);
     }
-    if (operation.state() == Operation.State.FAILED) {
+    if (operation.state() == OperationState.FAILED) {
       throw new RpcException(409, "Rejected.StateModifiedFailed", operation.failure().orElse(""));
     }
     return operation;

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.alibaba.ros;
 
+import io.sealift.api.JobState;
 import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
@@ -62,7 +63,7 @@ record StackFields(ClusterState state) {
     }
     return firstFailure(stack)
         .orElse(
-            job(stack).state() == CopyJob.State.SUCCEEDED
+            job(stack).state() == JobState.SUCCEEDED
                 ? "Stack CREATE completed successfully"
                 : "Stack CREATE started");
   }

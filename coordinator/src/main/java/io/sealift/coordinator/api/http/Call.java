@@ -1,10 +1,11 @@
 package io.sealift.coordinator.api.http;
 
+import io.sealift.api.AccountRole;
+import io.sealift.api.Empty;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.audit.RequestAudit;
-import io.sealift.coordinator.state.Account.Role;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.Right;
@@ -47,7 +48,7 @@ public record Call(
 
   /** False for a key with a scope, even in an administrator's account. */
   public boolean isAdministrator() {
-    return identity.role() == Role.ADMINISTRATOR;
+    return identity.role() == AccountRole.ADMINISTRATOR;
   }
 
   /**
@@ -102,6 +103,4 @@ public record Call(
   public void requireNoBody() {
     body(Empty.class);
   }
-
-  private record Empty() {}
 }

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.api.http;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.sealift.api.ApiRoute;
 import io.sealift.api.Reason;
 import io.sealift.api.Refusal;
 import io.sealift.coordinator.account.Authenticator;
@@ -68,18 +69,18 @@ public final class Routes {
   }
 
   /** Adds a signed GET. Its query parameters are the components of these records. */
-  public Routes get(String path, Function<Call, Response> endpoint, Class<?>... query) {
-    return getLater(path, atOnce(endpoint), query);
+  public Routes get(ApiRoute<?, ?> route, Function<Call, Response> endpoint, Class<?>... query) {
+    return getLater(route, atOnce(endpoint), query);
   }
 
   /** Adds a signed GET that may wait for its answer without a thread. */
-  public Routes getLater(String path, RouteHandler endpoint, Class<?>... query) {
-    return add(HttpMethod.GET, path, Access.SIGNED, 0, parameters(query), endpoint);
+  public Routes getLater(ApiRoute<?, ?> route, RouteHandler endpoint, Class<?>... query) {
+    return add(route, Access.SIGNED, 0, parameters(query), endpoint);
   }
 
   /** Adds a signed DELETE. Its query parameters are the components of these records. */
-  public Routes delete(String path, RouteHandler endpoint, Class<?>... query) {
-    return add(HttpMethod.DELETE, path, Access.SIGNED, 0, parameters(query), endpoint);
+  public Routes delete(ApiRoute<?, ?> route, RouteHandler endpoint, Class<?>... query) {
+    return add(route, Access.SIGNED, 0, parameters(query), endpoint);
   }
 
   private static Set<String> parameters(Class<?>... records) {
@@ -97,59 +98,65 @@ public final class Routes {
   }
 
   /** Adds a signed POST with a JSON body. */
-  public Routes post(String path, RouteHandler endpoint) {
-    return post(path, MAX_BODY_BYTES, endpoint);
+  public Routes post(ApiRoute<?, ?> route, RouteHandler endpoint) {
+    return post(route, MAX_BODY_BYTES, endpoint);
   }
 
   /** Adds a signed POST with a JSON body of at most this length. */
-  public Routes post(String path, int maxBodyBytes, RouteHandler endpoint) {
-    return add(HttpMethod.POST, path, Access.SIGNED, maxBodyBytes, Set.of(), endpoint);
+  public Routes post(ApiRoute<?, ?> route, int maxBodyBytes, RouteHandler endpoint) {
+    return add(route, Access.SIGNED, maxBodyBytes, Set.of(), endpoint);
   }
 
   /** Adds a signed POST that is sent on to an agent. The agent writes the audit records. */
-  public Routes postForAgent(String path, RouteHandler endpoint, Class<?>... query) {
+  public Routes postForAgent(ApiRoute<?, ?> route, RouteHandler endpoint, Class<?>... query) {
     EndpointSpec spec =
         new EndpointSpec(
             Access.SIGNED,
             BodyFormat.JSON,
             MAX_BODY_BYTES,
             parameters(query),
-            "POST " + path,
+            route.toString(),
             true);
-    return add(HttpMethod.POST, path, spec, endpoint);
+    return add(route, spec, endpoint);
   }
 
   /** Adds a signed PUT for an agent. The endpoint reads the body itself, as it arrives. */
-  public Routes put(String path, int maxBodyBytes, RouteHandler endpoint, Class<?>... query) {
+  public Routes put(
+      ApiRoute<?, ?> route, int maxBodyBytes, RouteHandler endpoint, Class<?>... query) {
     EndpointSpec spec =
         new EndpointSpec(
-            Access.SIGNED, BodyFormat.BYTES, maxBodyBytes, parameters(query), "PUT " + path, true);
-    return add(HttpMethod.PUT, path, spec, endpoint);
+            Access.SIGNED,
+            BodyFormat.BYTES,
+            maxBodyBytes,
+            parameters(query),
+            route.toString(),
+            true);
+    return add(route, spec, endpoint);
   }
 
   /** Adds a signed POST that viewers may send too: it changes at most their own access. */
-  public Routes forViewersToo(String path, RouteHandler endpoint) {
-    return add(HttpMethod.POST, path, Access.SIGNED_BY_ANYBODY, MAX_BODY_BYTES, Set.of(), endpoint);
+  public Routes forViewersToo(ApiRoute<?, ?> route, RouteHandler endpoint) {
+    return add(route, Access.SIGNED_BY_ANYBODY, MAX_BODY_BYTES, Set.of(), endpoint);
   }
 
   /** Adds a signed DELETE for something that a viewer owns. */
-  public Routes deleteForViewersToo(String path, RouteHandler endpoint) {
-    return add(HttpMethod.DELETE, path, Access.SIGNED_BY_ANYBODY, 0, Set.of(), endpoint);
+  public Routes deleteForViewersToo(ApiRoute<?, ?> route, RouteHandler endpoint) {
+    return add(route, Access.SIGNED_BY_ANYBODY, 0, Set.of(), endpoint);
   }
 
   /** Adds a POST that authenticates the caller by an access key in its body. */
-  public Routes signIn(String path, RouteHandler endpoint) {
-    return add(HttpMethod.POST, path, Access.SIGN_IN, MAX_SIGN_IN_BYTES, Set.of(), endpoint);
+  public Routes signIn(ApiRoute<?, ?> route, RouteHandler endpoint) {
+    return add(route, Access.SIGN_IN, MAX_SIGN_IN_BYTES, Set.of(), endpoint);
   }
 
   /** Adds a POST. Its endpoint authenticates the caller by the body. */
-  public Routes openPost(String path, RouteHandler endpoint) {
-    return add(HttpMethod.POST, path, Access.OPEN, MAX_SIGN_IN_BYTES, Set.of(), endpoint);
+  public Routes openPost(ApiRoute<?, ?> route, RouteHandler endpoint) {
+    return add(route, Access.OPEN, MAX_SIGN_IN_BYTES, Set.of(), endpoint);
   }
 
   /** Adds a GET that needs no authentication. */
-  public Routes open(String path, Function<Call, Response> endpoint) {
-    return add(HttpMethod.GET, path, Access.OPEN, 0, Set.of(), atOnce(endpoint));
+  public Routes open(ApiRoute<?, ?> route, Function<Call, Response> endpoint) {
+    return add(route, Access.OPEN, 0, Set.of(), atOnce(endpoint));
   }
 
   private static RouteHandler atOnce(Function<Call, Response> endpoint) {
@@ -157,28 +164,25 @@ public final class Routes {
   }
 
   private Routes add(
-      HttpMethod method,
-      String path,
+      ApiRoute<?, ?> route,
       Access access,
       int maxBodyBytes,
       Set<String> query,
       RouteHandler endpoint) {
-    String action = method.name() + " " + path;
     return add(
-        method,
-        path,
-        new EndpointSpec(access, BodyFormat.JSON, maxBodyBytes, query, action, false),
+        route,
+        new EndpointSpec(access, BodyFormat.JSON, maxBodyBytes, query, route.toString(), false),
         endpoint);
   }
 
-  private Routes add(HttpMethod method, String path, EndpointSpec spec, RouteHandler endpoint) {
+  private Routes add(ApiRoute<?, ?> route, EndpointSpec spec, RouteHandler endpoint) {
     router
-        .route(method, path)
+        .route(HttpMethod.valueOf(route.method()), route.path())
         .handler(
             routing ->
                 endpoints.handle(
                     routing.request(), Map.copyOf(routing.pathParams()), spec, endpoint));
-    methods.computeIfAbsent(path, key -> new ArrayList<>()).add(method.name());
+    methods.computeIfAbsent(route.path(), key -> new ArrayList<>()).add(route.method());
     return this;
   }
 

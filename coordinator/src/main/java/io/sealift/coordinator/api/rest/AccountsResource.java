@@ -1,6 +1,15 @@
 package io.sealift.coordinator.api.rest;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.api.AccountApi;
+import io.sealift.api.AccountApi.AccessKeyJson;
+import io.sealift.api.AccountApi.AccessKeyRequest;
+import io.sealift.api.AccountApi.AccountJson;
+import io.sealift.api.AccountApi.AccountsJson;
+import io.sealift.api.AccountApi.NewAccessKey;
+import io.sealift.api.AccountApi.NewAccount;
+import io.sealift.api.AccountRole;
+import io.sealift.api.KeyPermission;
+import io.sealift.api.Open;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.AccessKeyMint;
 import io.sealift.coordinator.account.LastUses;
@@ -17,11 +26,8 @@ import io.sealift.coordinator.command.AccountCommand.KeyChange;
 import io.sealift.coordinator.command.AccountCommand.NewKey;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.Account.Role;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.view.ClusterView;
-import io.sealift.copy.AccountId;
-import io.sealift.copy.RegionId;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -40,63 +46,14 @@ public record AccountsResource(
   private static final String ACCOUNT = "accountId";
   private static final String KEY = "accessKeyId";
 
-  private record AccountsJson(List<AccountJson> accounts) {}
-
-  private record AccountJson(
-      AccountId accountId, Role role, Instant createdAt, List<AccessKeyJson> accessKeys) {}
-
-  /**
-   * @param scope absent if the key has all rights of its account
-   * @param lastUsedAt up to an hour before the last use; absent if it was never used
-   */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
-  private record AccessKeyJson(
-      String accessKeyId,
-      boolean enabled,
-      Optional<AccessScope> scope,
-      Optional<Instant> expiresAt,
-      Optional<String> description,
-      Optional<Instant> lastUsedAt) {}
-
-  /**
-   * @param allow by default, the key has all rights of its account
-   * @param regions limits allow to these regions
-   * @param images limits allow to these names, as {@code web} or {@code ACCOUNT/web}
-   * @param expiresInSeconds by default, the key does not expire
-   * @param description up to 64 characters, such as the name of the key's host
-   */
-  private record AccessKeyRequest(
-      Optional<AccessScope.Allow> allow,
-      Optional<List<RegionId>> regions,
-      Optional<List<String>> images,
-      Optional<Integer> expiresInSeconds,
-      Optional<String> description) {}
-
-  /**
-   * @param accountId 1 to 40 lower-case letters, digits or inner hyphens
-   * @param role by default, OPERATOR
-   */
-  private record NewAccount(String accountId, Optional<Role> role) {}
-
-  /**
-   * @param accessKeySecret returned only in this response
-   */
-  private record NewAccessKey(String accountId, String accessKeyId, String accessKeySecret) {
-    @Override
-    public String toString() {
-      return "NewAccessKey[" + accessKeyId + "]";
-    }
-  }
-
   public void addTo(Routes routes) {
     routes
-        .get("/v1/accounts", this::listAccounts)
-        .post("/v1/accounts", this::createAccount)
-        .post("/v1/accounts/:accountId/keys", this::createAccessKey)
-        .post("/v1/accounts/:accountId/keys/:accessKeyId/enable", changeAccessKey(KeyChange.ENABLE))
-        .post(
-            "/v1/accounts/:accountId/keys/:accessKeyId/disable", changeAccessKey(KeyChange.DISABLE))
-        .delete("/v1/accounts/:accountId/keys/:accessKeyId", changeAccessKey(KeyChange.DELETE));
+        .get(AccountApi.LIST_ACCOUNTS, this::listAccounts)
+        .post(AccountApi.CREATE_ACCOUNT, this::createAccount)
+        .post(AccountApi.CREATE_ACCESS_KEY, this::createAccessKey)
+        .post(AccountApi.ENABLE_ACCESS_KEY, changeAccessKey(KeyChange.ENABLE))
+        .post(AccountApi.DISABLE_ACCESS_KEY, changeAccessKey(KeyChange.DISABLE))
+        .delete(AccountApi.DELETE_ACCESS_KEY, changeAccessKey(KeyChange.DELETE));
   }
 
   private Response listAccounts(Call call) {
@@ -113,7 +70,7 @@ public record AccountsResource(
   private AccountJson json(ClusterState state, Account account) {
     return new AccountJson(
         account.accountId(),
-        account.role(),
+        Open.of(account.role()),
         account.createdAt(),
         account.accessKeys().stream()
             .map(
@@ -121,7 +78,7 @@ public record AccountsResource(
                     new AccessKeyJson(
                         key.id(),
                         key.enabled(),
-                        key.scope(),
+                        key.scope().map(AccessScope::json),
                         key.expiresAt(),
                         key.description(),
                         lastUses.of(state, key.id())))
@@ -138,7 +95,7 @@ public record AccountsResource(
         call,
         new CreateAccount(
             body.accountId(),
-            body.role().orElse(Role.OPERATOR),
+            body.role().orElse(AccountRole.OPERATOR),
             new NewKey(minted.key().id(), minted.sealedSecret())),
         account -> Response.ok(shown(account, minted)));
   }
@@ -156,7 +113,7 @@ public record AccountsResource(
       throw RefusedException.invalid("expiresInSeconds", "must be at least 1");
     }
     Permissions.requireNoLater(call.identity(), expiresAt);
-    call.audit().sets("allow", body.allow().map(AccessScope.Allow::name).orElse("ALL"));
+    call.audit().sets("allow", body.allow().map(KeyPermission::name).orElse("ALL"));
     body.regions()
         .orElse(List.of())
         .forEach(region -> call.audit().names("region", region.value()));

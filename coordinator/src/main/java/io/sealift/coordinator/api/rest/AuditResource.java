@@ -1,5 +1,6 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.AccountApi;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.audit.AuditReader;
@@ -22,7 +23,7 @@ public record AuditResource(Optional<AuditReader> log) {
   private static final Logger LOGGER = LoggerFactory.getLogger(AuditResource.class);
 
   public void addTo(Routes routes) {
-    routes.get("/v1/audit", this::listAudit, Question.class);
+    routes.get(AccountApi.LIST_AUDIT, this::listAudit, Question.class);
   }
 
   /** Reads the audit log of this coordinator. The newest record is first. */

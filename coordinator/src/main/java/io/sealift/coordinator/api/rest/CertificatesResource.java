@@ -1,11 +1,15 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.SiteApi;
+import io.sealift.api.SiteApi.AuthorityJson;
+import io.sealift.api.SiteApi.CertificatesJson;
+import io.sealift.api.SiteApi.JoinTokenJson;
+import io.sealift.api.SiteApi.NewJoinToken;
 import io.sealift.authority.JoinToken;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
-import io.sealift.coordinator.certificate.CertificateJson;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.command.JoinTokenCommand;
 import io.sealift.coordinator.rules.JoinRules;
@@ -19,44 +23,17 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The cluster's certificates and its authority, and the creation of join tokens. */
 public record CertificatesResource(
     ClusterView view, ClusterCertificates certificates, Commands commands, InstantSource clock) {
-  /**
-   * @param hasAuthority whether this coordinator signs certificates, so that sites can join by
-   *     token
-   */
-  private record CertificatesJson(boolean hasAuthority, List<CertificateJson> certificates) {}
-
-  /**
-   * @param certificates in PEM
-   */
-  private record AuthorityJson(String certificates) {}
-
-  /**
-   * @param command to run at the new site
-   */
-  private record JoinTokenJson(
-      RegionId region, String token, String url, String command, Instant expiresAt) {
-    @Override
-    public String toString() {
-      return "JoinTokenJson[" + region + "]";
-    }
-  }
-
-  /**
-   * @param expiresInSeconds 1 to 3600, which is the default
-   */
-  private record NewJoinToken(Optional<Long> expiresInSeconds) {}
 
   public void addTo(Routes routes) {
     routes
-        .get("/v1/certificates", this::listCertificates)
-        .open("/v1/authority", this::getAuthority)
-        .post("/v1/regions/:region/join-tokens", this::createJoinToken);
+        .get(SiteApi.LIST_CERTIFICATES, this::listCertificates)
+        .open(SiteApi.GET_AUTHORITY, this::getAuthority)
+        .post(SiteApi.CREATE_JOIN_TOKEN, this::createJoinToken);
   }
 
   /**

@@ -2,8 +2,9 @@ package io.sealift.coordinator.api.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.api.RefusedException;
+import io.sealift.api.TransferApi;
+import io.sealift.api.TransferApi.ReadPlace;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
@@ -15,9 +16,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.ImageId;
-import io.sealift.copy.RegionId;
 import io.sealift.copy.Right;
-import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.signature.Hashes;
 import java.time.InstantSource;
@@ -32,26 +31,11 @@ import java.util.concurrent.CompletionStage;
 public record DownloadsResource(ClusterView view, TransferOffers offers, InstantSource clock) {
   private static final String ID = "imageId";
 
-  /**
-   * The place of an image's data at this moment.
-   *
-   * @param region that of the source while the image is a copy that has not finished
-   * @param snapshotIds one for each disk. They change after the copy, and after a repair
-   * @param contentIds one for each disk. They are equal in all copies of one import
-   * @param notice says that the data comes from the source, and why
-   */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
-  private record ReadPlace(
-      RegionId region,
-      List<SnapshotId> snapshotIds,
-      List<String> contentIds,
-      Optional<String> notice) {}
-
   public void addTo(Routes routes) {
     routes
-        .forViewersToo("/v1/images/:imageId/download", this::downloadImage)
-        .get("/v1/images/:imageId/read", this::checkRead)
-        .forViewersToo("/v1/images/:imageId/read", this::readImage);
+        .forViewersToo(TransferApi.DOWNLOAD_IMAGE, this::downloadImage)
+        .get(TransferApi.CHECK_READ, this::checkRead)
+        .forViewersToo(TransferApi.READ_IMAGE, this::readImage);
   }
 
   /**

@@ -1,7 +1,19 @@
 package io.sealift.coordinator.api.rest;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.api.FamilyJson;
+import io.sealift.api.ImageJson;
 import io.sealift.api.RefusedException;
+import io.sealift.api.VersionApi;
+import io.sealift.api.VersionApi.FamiliesJson;
+import io.sealift.api.VersionApi.FamilyName;
+import io.sealift.api.VersionApi.ImageFound;
+import io.sealift.api.VersionApi.ImageLookup;
+import io.sealift.api.VersionApi.PlannedCopy;
+import io.sealift.api.VersionApi.ReplicationPlan;
+import io.sealift.api.VersionApi.RuleChange;
+import io.sealift.api.VersionApi.VersionChange;
+import io.sealift.api.VersionApi.VersionDeletion;
+import io.sealift.api.VersionApi.VersionsDeleted;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.api.http.Call;
@@ -29,10 +41,8 @@ import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.view.CatalogReader;
 import io.sealift.coordinator.view.ClusterView;
-import io.sealift.coordinator.view.FamilyJson;
 import io.sealift.coordinator.view.FamilyQuery;
 import io.sealift.coordinator.view.FamilyReader;
-import io.sealift.coordinator.view.ImageJson;
 import io.sealift.coordinator.view.ListPage;
 import io.sealift.coordinator.view.ScopedFamilies;
 import io.sealift.copy.RegionId;
@@ -55,99 +65,18 @@ import java.util.stream.Stream;
 public record FamiliesResource(
     ClusterView view, FamilyReader families, Commands commands, InstantSource clock) {
 
-  private record FamiliesJson(List<FamilyJson> families, int total) {}
-
-  /**
-   * The family under its new rule.
-   *
-   * @param copies the copies that the rule still has to make, in each region's order
-   * @param releases the complete versions that it releases at once
-   * @param deletions the versions that it deletes after these releases and their grace period
-   */
-  private record ReplicationPlan(
-      FamilyJson family,
-      List<PlannedCopy> copies,
-      List<Integer> releases,
-      List<Integer> deletions) {}
-
-  /**
-   * The rule of a name. Absent fields keep their values.
-   *
-   * @param name the name of one of your images
-   * @param allRegions true for all regions, also those that are added later
-   * @param targets the regions; with allRegions, only those that need a key
-   * @param optional the regions that a release does not wait for
-   * @param keep 1 to 10000 released versions stay; older ones are deleted
-   * @param keepAll true to delete nothing, as a new rule does
-   * @param graceSeconds 0 to 31622400 seconds from the expiry of a version to its deletion; at
-   *     first one day
-   * @param manual true if a complete version waits for its release
-   * @param transfer {@code auto}, {@code plain}, {@code compact} or {@code full}; how imports and
-   *     copies send blocks. With auto, as at first, the cluster's settings decide
-   * @param dryRun true to change nothing
-   */
-  private record RuleChange(
-      String name,
-      Optional<Boolean> allRegions,
-      Optional<List<FamilyCommand.Replicate.RuleTarget>> targets,
-      Optional<List<String>> optional,
-      Optional<Integer> keep,
-      Optional<Boolean> keepAll,
-      Optional<Long> graceSeconds,
-      Optional<Boolean> manual,
-      Optional<String> transfer,
-      Optional<Boolean> dryRun) {}
-
-  private record PlannedCopy(int version, RegionId region) {}
-
-  private record FamilyName(String name) {}
-
-  /**
-   * @param image a version, as {@code web:7}, or the id of one of its images
-   * @param force withdraws the latest version also if no earlier one is complete
-   */
-  private record VersionChange(String image, Optional<Boolean> force) {}
-
-  /**
-   * @param image a version, as {@code web:7}. A bare name needs a single version, or allVersions
-   * @param region deletes only there; by default, in all regions
-   * @param force true to delete in spite of holds; their linked disks stop working
-   */
-  private record VersionDeletion(
-      String image,
-      Optional<String> region,
-      Optional<Boolean> allVersions,
-      Optional<Boolean> keepSnapshots,
-      Optional<Boolean> force) {}
-
-  private record VersionsDeleted(int deletedImages) {}
-
-  /**
-   * @param image an id, or a name as {@code web}, {@code web:7} or {@code ACCOUNT/web}
-   * @param region by default, a region with a usable image
-   */
-  private record ImageLookup(Optional<String> image, Optional<String> region) {}
-
-  /**
-   * @param copies all images of the same version
-   * @param notice says that the region is behind, that a newer version is on its way, or that the
-   *     version is withdrawn
-   */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
-  private record ImageFound(ImageJson image, List<ImageJson> copies, Optional<String> notice) {}
-
   public void addTo(Routes routes) {
     routes
-        .get("/v1/families", this::listFamilies, FamilyQuery.class)
-        .post("/v1/families/replicate", this::replicateFamily)
-        .post("/v1/families/stop", this::stopReplication)
-        .post("/v1/versions/rollback", changeVersion(VersionAction.ROLLBACK))
-        .post("/v1/versions/withdraw", changeVersion(VersionAction.WITHDRAW))
-        .post("/v1/versions/release", changeVersion(VersionAction.RELEASE))
-        .post("/v1/versions/pin", changeVersion(VersionAction.PIN))
-        .post("/v1/versions/unpin", changeVersion(VersionAction.UNPIN))
-        .post("/v1/versions/delete", this::deleteVersions)
-        .get("/v1/lookup", this::lookUpImage, ImageLookup.class);
+        .get(VersionApi.LIST_FAMILIES, this::listFamilies, FamilyQuery.class)
+        .post(VersionApi.REPLICATE_FAMILY, this::replicateFamily)
+        .post(VersionApi.STOP_REPLICATION, this::stopReplication)
+        .post(VersionApi.ROLLBACK_VERSION, changeVersion(VersionAction.ROLLBACK))
+        .post(VersionApi.WITHDRAW_VERSION, changeVersion(VersionAction.WITHDRAW))
+        .post(VersionApi.RELEASE_VERSION, changeVersion(VersionAction.RELEASE))
+        .post(VersionApi.PIN_VERSION, changeVersion(VersionAction.PIN))
+        .post(VersionApi.UNPIN_VERSION, changeVersion(VersionAction.UNPIN))
+        .post(VersionApi.DELETE_VERSIONS, this::deleteVersions)
+        .get(VersionApi.LOOK_UP_IMAGE, this::lookUpImage, ImageLookup.class);
   }
 
   /** Returns each name with its rule, its versions, and their states in all regions. */

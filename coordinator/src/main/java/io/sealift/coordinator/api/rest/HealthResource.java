@@ -1,6 +1,8 @@
 package io.sealift.coordinator.api.rest;
 
 import io.sealift.api.RefusedException;
+import io.sealift.api.SiteApi;
+import io.sealift.api.SiteApi.StatusJson;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
@@ -13,13 +15,9 @@ import java.util.function.Supplier;
  * @param whyNotReady is empty if the coordinator can take requests.
  */
 public record HealthResource(Supplier<Optional<String>> whyNotReady) {
-  /**
-   * @param status {@code live} or {@code ready}
-   */
-  private record StatusJson(String status) {}
 
   public void addTo(Routes routes) {
-    routes.open("/health/live", this::live).open("/health/ready", this::ready);
+    routes.open(SiteApi.LIVE, this::live).open(SiteApi.READY, this::ready);
   }
 
   /** Answers as soon as the coordinator runs. */

@@ -1,5 +1,12 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.ImageApi;
+import io.sealift.api.ImageApi.ImageCreated;
+import io.sealift.api.ImageApi.ImageDeletion;
+import io.sealift.api.ImageApi.ImageTags;
+import io.sealift.api.ImageApi.ImagesJson;
+import io.sealift.api.ImageApi.NewImage;
+import io.sealift.api.ImageJson;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
@@ -16,7 +23,6 @@ import io.sealift.coordinator.command.Command.VerifyImage;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.view.CatalogReader;
 import io.sealift.coordinator.view.ClusterView;
-import io.sealift.coordinator.view.ImageJson;
 import io.sealift.coordinator.view.ImageQuery;
 import io.sealift.coordinator.view.ListPage;
 import io.sealift.copy.ImageId;
@@ -33,38 +39,14 @@ public record ImagesResource(
 
   private static final String ID = "imageId";
 
-  private record ImagesJson(List<ImageJson> images, int total) {}
-
-  /**
-   * @param requestToken 1 to 64 visible ASCII characters; repeating a token returns the same image
-   * @param snapshotIds 1 to 17 snapshots with the same key; the system disk is first
-   */
-  private record NewImage(
-      String requestToken,
-      String region,
-      List<String> snapshotIds,
-      String name,
-      Optional<String> description,
-      Optional<String> resourceGroup,
-      Optional<Map<String, String>> tags) {}
-
-  private record ImageCreated(ImageId imageId) {}
-
-  /**
-   * @param force true to delete in spite of holds; their linked disks stop working
-   */
-  private record ImageDeletion(Optional<Boolean> keepSnapshots, Optional<Boolean> force) {}
-
-  private record ImageTags(Map<String, String> tags) {}
-
   public void addTo(Routes routes) {
     routes
-        .get("/v1/images", this::listImages, ImageQuery.class)
-        .post("/v1/images", this::createImage)
-        .get("/v1/images/:imageId", this::getImage)
-        .delete("/v1/images/:imageId", this::deleteImage, ImageDeletion.class)
-        .post("/v1/images/:imageId/tags", this::tagImage)
-        .post("/v1/images/:imageId/verify", this::verifyImage);
+        .get(ImageApi.LIST_IMAGES, this::listImages, ImageQuery.class)
+        .post(ImageApi.CREATE_IMAGE, this::createImage)
+        .get(ImageApi.GET_IMAGE, this::getImage)
+        .delete(ImageApi.DELETE_IMAGE, this::deleteImage, ImageDeletion.class)
+        .post(ImageApi.TAG_IMAGE, this::tagImage)
+        .post(ImageApi.VERIFY_IMAGE, this::verifyImage);
   }
 
   private Response listImages(Call call) {
@@ -135,6 +117,6 @@ public record ImagesResource(
   private CompletionStage<Response> verifyImage(Call call) {
     call.requireNoBody();
     return commands.send(
-        call, new VerifyImage(call.id(ID, ImageId::new)), OperationAccepted::response);
+        call, new VerifyImage(call.id(ID, ImageId::new)), OperationsResource::accepted);
   }
 }

@@ -2,8 +2,14 @@ package io.sealift.coordinator.api.rest;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.api.ImportRequest;
+import io.sealift.api.JobKind;
 import io.sealift.api.RefusedException;
+import io.sealift.api.TransferApi;
+import io.sealift.api.TransferApi.ImportAccepted;
+import io.sealift.api.TransferApi.UploadAnnouncement;
+import io.sealift.api.TransferApi.UploadComplete;
+import io.sealift.api.TransferApi.UploadReady;
 import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.api.agent.AgentUploads;
 import io.sealift.coordinator.api.http.Call;
@@ -12,12 +18,9 @@ import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.Command.CompleteImport;
 import io.sealift.coordinator.command.Command.SubmitImport;
-import io.sealift.coordinator.command.Command.UploadedDisk;
-import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.job.OlderVersions;
 import io.sealift.coordinator.rules.QuotaRules;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -34,7 +37,6 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.SegmentTransfer;
-import io.sealift.protocol.Transfer;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
@@ -60,54 +62,18 @@ public record ImportsResource(
   private static final String TICKET = "sealift-ticket";
   private static final String TRANSFER = "sealift-transfer";
 
-  /**
-   * The started import.
-   *
-   * @param transfer how to send the blocks: {@code auto}, {@code plain}, {@code compact} or {@code
-   *     full}
-   */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
-  private record ImportAccepted(
-      CopyJobId jobId,
-      ImageId imageId,
-      Optional<String> family,
-      Optional<Integer> version,
-      String transfer) {}
-
-  private record UploadComplete(List<UploadedDisk> disks) {}
-
   /** The agent that the page chose from the answer to {@code upload}. */
   private record UploadQuery(RegionId region, AgentId agentId) {}
-
-  /**
-   * Announces the upload of a segment.
-   *
-   * @param sealedKey the secret of this upload, encrypted for the agent
-   * @param transfer {@code PLAIN} to compare the blocks with the older version; by default {@code
-   *     FULL}
-   */
-  private record UploadAnnouncement(String sealedKey, Optional<Transfer> transfer) {}
-
-  /**
-   * The agent waits for the segment.
-   *
-   * @param transferId allows one upload, within a minute
-   */
-  private record UploadReady(String transferId) {}
 
   private record Found(TargetCopy target, List<TransferOffers.Upload> disks) {}
 
   public void addTo(Routes routes) {
     routes
-        .post("/v1/imports", this::createImport)
-        .post("/v1/imports/:jobId/upload", this::uploadImport)
-        .post("/v1/imports/:jobId/complete", MAX_COMPLETE_BYTES, this::completeImport)
-        .postForAgent("/v1/uploads/:snapshotId/:segment", this::announceSegment, UploadQuery.class)
-        .put(
-            "/v1/uploads/:snapshotId/:segment",
-            MAX_SEGMENT_BYTES,
-            this::uploadSegment,
-            UploadQuery.class);
+        .post(TransferApi.CREATE_IMPORT, this::createImport)
+        .post(TransferApi.UPLOAD_IMPORT, this::uploadImport)
+        .post(TransferApi.COMPLETE_IMPORT, MAX_COMPLETE_BYTES, this::completeImport)
+        .postForAgent(TransferApi.ANNOUNCE_SEGMENT, this::announceSegment, UploadQuery.class)
+        .put(TransferApi.UPLOAD_SEGMENT, MAX_SEGMENT_BYTES, this::uploadSegment, UploadQuery.class);
   }
 
   private CompletionStage<Response> createImport(Call call) {
@@ -223,7 +189,7 @@ public record ImportsResource(
 
   private static TargetCopy target(ClusterState state, AccountId account, CopyJobId id) {
     return JobReader.find(state, account, id)
-        .filter(job -> job.kind() == CopyJob.Kind.IMPORT)
+        .filter(job -> job.kind() == JobKind.IMPORT)
         .flatMap(job -> state.targets(job).stream().findFirst())
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }

@@ -1,6 +1,16 @@
 package io.sealift.coordinator.api.rest;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.api.JobApi;
+import io.sealift.api.JobApi.AcceptedJob;
+import io.sealift.api.JobApi.AcceptedTarget;
+import io.sealift.api.JobApi.JobControl;
+import io.sealift.api.JobApi.JobLimit;
+import io.sealift.api.JobApi.JobWait;
+import io.sealift.api.JobApi.JobsJson;
+import io.sealift.api.JobApi.PlannedJob;
+import io.sealift.api.JobApi.PlannedTarget;
+import io.sealift.api.JobJson;
+import io.sealift.api.JobState;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
@@ -16,7 +26,6 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.view.ClusterView;
-import io.sealift.coordinator.view.JobJson;
 import io.sealift.coordinator.view.JobLookup;
 import io.sealift.coordinator.view.JobQuery;
 import io.sealift.coordinator.view.JobReader;
@@ -24,9 +33,7 @@ import io.sealift.coordinator.view.ListPage;
 import io.sealift.coordinator.view.OperationWatch;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
-import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
-import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyRequest;
 import java.time.Duration;
 import java.util.List;
@@ -44,57 +51,18 @@ public record JobsResource(
     KeyTrials keyTrials) {
   private static final String ID = "jobId";
 
-  private record JobsJson(List<JobJson> jobs, int total) {}
-
-  private record AcceptedJob(CopyJobId jobId, List<AcceptedTarget> targets) {}
-
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
-  private record AcceptedTarget(
-      RegionId region,
-      Optional<ImageId> imageId,
-      List<SnapshotId> snapshotIds,
-      Optional<Integer> version,
-      boolean present) {}
-
-  private record PlannedJob(boolean dryRun, List<DryRun.PlannedTarget> targets) {}
-
-  /**
-   * @param region the target to change; by default, all targets
-   */
-  private record JobControl(Optional<RegionId> region) {}
-
-  /**
-   * @param maxBytesPerSecond the rate limit for each target; 0 removes it
-   * @param priority 0 to 9; higher runs first
-   */
-  private record JobLimit(Optional<Long> maxBytesPerSecond, Optional<Integer> priority) {}
-
-  /**
-   * @param waitMillis 0 to 1000; the longest wait for the end of a running job
-   */
-  record JobWait(Optional<Integer> waitMillis) {
-    private static final int MOST = 1_000;
-
-    JobWait {
-      if (waitMillis.filter(millis -> millis < 0 || millis > MOST).isPresent()) {
-        throw new IllegalArgumentException(
-            "waitMillis: must be 0 to 1000, not " + waitMillis.get());
-      }
-    }
-  }
-
   public void addTo(Routes routes) {
     routes
-        .get("/v1/jobs", this::listJobs, JobQuery.class)
-        .post("/v1/jobs", this::createJob)
-        .getLater("/v1/jobs/:jobId", this::getJob, JobWait.class)
-        .get("/v1/jobs/:jobId/events", this::followJob)
-        .get("/v1/jobs/:jobId/timeline", this::showTimeline)
-        .post("/v1/jobs/:jobId/cancel", controlJob(Action.CANCEL))
-        .post("/v1/jobs/:jobId/pause", controlJob(Action.PAUSE))
-        .post("/v1/jobs/:jobId/resume", controlJob(Action.RESUME))
-        .post("/v1/jobs/:jobId/retry", controlJob(Action.RETRY))
-        .post("/v1/jobs/:jobId/limit", this::limitJob);
+        .get(JobApi.LIST_JOBS, this::listJobs, JobQuery.class)
+        .post(JobApi.CREATE_JOB, this::createJob)
+        .getLater(JobApi.GET_JOB, this::getJob, JobWait.class)
+        .get(JobApi.FOLLOW_JOB, this::followJob)
+        .get(JobApi.SHOW_TIMELINE, this::showTimeline)
+        .post(JobApi.CANCEL_JOB, controlJob(Action.CANCEL))
+        .post(JobApi.PAUSE_JOB, controlJob(Action.PAUSE))
+        .post(JobApi.RESUME_JOB, controlJob(Action.RESUME))
+        .post(JobApi.RETRY_JOB, controlJob(Action.RETRY))
+        .post(JobApi.LIMIT_JOB, this::limitJob);
   }
 
   /** Returns the account's jobs. The newest is first, or the one that was archived last. */
@@ -111,7 +79,7 @@ public record JobsResource(
     int waitMillis = call.query(JobWait.class).waitMillis().orElse(0);
     AccountId owner = owner(call, id);
     JobJson job = job(owner, id);
-    if (waitMillis == 0 || job.state() != CopyJob.State.RUNNING) {
+    if (waitMillis == 0 || !job.state().is(JobState.RUNNING)) {
       return CompletableFuture.completedFuture(Response.ok(job));
     }
     return ends.jobEnded(id, Duration.ofMillis(waitMillis))
@@ -140,7 +108,7 @@ public record JobsResource(
         job -> Response.accepted(accepted(call.account(), new CopyJobId(job))));
   }
 
-  private List<DryRun.PlannedTarget> planned(AccountId account, CopyRequest request) {
+  private List<PlannedTarget> planned(AccountId account, CopyRequest request) {
     DryRun.Verdict verdict = view.read(state -> dryRun.check(state, account, request));
     if (verdict instanceof DryRun.Verdict.Refused refused) {
       throw new RefusedException(refused.refusal());
@@ -211,7 +179,7 @@ public record JobsResource(
 
   private static Event event(JobJson job) {
     return new Event(
-        "job", job, job.state() == CopyJob.State.RUNNING ? Position.ONGOING : Position.LAST);
+        "job", job, job.state().is(JobState.RUNNING) ? Position.ONGOING : Position.LAST);
   }
 
   private JobJson job(AccountId account, CopyJobId id) {

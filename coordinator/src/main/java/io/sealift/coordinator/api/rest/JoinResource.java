@@ -1,6 +1,11 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.AgentJson;
 import io.sealift.api.RefusedException;
+import io.sealift.api.SiteApi;
+import io.sealift.api.SiteApi.JoinStatusJson;
+import io.sealift.api.SiteApi.JoinedJson;
+import io.sealift.api.SiteApi.Joining;
 import io.sealift.authority.CertificateAuthority;
 import io.sealift.authority.JoinToken;
 import io.sealift.coordinator.account.RefusalLimit;
@@ -15,15 +20,10 @@ import io.sealift.coordinator.rules.JoinRules;
 import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionStore;
-import io.sealift.coordinator.view.AgentJson;
 import io.sealift.coordinator.view.ClusterView;
-import io.sealift.coordinator.view.KeyProtectionJson;
-import io.sealift.coordinator.view.LinkJson;
 import io.sealift.coordinator.view.RegionReader;
-import io.sealift.coordinator.view.StoreJson;
-import io.sealift.copy.KeyRingId;
+import io.sealift.coordinator.view.RegionViews;
 import io.sealift.copy.RegionId;
-import io.sealift.copy.StoreId;
 import io.sealift.kafka.Principals;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.signature.Hashes;
@@ -34,7 +34,6 @@ import java.security.PublicKey;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -46,40 +45,11 @@ public record JoinResource(
     Commands commands,
     RefusalLimit refusals,
     InstantSource clock) {
-  /**
-   * @param publicKey of the machine: P-256, X.509 encoding in base64
-   */
-  private record Joining(String token, String publicKey) {
-    @Override
-    public String toString() {
-      return "Joining";
-    }
-  }
-
-  /**
-   * @param kafka the addresses of the brokers
-   * @param storeId the store that the machine needs; absent for a new region
-   * @param keyRingId the same for the key ring
-   * @param agents the region's running agents
-   * @param links from and to the region
-   */
-  private record JoinStatusJson(
-      RegionId region,
-      String kafka,
-      Optional<StoreId> storeId,
-      Optional<KeyRingId> keyRingId,
-      Optional<StoreJson> store,
-      Optional<KeyProtectionJson> keyProtection,
-      List<AgentJson> agents,
-      List<LinkJson> links) {}
-
-  /**
-   * @param certificate in PEM
-   */
-  private record JoinedJson(RegionId region, String certificate) {}
 
   public void addTo(Routes routes) {
-    routes.openPost("/v1/join/status", this::getJoinStatus).openPost("/v1/join", this::join);
+    routes
+        .openPost(SiteApi.GET_JOIN_STATUS, this::getJoinStatus)
+        .openPost(SiteApi.JOIN, this::join);
   }
 
   /**
@@ -90,7 +60,7 @@ public record JoinResource(
     RegionId region = admit(call).region();
     Instant now = clock.instant();
     List<AgentRegistered> alive = regions.agents().aliveIn(region, now);
-    List<AgentJson> agents = alive.stream().map(agent -> AgentJson.of(agent, true)).toList();
+    List<AgentJson> agents = alive.stream().map(agent -> RegionViews.agent(agent, true)).toList();
     return CompletableFuture.completedFuture(
         Response.ok(
             view.read(
@@ -102,10 +72,10 @@ public record JoinResource(
                             .find(RegionStore.class, RegionStore.KIND + region)
                             .map(RegionStore::storeId),
                         KeyRingRecord.of(state, region).ringId(),
-                        StoreJson.of(alive, true),
-                        KeyProtectionJson.of(state, alive, account -> false),
+                        RegionViews.store(alive, true),
+                        RegionViews.keyProtection(state, alive, account -> false),
                         agents,
-                        LinkJson.all(state, regions.agents(), now).stream()
+                        RegionViews.links(state, regions.agents(), now).stream()
                             .filter(link -> List.of(link.source(), link.target()).contains(region))
                             .toList()))));
   }

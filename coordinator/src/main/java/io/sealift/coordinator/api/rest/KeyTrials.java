@@ -2,10 +2,10 @@ package io.sealift.coordinator.api.rest;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.sealift.api.JobApi.KeyCheck;
+import io.sealift.api.JobApi.PlannedTarget;
+import io.sealift.api.JobApi.TargetProblem;
 import io.sealift.coordinator.api.agent.AgentCall;
-import io.sealift.coordinator.api.rest.DryRun.KeyCheck;
-import io.sealift.coordinator.api.rest.DryRun.PlannedTarget;
-import io.sealift.coordinator.api.rest.DryRun.Problem;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyReference;
@@ -41,7 +41,8 @@ public record KeyTrials(AgentCall<KeyUse.Try, Optional<FailureCode>> agents) {
 
   private CompletionStage<PlannedTarget> tried(
       AccountId account, TraceParent trace, PlannedTarget target, String field) {
-    KeyReference key = target.keyId().orElse(KeyReference.DEFAULT);
+    KeyReference key =
+        target.keyId().map(id -> new KeyReference(id.text())).orElse(KeyReference.DEFAULT);
     return agents
         .ask(target.region(), new KeyUse.Try(account, key), trace)
         .thenApply(refusal -> judged(target, field, refusal));
@@ -59,7 +60,7 @@ public record KeyTrials(AgentCall<KeyUse.Try, Optional<FailureCode>> agents) {
     return target.with(
         KeyCheck.REFUSED,
         Optional.of(
-            new Problem(
+            new TargetProblem(
                 field,
                 refusal.get().name(),
                 "the key service of %s refused the key".formatted(target.region()))));

@@ -1,5 +1,14 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.KeyApi;
+import io.sealift.api.KeyApi.KeyDeletion;
+import io.sealift.api.KeyApi.KeyDescription;
+import io.sealift.api.KeyApi.KeyName;
+import io.sealift.api.KeyApi.KeyRotation;
+import io.sealift.api.KeyApi.KeysJson;
+import io.sealift.api.KeyApi.NewKey;
+import io.sealift.api.OperationAccepted;
+import io.sealift.api.OperationJson;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
@@ -15,15 +24,12 @@ import io.sealift.coordinator.command.Command.SetKeyRotation;
 import io.sealift.coordinator.rules.KeyRules;
 import io.sealift.coordinator.view.CatalogReader;
 import io.sealift.coordinator.view.ClusterView;
-import io.sealift.coordinator.view.KeyJson;
-import io.sealift.coordinator.view.OperationJson;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.TaskMessage.KeyAction;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,46 +39,21 @@ public record KeysResource(
     ClusterView view, CatalogReader catalog, Commands commands, InstantSource clock) {
   private static final String ID = "keyId";
 
-  private record KeysJson(List<KeyJson> keys) {}
-
   private record KeyQuery(Optional<RegionId> region) {}
-
-  /**
-   * @param rotationSeconds 604800 to 63072000: how often a new version is created; never by default
-   */
-  private record NewKey(
-      String region,
-      Optional<String> name,
-      Optional<String> description,
-      Optional<Long> rotationSeconds) {}
-
-  private record KeyName(String name) {}
-
-  private record KeyDescription(String description) {}
-
-  /**
-   * @param rotationSeconds 604800 to 63072000: how often a new version is created; never by default
-   */
-  private record KeyRotation(Optional<Long> rotationSeconds) {}
-
-  /**
-   * @param days 7 to 366 days until the key is deleted
-   */
-  private record KeyDeletion(int days) {}
 
   public void addTo(Routes routes) {
     routes
-        .get("/v1/keys", this::listKeys, KeyQuery.class)
-        .post("/v1/keys", this::createKey)
-        .get("/v1/keys/:keyId", this::getKey)
-        .post("/v1/keys/:keyId/enable", changeKey(KeyAction.ENABLE))
-        .post("/v1/keys/:keyId/disable", changeKey(KeyAction.DISABLE))
-        .post("/v1/keys/:keyId/schedule-deletion", this::scheduleKeyDeletion)
-        .post("/v1/keys/:keyId/cancel-deletion", changeKey(KeyAction.CANCEL_DELETION))
-        .post("/v1/keys/:keyId/rotate", changeKey(KeyAction.ROTATE))
-        .post("/v1/keys/:keyId/rotation", this::setKeyRotation)
-        .post("/v1/keys/:keyId/name", this::nameKey)
-        .post("/v1/keys/:keyId/describe", this::describeKey);
+        .get(KeyApi.LIST_KEYS, this::listKeys, KeyQuery.class)
+        .post(KeyApi.CREATE_KEY, this::createKey)
+        .get(KeyApi.GET_KEY, this::getKey)
+        .post(KeyApi.ENABLE_KEY, changeKey(KeyAction.ENABLE))
+        .post(KeyApi.DISABLE_KEY, changeKey(KeyAction.DISABLE))
+        .post(KeyApi.SCHEDULE_KEY_DELETION, this::scheduleKeyDeletion)
+        .post(KeyApi.CANCEL_KEY_DELETION, changeKey(KeyAction.CANCEL_DELETION))
+        .post(KeyApi.ROTATE_KEY, changeKey(KeyAction.ROTATE))
+        .post(KeyApi.SET_KEY_ROTATION, this::setKeyRotation)
+        .post(KeyApi.NAME_KEY, this::nameKey)
+        .post(KeyApi.DESCRIBE_KEY, this::describeKey);
   }
 
   /** Returns the account's keys and the regions' own keys. */

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.SiteApi;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
@@ -11,7 +12,7 @@ public final class OpenApiResource {
   private final String document = Resources.text(OpenApiResource.class, "openapi.json");
 
   public void addTo(Routes routes) {
-    routes.open("/v1/openapi.json", this::openapi);
+    routes.open(SiteApi.OPENAPI, this::openapi);
   }
 
   private Response openapi(Call call) {

@@ -1,6 +1,10 @@
 package io.sealift.coordinator.api.rest;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.sealift.api.JobApi;
+import io.sealift.api.JobApi.OperationsJson;
+import io.sealift.api.OperationAccepted;
+import io.sealift.api.OperationJson;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
@@ -12,11 +16,9 @@ import io.sealift.coordinator.view.Archive;
 import io.sealift.coordinator.view.CatalogReader;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.ListPage;
-import io.sealift.coordinator.view.OperationJson;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -29,8 +31,6 @@ public record OperationsResource(
     InstantSource clock) {
   private static final String ID = "operationId";
 
-  private record OperationsJson(List<OperationJson> operations, int total) {}
-
   /**
    * @param allAccounts selects the operations of all accounts; only for administrators
    */
@@ -38,9 +38,9 @@ public record OperationsResource(
 
   public void addTo(Routes routes) {
     routes
-        .get("/v1/operations", this::listOperations, OperationQuery.class)
-        .get("/v1/operations/:operationId", this::getOperation)
-        .post("/v1/operations/:operationId/cancel", this::cancelOperation);
+        .get(JobApi.LIST_OPERATIONS, this::listOperations, OperationQuery.class)
+        .get(JobApi.GET_OPERATION, this::getOperation)
+        .post(JobApi.CANCEL_OPERATION, this::cancelOperation);
   }
 
   /** Returns the account's running operations, the newest first. */
@@ -82,5 +82,10 @@ public record OperationsResource(
     return archive
         .find(Operation.KIND, account, id)
         .flatMap(work -> catalog.operation(work.shown(), account, id, clock.instant()));
+  }
+
+  /** The answer to a command whose outcome is the id of an operation. */
+  static Response accepted(String operationId) {
+    return Response.accepted(new OperationAccepted(new CopyJobId(operationId), Optional.empty()));
   }
 }

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.RegionApi;
 import io.sealift.api.ProblemsJson;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
@@ -9,7 +10,7 @@ import io.sealift.coordinator.problem.ProblemList;
 /** {@code /v1/problems}. */
 public record ProblemsResource(ProblemList problems) {
   public void addTo(Routes routes) {
-    routes.get("/v1/problems", this::listProblems);
+    routes.get(RegionApi.LIST_PROBLEMS, this::listProblems);
   }
 
   /** Lists what is wrong now, as far as the caller may see it. */

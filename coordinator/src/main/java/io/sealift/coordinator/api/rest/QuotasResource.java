@@ -1,37 +1,33 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.AccountApi;
+import io.sealift.api.AccountApi.QuotaRequest;
+import io.sealift.api.AccountApi.StorageUsage;
+import io.sealift.api.AccountApi.UsageListJson;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.state.UsageIndex.StorageUsage;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/usage}, and the quotas of accounts. */
 public record QuotasResource(ClusterView view, Commands commands) {
-  private record UsageListJson(List<StorageUsage> usage) {}
 
   /**
    * @param account by default, all accounts for an administrator, and the own account for others
    */
   private record UsageQuery(Optional<AccountId> account, Optional<RegionId> region) {}
 
-  /**
-   * @param quotaBytes the most bytes that the account may store in the region; 0 allows no new data
-   */
-  private record QuotaRequest(long quotaBytes) {}
-
   public void addTo(Routes routes) {
     routes
-        .get("/v1/usage", this::listUsage, UsageQuery.class)
-        .post("/v1/accounts/:accountId/quotas/:region", this::setQuota)
-        .delete("/v1/accounts/:accountId/quotas/:region", this::removeQuota);
+        .get(AccountApi.LIST_USAGE, this::listUsage, UsageQuery.class)
+        .post(AccountApi.SET_QUOTA, this::setQuota)
+        .delete(AccountApi.REMOVE_QUOTA, this::removeQuota);
   }
 
   /** Returns stored bytes and quotas, for each account and region with data or a quota. */

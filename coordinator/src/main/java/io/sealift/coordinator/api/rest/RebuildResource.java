@@ -1,5 +1,8 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.RecoveryApi;
+import io.sealift.api.RecoveryApi.AcceptKeyRing;
+import io.sealift.api.RecoveryApi.Rebuild;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
@@ -9,25 +12,15 @@ import io.sealift.coordinator.command.Command.AcceptStore;
 import io.sealift.coordinator.command.Command.RebuildRegion;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.copy.RegionId;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Helps administrators recover after the journal or a region's store or key ring is lost. */
 public record RebuildResource(Commands commands) {
-  /**
-   * @param dryRun report the differences, without changing anything
-   */
-  private record Rebuild(Optional<Boolean> dryRun) {}
-
-  /**
-   * @param dryRun list what would be lost, without changing anything
-   */
-  private record AcceptKeyRing(boolean dryRun) {}
 
   public void addTo(Routes routes) {
-    routes.post("/v1/regions/:region/rebuild", this::rebuildRegion);
-    routes.post("/v1/regions/:region/accept-store", this::acceptStore);
-    routes.post("/v1/regions/:region/accept-key-ring", this::acceptKeyRing);
+    routes.post(RecoveryApi.REBUILD_REGION, this::rebuildRegion);
+    routes.post(RecoveryApi.ACCEPT_STORE, this::acceptStore);
+    routes.post(RecoveryApi.ACCEPT_KEY_RING, this::acceptKeyRing);
   }
 
   /** Accepts the new store that the region's agents found in place of the lost one. */
@@ -37,7 +30,7 @@ public record RebuildResource(Commands commands) {
     return commands.send(
         call,
         new AcceptStore(call.id("region", RegionId::new).value()),
-        OperationAccepted::response);
+        OperationsResource::accepted);
   }
 
   /** Rebuilds the catalogue from the region's store and key ring. */
@@ -49,7 +42,7 @@ public record RebuildResource(Commands commands) {
         new RebuildRegion(
             call.id("region", RegionId::new).value(),
             body.dryRun().orElse(false) ? Effect.TELL : Effect.ADD),
-        OperationAccepted::response);
+        OperationsResource::accepted);
   }
 
   /** Gives up the region's missing key ring, or the keys that its outdated ring lacks. */
@@ -60,6 +53,6 @@ public record RebuildResource(Commands commands) {
         call,
         new Command.AcceptKeyRing(
             call.id("region", RegionId::new).value(), body.dryRun() ? Effect.TELL : Effect.ADD),
-        OperationAccepted::response);
+        OperationsResource::accepted);
   }
 }

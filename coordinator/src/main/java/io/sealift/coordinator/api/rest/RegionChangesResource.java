@@ -1,12 +1,16 @@
 package io.sealift.coordinator.api.rest;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.api.RefusedException;
+import io.sealift.api.RegionApi;
+import io.sealift.api.RegionApi.AddedRegion;
+import io.sealift.api.RegionApi.NewRegion;
+import io.sealift.api.RegionApi.RegionsChange;
+import io.sealift.api.RegionApi.RemovalQuery;
+import io.sealift.api.RegionApi.RemovedRegion;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
-import io.sealift.coordinator.command.RegionChange;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.region.RegionTopics;
 import io.sealift.coordinator.rules.RegionRemoval;
@@ -14,39 +18,19 @@ import io.sealift.coordinator.rules.RegionRules;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.RegionId;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Adds, changes and removes regions. Only for administrators. */
 public record RegionChangesResource(ClusterView view, RegionTopics topics, Commands commands) {
-  private record NewRegion(RegionId region) {}
-
-  /**
-   * @param principal the Kafka user of the region's agents
-   */
-  private record AddedRegion(RegionId region, String principal) {}
-
-  /**
-   * @param force also if data would be lost
-   */
-  private record RemovalQuery(Optional<Boolean> force) {}
-
-  /**
-   * @param remaining a command that must still end the region's access to Kafka
-   */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
-  private record RemovedRegion(RegionId region, Optional<String> remaining) {}
-
-  private record RegionsChange(List<String> regions, RegionChange change) {}
 
   public void addTo(Routes routes) {
     routes
-        .post("/v1/regions", this::addRegion)
-        .post("/v1/region-settings", this::changeRegions)
-        .get("/v1/regions/:region/removal", this::getRegionRemoval)
-        .delete("/v1/regions/:region", this::removeRegion, RemovalQuery.class);
+        .post(RegionApi.ADD_REGION, this::addRegion)
+        .post(RegionApi.CHANGE_REGIONS, this::changeRegions)
+        .get(RegionApi.GET_REGION_REMOVAL, this::getRegionRemoval)
+        .delete(RegionApi.REMOVE_REGION, this::removeRegion, RemovalQuery.class);
   }
 
   /** Adds a region with its topics and access rules. An existing region is no error. */

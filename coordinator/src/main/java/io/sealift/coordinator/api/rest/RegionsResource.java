@@ -1,38 +1,31 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.AccountRole;
+import io.sealift.api.RegionApi;
+import io.sealift.api.RegionApi.AgentsJson;
+import io.sealift.api.RegionApi.LinksJson;
+import io.sealift.api.RegionApi.RegionsJson;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
-import io.sealift.coordinator.state.Account.Role;
-import io.sealift.coordinator.view.AgentJson;
 import io.sealift.coordinator.view.ClusterView;
-import io.sealift.coordinator.view.LinkJson;
-import io.sealift.coordinator.view.RegionJson;
 import io.sealift.coordinator.view.RegionReader;
+import io.sealift.coordinator.view.RegionViews;
 import io.sealift.copy.AccountId;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.function.Predicate;
 
 /** {@code /v1/regions} and {@code /v1/agents}. */
 public record RegionsResource(
     ClusterView view, RegionReader regions, int maxTargets, InstantSource clock) {
-  /**
-   * @param maxTargets how many regions one copy request may name
-   */
-  private record RegionsJson(List<RegionJson> regions, int maxTargets) {}
-
-  private record AgentsJson(List<AgentJson> agents) {}
-
-  private record LinksJson(List<LinkJson> links) {}
 
   public void addTo(Routes routes) {
     routes
-        .get("/v1/regions", this::listRegions)
-        .get("/v1/agents", this::listAgents)
-        .get("/v1/links", this::listLinks);
+        .get(RegionApi.LIST_REGIONS, this::listRegions)
+        .get(RegionApi.LIST_AGENTS, this::listAgents)
+        .get(RegionApi.LIST_LINKS, this::listLinks);
   }
 
   private Response listRegions(Call call) {
@@ -50,13 +43,16 @@ public record RegionsResource(
     if (identity.scope().isPresent()) {
       return account -> false;
     }
-    return identity.role() == Role.ADMINISTRATOR ? account -> true : identity.account()::equals;
+    return identity.role() == AccountRole.ADMINISTRATOR
+        ? account -> true
+        : identity.account()::equals;
   }
 
   /** Lists which region reaches which. */
   private Response listLinks(Call call) {
     return Response.ok(
-        new LinksJson(view.read(state -> LinkJson.all(state, regions.agents(), clock.instant()))));
+        new LinksJson(
+            view.read(state -> RegionViews.links(state, regions.agents(), clock.instant()))));
   }
 
   private Response listAgents(Call call) {

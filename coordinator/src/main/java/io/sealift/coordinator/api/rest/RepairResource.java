@@ -1,5 +1,8 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.ImageApi;
+import io.sealift.api.ImageApi.ImageRepair;
+import io.sealift.api.ImageApi.RepairAccepted;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
@@ -8,24 +11,13 @@ import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The repair of images. */
 public record RepairResource(Commands commands) {
-  /**
-   * @param from the region of the healthy copy; if absent, the hub, or else any region
-   */
-  private record ImageRepair(Optional<String> from) {}
-
-  /**
-   * @param jobIds one job for each damaged or lost disk
-   */
-  private record RepairAccepted(List<CopyJobId> jobIds) {}
 
   public void addTo(Routes routes) {
-    routes.post("/v1/images/:imageId/repair", this::repairImage);
+    routes.post(ImageApi.REPAIR_IMAGE, this::repairImage);
   }
 
   /**

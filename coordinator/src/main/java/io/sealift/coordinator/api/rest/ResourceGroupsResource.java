@@ -1,5 +1,10 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.AccountApi;
+import io.sealift.api.AccountApi.NewResourceGroup;
+import io.sealift.api.AccountApi.ResourceGroupCreated;
+import io.sealift.api.AccountApi.ResourceGroupJson;
+import io.sealift.api.AccountApi.ResourceGroupsJson;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
@@ -9,26 +14,17 @@ import io.sealift.coordinator.command.AccountCommand.DeleteGroup;
 import io.sealift.coordinator.state.ResourceGroup;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.IdSource;
-import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/resource-groups}. */
 public record ResourceGroupsResource(ClusterView view, Commands commands, IdSource ids) {
-  private record ResourceGroupsJson(List<ResourceGroupJson> resourceGroups) {}
-
-  private record ResourceGroupJson(String resourceGroupId, String name, Instant createdAt) {}
-
-  private record NewResourceGroup(String name, Optional<String> resourceGroupId) {}
-
-  private record ResourceGroupCreated(String resourceGroupId) {}
 
   public void addTo(Routes routes) {
     routes
-        .get("/v1/resource-groups", this::listResourceGroups)
-        .post("/v1/resource-groups", this::createResourceGroup)
-        .delete("/v1/resource-groups/:resourceGroupId", this::deleteResourceGroup);
+        .get(AccountApi.LIST_RESOURCE_GROUPS, this::listResourceGroups)
+        .post(AccountApi.CREATE_RESOURCE_GROUP, this::createResourceGroup)
+        .delete(AccountApi.DELETE_RESOURCE_GROUP, this::deleteResourceGroup);
   }
 
   private Response listResourceGroups(Call call) {

@@ -1,23 +1,19 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.RecoveryApi;
+import io.sealift.api.RecoveryApi.Confirmation;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.view.ClusterView;
-import io.sealift.coordinator.view.RestoreJson;
+import io.sealift.coordinator.view.RestoreReader;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/restore}, for administrators: the steps after the restore of a backup. */
 public final class RestoreResource {
-  /**
-   * @param except the access keys and shares that stay withdrawn, by {@code accessKeyId} and {@code
-   *     share}
-   */
-  private record Confirmation(Optional<List<String>> except) {}
 
   private final ClusterView view;
   private final Commands commands;
@@ -28,13 +24,15 @@ public final class RestoreResource {
   }
 
   public void addTo(Routes routes) {
-    routes.get("/v1/restore", this::getRestore).post("/v1/restore/confirm", this::confirmRestore);
+    routes
+        .get(RecoveryApi.GET_RESTORE, this::getRestore)
+        .post(RecoveryApi.CONFIRM_RESTORE, this::confirmRestore);
   }
 
   /** Shows which regions are compared, and which access keys and shares are suspended. */
   private Response getRestore(Call call) {
     call.requireAdministrator();
-    return Response.ok(view.read(state -> RestoreJson.of(state)));
+    return Response.ok(view.read(state -> RestoreReader.read(state)));
   }
 
   /** Lets the suspended access keys and shares work again. */

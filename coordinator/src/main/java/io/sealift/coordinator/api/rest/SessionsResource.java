@@ -2,7 +2,10 @@ package io.sealift.coordinator.api.rest;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.api.AccountApi;
+import io.sealift.api.AccountApi.SessionJson;
+import io.sealift.api.AccountApi.SignInLinkJson;
+import io.sealift.api.Open;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Identity;
@@ -12,12 +15,9 @@ import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.api.http.SessionCookie;
 import io.sealift.coordinator.state.AccessScope;
-import io.sealift.coordinator.state.Account.Role;
-import io.sealift.copy.AccountId;
 import io.sealift.copy.IdSource;
 import io.sealift.signature.SessionToken;
 import io.sealift.signature.SignInLink;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
@@ -28,36 +28,12 @@ public record SessionsResource(
     SessionAuthenticator sessions, SessionCookie cookie, InstantSource clock, IdSource ids) {
   private static final String SET_COOKIE = "set-cookie";
 
-  /**
-   * @param endsAt the time after which the session cannot be renewed
-   * @param pageSecret only in the response to signing in; send it in the header {@code
-   *     x-sealift-console} with every request of the session
-   */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
-  private record SessionJson(
-      AccountId accountId,
-      Role role,
-      Optional<AccessScope> scope,
-      Optional<Instant> keyExpiresAt,
-      Optional<Instant> endsAt,
-      Optional<String> pageSecret) {}
-
-  /**
-   * @param linkToken for the address {@code /console/#/link/TOKEN}
-   */
-  private record SignInLinkJson(String linkToken, AccountId accountId, Instant expiresAt) {
-    @Override
-    public String toString() {
-      return "SignInLinkJson[" + expiresAt + "]";
-    }
-  }
-
   public void addTo(Routes routes) {
     routes
-        .signIn("/v1/sessions", this::createSession)
-        .forViewersToo("/v1/sign-in-links", this::createSignInLink)
-        .get("/v1/sessions/current", this::getSession)
-        .deleteForViewersToo("/v1/sessions/current", this::endSession);
+        .signIn(AccountApi.CREATE_SESSION, this::createSession)
+        .forViewersToo(AccountApi.CREATE_SIGN_IN_LINK, this::createSignInLink)
+        .get(AccountApi.GET_SESSION, this::getSession)
+        .deleteForViewersToo(AccountApi.END_SESSION, this::endSession);
   }
 
   /** Creates a link that signs one browser in, within two minutes. The request must be signed. */
@@ -87,8 +63,8 @@ public record SessionsResource(
     Identity identity = call.identity();
     return new SessionJson(
         identity.account(),
-        identity.role(),
-        identity.scope(),
+        Open.of(identity.role()),
+        identity.scope().map(AccessScope::json),
         identity.expiresAt(),
         call.session().map(token -> token.begun().plus(SessionAuthenticator.LONGEST)),
         pageSecret);

@@ -1,6 +1,11 @@
 package io.sealift.coordinator.api.rest;
 
 import io.sealift.api.RefusedException;
+import io.sealift.api.VersionApi;
+import io.sealift.api.VersionApi.ImageShares;
+import io.sealift.api.VersionApi.ShareChange;
+import io.sealift.api.VersionApi.ShareDrop;
+import io.sealift.api.VersionApi.SharesChanged;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
@@ -19,34 +24,12 @@ import java.util.stream.Stream;
 
 /** {@code /v1/shares}, and the shares of a single image. */
 public record SharesResource(ClusterView view, Commands commands) {
-  /** Up to 10 accounts in each list, and at least one in either. */
-  private record ImageShares(
-      Optional<List<String>> addAccounts, Optional<List<String>> removeAccounts) {}
-
-  /**
-   * Up to 10 accounts in each list, and at least one in either.
-   *
-   * @param image a bare name for all versions, a version as {@code web:7}, or the id of a single
-   *     image
-   */
-  private record ShareChange(
-      String image, Optional<List<String>> addAccounts, Optional<List<String>> removeAccounts) {}
-
-  /**
-   * @param image a name as {@code OWNER/web}, a version as {@code OWNER/web:7}, or an id
-   */
-  private record ShareDrop(String image) {}
-
-  /**
-   * @param image the name, the version with its number, or the id
-   */
-  private record SharesChanged(String image) {}
 
   public void addTo(Routes routes) {
     routes
-        .post("/v1/images/:imageId/share", this::shareImage)
-        .post("/v1/shares", this::changeShares)
-        .forViewersToo("/v1/shares/drop", this::dropShare);
+        .post(VersionApi.SHARE_IMAGE, this::shareImage)
+        .post(VersionApi.CHANGE_SHARES, this::changeShares)
+        .forViewersToo(VersionApi.DROP_SHARE, this::dropShare);
   }
 
   /** Shares an image with accounts, or stops sharing it. */

@@ -1,6 +1,10 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.ImageApi;
+import io.sealift.api.ImageApi.SnapshotRetention;
+import io.sealift.api.ImageApi.SnapshotsJson;
 import io.sealift.api.RefusedException;
+import io.sealift.api.SnapshotJson;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
@@ -11,10 +15,8 @@ import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.view.CatalogReader;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.ListPage;
-import io.sealift.coordinator.view.SnapshotJson;
 import io.sealift.coordinator.view.SnapshotQuery;
 import io.sealift.copy.SnapshotId;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -22,19 +24,12 @@ import java.util.concurrent.CompletionStage;
 public record SnapshotsResource(ClusterView view, CatalogReader catalog, Commands commands) {
   private static final String ID = "snapshotId";
 
-  private record SnapshotsJson(List<SnapshotJson> snapshots, int total) {}
-
-  /**
-   * @param retentionDays 1 to 65536 days; forever by default
-   */
-  private record SnapshotRetention(Optional<Integer> retentionDays) {}
-
   public void addTo(Routes routes) {
     routes
-        .get("/v1/snapshots", this::listSnapshots, SnapshotQuery.class)
-        .get("/v1/snapshots/:snapshotId", this::getSnapshot)
-        .delete("/v1/snapshots/:snapshotId", this::deleteSnapshot)
-        .post("/v1/snapshots/:snapshotId/retention", this::retainSnapshot);
+        .get(ImageApi.LIST_SNAPSHOTS, this::listSnapshots, SnapshotQuery.class)
+        .get(ImageApi.GET_SNAPSHOT, this::getSnapshot)
+        .delete(ImageApi.DELETE_SNAPSHOT, this::deleteSnapshot)
+        .post(ImageApi.RETAIN_SNAPSHOT, this::retainSnapshot);
   }
 
   /** Returns the account's snapshots. The newest is first. */

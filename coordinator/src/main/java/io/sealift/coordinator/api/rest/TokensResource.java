@@ -2,6 +2,9 @@ package io.sealift.coordinator.api.rest;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.sealift.api.AccountApi;
+import io.sealift.api.AccountApi.NewToken;
+import io.sealift.api.AccountApi.TokenJson;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.TokenAuthenticator;
@@ -13,7 +16,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/tokens}: short-lived tokens for clients that cannot sign requests. */
@@ -21,23 +23,8 @@ public record TokensResource(TokenAuthenticator tokens, InstantSource clock) {
   private static final long LEAST_SECONDS = 60;
   private static final long DEFAULT_SECONDS = 900;
 
-  /**
-   * @param validitySeconds 60 to 3600, by default 900
-   */
-  private record NewToken(Optional<Long> validitySeconds) {}
-
-  /**
-   * @param token send it in the header {@code authorization} after {@code Bearer}
-   */
-  private record TokenJson(String token, Instant expiresAt) {
-    @Override
-    public String toString() {
-      return "TokenJson[" + expiresAt + "]";
-    }
-  }
-
   public void addTo(Routes routes) {
-    routes.forViewersToo("/v1/tokens", this::createToken);
+    routes.forViewersToo(AccountApi.CREATE_TOKEN, this::createToken);
   }
 
   /** Creates a bearer token for the access key that signs this request. */

@@ -1,12 +1,15 @@
 package io.sealift.coordinator.api.rest;
 
 import io.sealift.api.RefusedException;
+import io.sealift.api.TransferApi.DownloadDiskJson;
+import io.sealift.api.TransferApi.DownloadJson;
+import io.sealift.api.TransferApi.UploadDiskJson;
+import io.sealift.api.TransferApi.UploadJson;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.copy.AccountId;
-import io.sealift.copy.AgentId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.ImageId;
@@ -18,7 +21,6 @@ import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
-import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.TaskHead;
@@ -63,48 +65,6 @@ public record TransferOffers(
 
   /** The disks of an image in one region, for a reader in the same or another region. */
   record Downloads(RegionId from, RegionId to, List<Download> disks, Set<Right> rights) {}
-
-  /**
-   * Where to upload, as users see it.
-   *
-   * @param publicKey the agent's X25519 key in base64, for the keys of web pages
-   */
-  record UploadJson(
-      Endpoint endpoint,
-      String certificateSha256,
-      RegionId region,
-      AgentId agentId,
-      String publicKey,
-      List<UploadDiskJson> disks) {}
-
-  record UploadDiskJson(
-      SnapshotId snapshotId,
-      SnapshotGeometry geometry,
-      String ticket,
-      Optional<SnapshotId> baseSnapshotId,
-      List<SegmentFileName> sealedSegments) {}
-
-  /**
-   * Where to download, as users see it.
-   *
-   * @param transfer how to receive the blocks by the cluster's settings: {@code auto}, {@code
-   *     plain}, {@code compact} or {@code full}
-   */
-  record DownloadJson(
-      Endpoint endpoint, String certificateSha256, String transfer, List<DownloadDiskJson> disks) {}
-
-  /**
-   * A disk to download.
-   *
-   * @param dataSegments the segments that hold data; all others contain only zeros
-   * @param dataBytes bytes in the blocks that are not empty, which are the bytes to download
-   */
-  record DownloadDiskJson(
-      SnapshotId snapshotId,
-      SnapshotGeometry geometry,
-      String ticket,
-      List<Integer> dataSegments,
-      long dataBytes) {}
 
   /**
    * Returns the rights that a transfer needs: for the caller's access key, for the image, and for

@@ -1,6 +1,12 @@
 package io.sealift.coordinator.api.rest;
 
 import io.sealift.api.RefusedException;
+import io.sealift.api.VmDiskApi;
+import io.sealift.api.VmDiskApi.DiskKey;
+import io.sealift.api.VmDiskApi.DiskPassphrase;
+import io.sealift.api.VmDiskApi.HoldAdded;
+import io.sealift.api.VmDiskApi.NewDiskKey;
+import io.sealift.api.VmDiskApi.NewHold;
 import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.api.agent.AgentKeyUses;
 import io.sealift.coordinator.api.agent.CiphertextBlob;
@@ -16,13 +22,11 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.view.ClusterView;
-import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.KeyUse;
 import io.sealift.protocol.WrappedKey;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
@@ -33,47 +37,12 @@ public record VmDisksResource(ClusterView view, Commands commands, AgentKeyUses 
   private static final Pattern DISK_ID =
       Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
-  /**
-   * @param diskId a UUID in lower case, which the client chooses
-   * @param key the name or id of one of your keys, or {@code service}; by default the image's key
-   */
-  private record NewDiskKey(String diskId, Optional<String> key) {}
-
-  /**
-   * A wrapped passphrase. Keep it with the disk, because the cluster does not store it. It opens
-   * only for the same account, and only if no field was changed.
-   *
-   * @param owner the account of the image
-   * @param family the name of the image's versions
-   */
-  private record DiskKey(
-      String diskId, RegionId region, AccountId owner, String family, String ciphertextBlob) {}
-
-  /**
-   * @param passphrase 44 characters, which LUKS takes as they are
-   */
-  private record DiskPassphrase(String passphrase, String keyName, DiskKey wrapped) {
-    @Override
-    public String toString() {
-      return "DiskPassphrase[redacted]";
-    }
-  }
-
-  /**
-   * @param diskId a UUID in lower case, which the client chooses
-   * @param host 1 to 255 characters
-   * @param path 1 to 512 characters
-   */
-  private record NewHold(String diskId, String host, String path) {}
-
-  private record HoldAdded(String holdId) {}
-
   public void addTo(Routes routes) {
     routes
-        .forViewersToo("/v1/images/:imageId/disk-keys", this::createDiskKey)
-        .forViewersToo("/v1/disk-keys/unwrap", this::unwrapDiskKey)
-        .forViewersToo("/v1/images/:imageId/holds", this::addHold)
-        .deleteForViewersToo("/v1/images/:imageId/holds/:holdId", this::removeHold);
+        .forViewersToo(VmDiskApi.CREATE_DISK_KEY, this::createDiskKey)
+        .forViewersToo(VmDiskApi.UNWRAP_DISK_KEY, this::unwrapDiskKey)
+        .forViewersToo(VmDiskApi.ADD_HOLD, this::addHold)
+        .deleteForViewersToo(VmDiskApi.REMOVE_HOLD, this::removeHold);
   }
 
   /** Creates a passphrase for a VM's disk that is made from an own or shared image. */

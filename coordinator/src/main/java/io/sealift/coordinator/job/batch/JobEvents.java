@@ -1,5 +1,8 @@
 package io.sealift.coordinator.job.batch;
 
+import io.sealift.api.AccountApi.StorageUsage;
+import io.sealift.api.ImportedFrom;
+import io.sealift.api.KeyRingCondition;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.FamilyId;
@@ -7,14 +10,12 @@ import io.sealift.coordinator.state.FamilyShare;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImportedFrom;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
-import io.sealift.coordinator.state.UsageIndex;
 import io.sealift.coordinator.state.Version;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.IdSource;
@@ -212,9 +213,7 @@ public record JobEvents(IdSource ids) {
             (key, before) -> {
               KeyRingRecord ring = changes.state().find(KeyRingRecord.class, key).orElseThrow();
               if (ring.condition()
-                  != before
-                      .map(KeyRingRecord::condition)
-                      .orElse(KeyRingRecord.Condition.IN_ORDER)) {
+                  != before.map(KeyRingRecord::condition).orElse(KeyRingCondition.IN_ORDER)) {
                 String region = ring.region().value();
                 changes.tell(
                     event(
@@ -230,7 +229,7 @@ public record JobEvents(IdSource ids) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  public JobEventMessage quota(UsageIndex.StorageUsage usage, Instant now) {
+  public JobEventMessage quota(StorageUsage usage, Instant now) {
     Map<String, Object> data = new LinkedHashMap<>();
     data.put("account", usage.accountId().value());
     data.put("region", usage.region().value());

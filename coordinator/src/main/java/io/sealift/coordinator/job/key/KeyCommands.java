@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job.key;
 
+import io.sealift.api.KeyRingCondition;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.Command;
@@ -140,7 +141,7 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
     }
     if (key.missingVersions().contains(1)
         || KeyRingRecord.of(state, key.description().region()).condition()
-            == KeyRingRecord.Condition.MISSING) {
+            == KeyRingCondition.MISSING) {
       requireRing(key.description().region());
     }
     KeyRules.requireUnchanging(state, key.description().keyId());
@@ -149,8 +150,8 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
 
   /** New keys and versions would make two rings of which neither opens all images. */
   private void requireRing(RegionId region) {
-    KeyRingRecord.Condition condition = KeyRingRecord.of(state, region).condition();
-    if (condition != KeyRingRecord.Condition.IN_ORDER) {
+    KeyRingCondition condition = KeyRingRecord.of(state, region).condition();
+    if (condition != KeyRingCondition.IN_ORDER) {
       throw RefusedException.conflict(
               "region",
               "the key ring of region %s is %s: put the newest one back, or restore a backup"

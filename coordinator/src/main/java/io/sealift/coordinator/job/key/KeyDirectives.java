@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job.key;
 
+import io.sealift.api.KeyRingCondition;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
@@ -86,7 +87,7 @@ public final class KeyDirectives {
               ring.region(),
               ring.ringId(),
               ring.givenUpAt(),
-              ring.condition() == KeyRingRecord.Condition.IN_ORDER,
+              ring.condition() == KeyRingCondition.IN_ORDER,
               mayDestroy,
               needed.isEmpty()
                   && !Restore.holds(state, ring.region())

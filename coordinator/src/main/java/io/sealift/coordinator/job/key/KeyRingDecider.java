@@ -1,11 +1,11 @@
 package io.sealift.coordinator.job.key;
 
+import io.sealift.api.KeyRingCondition;
 import io.sealift.coordinator.job.batch.AgentRoster;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
-import io.sealift.coordinator.state.KeyRingRecord.Condition;
 import io.sealift.coordinator.state.KeyRingRecord.Problem;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
@@ -84,7 +84,7 @@ public record KeyRingDecider(Changes changes, AgentRoster roster, KeyReports key
     if (found.isEmpty()) {
       return Optional.of(
           new Problem(
-              Condition.MISSING,
+              KeyRingCondition.MISSING,
               report.agentId(),
               report.problem().orElse("the agent has another key ring")));
     }
@@ -92,7 +92,7 @@ public record KeyRingDecider(Changes changes, AgentRoster roster, KeyReports key
         ? Optional.empty()
         : Optional.of(
             new Problem(
-                Condition.OUTDATED,
+                KeyRingCondition.OUTDATED,
                 report.agentId(),
                 "the key ring lacks keys or versions that the cluster knows"));
   }

@@ -1,5 +1,7 @@
 package io.sealift.coordinator.job.lifecycle;
 
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.job.batch.Changes;
@@ -48,7 +50,7 @@ public record JobControl(
     for (TargetCopy target : willing) {
       carryOut(job, target, control.action());
     }
-    if (control.action() == Command.Action.RETRY && job.kind() != CopyJob.Kind.REPAIR) {
+    if (control.action() == Command.Action.RETRY && job.kind() != JobKind.REPAIR) {
       // After the retries, because one of them may be the hub's.
       willing.forEach(
           target ->
@@ -79,7 +81,7 @@ public record JobControl(
     }
     return RefusedException.conflict(
         "jobId",
-        job.state() == CopyJob.State.CANCELLED
+        job.state() == JobState.CANCELLED
             ? text + "; it was cancelled, so start a new one"
             : text);
   }
@@ -125,7 +127,7 @@ public record JobControl(
 
   /** Checks all targets before any of them is changed. */
   private void requireRetriable(CopyJob job, List<TargetCopy> targets) {
-    if (job.kind() == CopyJob.Kind.IMPORT) {
+    if (job.kind() == JobKind.IMPORT) {
       throw RefusedException.conflict(
           "jobId", "a failed import cannot be retried; import the image again");
     }
@@ -192,13 +194,13 @@ public record JobControl(
         .flatMap(changes.state()::image)
         .ifPresent(image -> HoldRules.requireNotReplaced(changes.state(), image));
     List<Snapshot> sources = sources(job);
-    if (job.kind() != CopyJob.Kind.REPAIR) {
+    if (job.kind() != JobKind.REPAIR) {
       QuotaRules.requireCopyFits(
           changes.state(), job.account(), "region", target.region(), sources);
     }
     List<SnapshotId> snapshots =
         jobs.addSnapshots(job, sources, target.region(), target.keyReference());
-    if (job.kind() == CopyJob.Kind.REPAIR) {
+    if (job.kind() == JobKind.REPAIR) {
       changes.put(
           changes
               .state()

@@ -1,5 +1,7 @@
 package io.sealift.coordinator.job.lifecycle;
 
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand;
@@ -67,8 +69,8 @@ public final class JobFactory {
         new CopyJob(
             new CopyJobId(CopyJobId.PREFIX + ids.next()),
             account,
-            plan.sourceImage().isPresent() ? CopyJob.Kind.COPY : CopyJob.Kind.SNAPSHOT_COPY,
-            CopyJob.State.RUNNING,
+            plan.sourceImage().isPresent() ? JobKind.COPY : JobKind.SNAPSHOT_COPY,
+            JobState.RUNNING,
             plan.token(),
             Optional.of(plan.sourceRegion()),
             plan.sourceImage().map(Image::imageId),
@@ -133,8 +135,8 @@ public final class JobFactory {
         new CopyJob(
             id,
             broken.account(),
-            CopyJob.Kind.REPAIR,
-            CopyJob.State.RUNNING,
+            JobKind.REPAIR,
+            JobState.RUNNING,
             new RequestToken("repair-" + id),
             Optional.of(source.region()),
             Optional.empty(),
@@ -322,8 +324,8 @@ public final class JobFactory {
         new CopyJob(
             new CopyJobId(CopyJobId.PREFIX + ids.next()),
             account,
-            CopyJob.Kind.IMPORT,
-            CopyJob.State.RUNNING,
+            JobKind.IMPORT,
+            JobState.RUNNING,
             plan.token(),
             Optional.empty(),
             Optional.empty(),

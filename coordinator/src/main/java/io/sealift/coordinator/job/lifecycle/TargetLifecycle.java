@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job.lifecycle;
 
+import io.sealift.api.JobState;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.JobEvents;
@@ -352,11 +353,11 @@ public final class TargetLifecycle {
   void evaluateJob(CopyJobId jobId) {
     CopyJob job = state().job(jobId).orElseThrow();
     List<TargetState> states = state().targets(job).stream().map(TargetCopy::state).toList();
-    CopyJob.State outcome = outcome(states);
+    JobState outcome = outcome(states);
     if (outcome == job.state()) {
       return;
     }
-    if (outcome == CopyJob.State.RUNNING) {
+    if (outcome == JobState.RUNNING) {
       changes.put(job.withState(outcome).withFinishedAt(Optional.empty()));
     } else {
       CopyJob ended = job.withState(outcome).withFinishedAt(Optional.of(now));
@@ -369,18 +370,18 @@ public final class TargetLifecycle {
     }
   }
 
-  private static CopyJob.State outcome(List<TargetState> states) {
+  private static JobState outcome(List<TargetState> states) {
     if (!states.stream().allMatch(TargetState::isEnd)) {
-      return CopyJob.State.RUNNING;
+      return JobState.RUNNING;
     }
     long available = states.stream().filter(TargetState.Available.class::isInstance).count();
     if (available == states.size()) {
-      return CopyJob.State.SUCCEEDED;
+      return JobState.SUCCEEDED;
     }
     if (available > 0) {
-      return CopyJob.State.PARTIALLY_SUCCEEDED;
+      return JobState.PARTIALLY_SUCCEEDED;
     }
     boolean anyFailed = states.stream().anyMatch(TargetState.CreateFailed.class::isInstance);
-    return anyFailed ? CopyJob.State.FAILED : CopyJob.State.CANCELLED;
+    return anyFailed ? JobState.FAILED : JobState.CANCELLED;
   }
 }

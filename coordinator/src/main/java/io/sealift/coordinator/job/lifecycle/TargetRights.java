@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job.lifecycle;
 
+import io.sealift.api.JobKind;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
@@ -100,7 +101,7 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
           new Loss(FailureCode.REGION_REMOVED, "region %s was removed".formatted(target.region())));
     }
     // A repair only keeps what the account already has.
-    boolean isRepair = job.kind() == CopyJob.Kind.REPAIR;
+    boolean isRepair = job.kind() == JobKind.REPAIR;
     Stream<Optional<Loss>> losses =
         Stream.of(
             isRepair ? Optional.empty() : ofAccount(target.account()),
@@ -176,7 +177,7 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
           new Loss(FailureCode.SOURCE_GONE, "source snapshot %s no longer exists".formatted(id)));
     }
     // A repair needs only the blocks that its own snapshot lacks.
-    if (source.get().status() == Snapshot.Status.DAMAGED && job.kind() != CopyJob.Kind.REPAIR) {
+    if (source.get().status() == Snapshot.Status.DAMAGED && job.kind() != JobKind.REPAIR) {
       return Optional.of(
           new Loss(FailureCode.SOURCE_CORRUPT, "source snapshot %s is damaged".formatted(id)));
     }

@@ -1,12 +1,12 @@
 package io.sealift.coordinator.job.lifecycle;
 
+import io.sealift.api.ImportedFrom;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.JobEvents;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImportedFrom;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job.message;
 
+import io.sealift.api.OperationState;
 import io.sealift.coordinator.job.batch.AgentRoster;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.EngineTime;
@@ -54,7 +55,7 @@ public final class Directives {
                 return Stream.of(request.jobId());
               }
               return removed instanceof Operation operation
-                      && operation.state() == Operation.State.CANCELLED
+                      && operation.state() == OperationState.CANCELLED
                   ? Stream.of(operation.operationId())
                   : Stream.empty();
             })
@@ -73,7 +74,7 @@ public final class Directives {
                     Map.of(
                         operation.region(),
                         new TargetDirective(
-                            operation.state() == Operation.State.CANCELLED
+                            operation.state() == OperationState.CANCELLED
                                 ? TargetDirective.State.CANCELLED
                                 : TargetDirective.State.RUN,
                             Optional.empty()))));

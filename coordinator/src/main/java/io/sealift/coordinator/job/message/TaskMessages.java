@@ -1,7 +1,7 @@
 package io.sealift.coordinator.job.message;
 
+import io.sealift.api.BandwidthCalendar;
 import io.sealift.coordinator.job.lifecycle.CommitBatch;
-import io.sealift.coordinator.state.BandwidthCalendar;
 import io.sealift.coordinator.state.CatalogEntry;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;

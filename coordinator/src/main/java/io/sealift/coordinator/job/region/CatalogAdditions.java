@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job.region;
 
+import io.sealift.api.AccountRole;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.lifecycle.SnapshotHealth;
 import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
@@ -89,7 +90,7 @@ record CatalogAdditions(
   /** Creates a missing account. It is unusable until an administrator gives it an access key. */
   void account(AccountId id) {
     if (state().account(id).isEmpty()) {
-      changes.put(new Account(id, Account.Role.OPERATOR, List.of(), now));
+      changes.put(new Account(id, AccountRole.OPERATOR, List.of(), now));
       notes.accept(
           "account %s was added; give it a key with: sealift account key-create %s"
               .formatted(id, id));

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job.region;
 
+import io.sealift.api.KeyRingCondition;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.key.KeyReports;
@@ -8,7 +9,6 @@ import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyRingRecord;
-import io.sealift.coordinator.state.KeyRingRecord.Condition;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.coordinator.state.RegionKey;
@@ -36,11 +36,11 @@ public record KeyRingReplacement(
     ClusterState state = changes.state();
     new AccountResources(state, account).requireAdministrator();
     KeyRingRecord ring = KeyRingRecord.of(state, region);
-    if (ring.condition() == Condition.IN_ORDER) {
+    if (ring.condition() == KeyRingCondition.IN_ORDER) {
       throw RefusedException.conflict(
           "region", "the key ring of region %s is neither missing nor outdated".formatted(region));
     }
-    boolean whole = ring.condition() == Condition.MISSING;
+    boolean whole = ring.condition() == KeyRingCondition.MISSING;
     Changes.Mark before = changes.mark();
     RegionLoss loss = new RegionLoss(changes, lifecycle, ids, now);
     RegionLoss.Losses losses =

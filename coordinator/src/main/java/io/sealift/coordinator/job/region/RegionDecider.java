@@ -1,7 +1,8 @@
 package io.sealift.coordinator.job.region;
 
+import io.sealift.api.OperationState;
+import io.sealift.api.RegionChange;
 import io.sealift.coordinator.command.JoinTokenCommand;
-import io.sealift.coordinator.command.RegionChange;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.JobEvents;
@@ -94,7 +95,7 @@ public record RegionDecider(
     }
     if (command instanceof RegionCommand.RemoveRegion remove) {
       RegionId region = FieldRules.region("region", remove.region(), state().regions());
-      RegionRemoval.of(state(), region).requireAllowed(state(), remove.force());
+      RegionRemoval.requireAllowed(state(), region, remove.force());
       remove(Region.active(state(), region).orElseThrow());
       return region.value();
     }
@@ -176,7 +177,7 @@ public record RegionDecider(
             Operation.class,
             Operation.KIND,
             operation ->
-                operation.region().equals(region) && operation.state() == Operation.State.RUNNING)
+                operation.region().equals(region) && operation.state() == OperationState.RUNNING)
         .forEach(operation -> changes.put(operation.failed(reason, now)));
   }
 

@@ -1,5 +1,7 @@
 package io.sealift.coordinator.job.region;
 
+import io.sealift.api.AccountRole;
+import io.sealift.api.OperationState;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.CopyTask;
@@ -51,7 +53,7 @@ public final class RestoreMark {
         || (entity instanceof Region region && region.status() == Region.Status.ADDED)
         || entity instanceof FamilyShare
         || (entity instanceof ImageProfile profile && !profile.shares().isEmpty())
-        || (entity instanceof Operation operation && operation.state() == Operation.State.RUNNING);
+        || (entity instanceof Operation operation && operation.state() == OperationState.RUNNING);
   }
 
   /**
@@ -66,7 +68,7 @@ public final class RestoreMark {
     put.accept(
         new Account(
             Account.FIRST_ADMINISTRATOR,
-            Account.Role.ADMINISTRATOR,
+            AccountRole.ADMINISTRATOR,
             List.of(administratorKey),
             now));
     for (Entity entity : affected.values()) {

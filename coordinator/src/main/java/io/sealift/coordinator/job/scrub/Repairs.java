@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job.scrub;
 
+import io.sealift.api.JobState;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.coordinator.job.batch.AgentRoster;
@@ -76,7 +77,7 @@ public record Repairs(
       return true;
     }
     Duration pause = Duration.ZERO;
-    if (last.get().state() == CopyJob.State.CANCELLED) {
+    if (last.get().state() == JobState.CANCELLED) {
       pause = Backoff.REPAIR.longest();
     } else if (tried(broken).contains(source.snapshotId())
         || repair.get().sources().size() == MAX_CANDIDATES) {

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.job.scrub;
 
 import io.sealift.api.RefusedException;
-import io.sealift.coordinator.command.RegionChange;
+import io.sealift.api.RegionChange;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
 import io.sealift.coordinator.state.ClusterState;

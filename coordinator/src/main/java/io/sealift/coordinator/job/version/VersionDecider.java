@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job.version;
 
+import io.sealift.api.JobState;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.job.batch.Changes;
@@ -12,7 +13,6 @@ import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.rules.ReplicationRules;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
@@ -83,7 +83,7 @@ public record VersionDecider(
   }
 
   private boolean hasFailed(Version.Copy copy) {
-    return state().job(copy.jobId()).filter(job -> job.state() == CopyJob.State.FAILED).isPresent();
+    return state().job(copy.jobId()).filter(job -> job.state() == JobState.FAILED).isPresent();
   }
 
   /** Without a rule, no version waits for other regions. Running copies go on as ordinary jobs. */

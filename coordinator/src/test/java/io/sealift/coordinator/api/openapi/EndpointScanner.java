@@ -8,6 +8,7 @@ import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.tree.NewClassTree;
 import com.sun.source.util.TreePath;
 import com.sun.source.util.TreePathScanner;
+import io.sealift.api.Empty;
 import io.sealift.protocol.StrictJson;
 import java.util.Set;
 import javax.lang.model.element.Element;
@@ -46,8 +47,7 @@ final class EndpointScanner extends TreePathScanner<@Nullable Void, ObjectNode> 
           parameter("header", call.getArguments().get(0), schema("string"), operation);
       case "Call.query" -> query(result, operation);
       case "Call.body" -> body(result, operation);
-      case "Call.requireNoBody" ->
-          body(sources.type("io.sealift.coordinator.api.http.Call.Empty").asType(), operation);
+      case "Call.requireNoBody" -> body(sources.type(Empty.class.getName()).asType(), operation);
       case "Call.requireAdministrator" ->
           operation.put("summary", operation.path("summary").asText() + " (administrators only)");
       case "Response.ok" -> answer(200, type(call.getArguments().get(0)), operation);
@@ -163,7 +163,7 @@ final class EndpointScanner extends TreePathScanner<@Nullable Void, ObjectNode> 
   }
 
   private ObjectNode empty() {
-    return schemas.of(sources.type("io.sealift.coordinator.api.http.Call.Empty").asType());
+    return schemas.of(sources.type(Empty.class.getName()).asType());
   }
 
   private static ObjectNode schema(String type) {

@@ -10,6 +10,7 @@ import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.util.TreePath;
 import com.sun.source.util.TreePathScanner;
 import com.sun.source.util.TreeScanner;
+import io.sealift.api.ApiRoute;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.io.InputStream;
@@ -104,7 +105,7 @@ public final class OpenApiPage {
                     || argument instanceof MethodInvocationTree) {
                   Element endpoint =
                       sources.trees().getElement(new TreePath(getCurrentPath(), argument));
-                  String path = (String) ((LiteralTree) call.getArguments().get(0)).getValue();
+                  String path = path(new TreePath(getCurrentPath(), call.getArguments().get(0)));
                   addOperation(
                       route.getSimpleName().toString(), path, endpoint, name(endpoint, argument));
                 }
@@ -241,5 +242,16 @@ public final class OpenApiPage {
       }
     }
     text.append('\n').append(indent).append(value.isArray() ? ']' : '}');
+  }
+
+  /** Returns the path of the route that this constant names. */
+  private String path(TreePath constant) {
+    Element field = sources.trees().getElement(constant);
+    try {
+      Class<?> api = Class.forName(field.getEnclosingElement().toString());
+      return ((ApiRoute<?, ?>) api.getField(field.getSimpleName().toString()).get(null)).path();
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("a route must be a constant in io.sealift.api: " + field, e);
+    }
   }
 }

@@ -40,7 +40,6 @@ final class Schemas {
           Map.entry("PlannedJob", "SubmittedJob"),
           Map.entry("AcceptedTarget", "SubmittedTarget"),
           Map.entry("PlannedTarget", "SubmittedTarget"),
-          Map.entry("Problem", "TargetProblem"),
           Map.entry("CopyJobId", "JobId"),
           Map.entry("CopyTargetRequest", "CopyTarget"),
           Map.entry("Disk", "ImportDisk"),
@@ -85,7 +84,7 @@ final class Schemas {
     TypeElement element = (TypeElement) ((DeclaredType) type).asElement();
     List<? extends TypeMirror> parts = ((DeclaredType) type).getTypeArguments();
     return switch (element.getSimpleName().toString()) {
-      case "Optional" -> of(parts.get(0));
+      case "Optional", "Open" -> of(parts.get(0));
       case "List" -> schema.put("type", "array").set("items", of(parts.get(0)));
       case "Map" -> schema.put("type", "object").set("additionalProperties", of(parts.get(1)));
       case "String" -> schema.put("type", "string");

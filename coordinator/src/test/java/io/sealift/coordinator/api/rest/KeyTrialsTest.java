@@ -2,9 +2,10 @@ package io.sealift.coordinator.api.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.api.rest.DryRun.KeyCheck;
-import io.sealift.coordinator.api.rest.DryRun.PlannedTarget;
-import io.sealift.coordinator.api.rest.DryRun.Problem;
+import io.sealift.api.JobApi.KeyCheck;
+import io.sealift.api.JobApi.PlannedTarget;
+import io.sealift.api.JobApi.TargetProblem;
+import io.sealift.api.Open;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyReference;
@@ -33,14 +34,14 @@ class KeyTrialsTest {
           "south", Optional.of(FailureCode.NO_AGENT));
 
   private static PlannedTarget target(
-      String region, Optional<KeyReference> key, Optional<Problem> problem) {
+      String region, Optional<KeyReference> key, Optional<TargetProblem> problem) {
     return new PlannedTarget(
         new RegionId(region),
         false,
         1,
         0,
-        Optional.of(CopyMode.RESEALED),
-        key,
+        Optional.of(Open.of(CopyMode.RESEALED)),
+        key.map(Open::of),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
@@ -75,7 +76,8 @@ class KeyTrialsTest {
 
     assertThat(targets)
         .extracting(target -> target.keyCheck().orElseThrow())
-        .containsExactly(KeyCheck.WORKS, KeyCheck.REFUSED, KeyCheck.UNANSWERED);
+        .containsExactly(
+            Open.of(KeyCheck.WORKS), Open.of(KeyCheck.REFUSED), Open.of(KeyCheck.UNANSWERED));
     assertThat(targets.get(1).problem().orElseThrow().field()).isEqualTo("targets[1].keyId");
     assertThat(targets.get(1).problem().orElseThrow().code()).isEqualTo("KEY_DISABLED");
     assertThat(targets.get(2).problem()).as("the copy waits for an agent").isEmpty();
@@ -90,7 +92,9 @@ class KeyTrialsTest {
   void aTargetThatHasAProblemIsLeftAlone() {
     PlannedTarget refused =
         target(
-            "east", Optional.empty(), Optional.of(new Problem("targets[0].name", "INVALID", "")));
+            "east",
+            Optional.empty(),
+            Optional.of(new TargetProblem("targets[0].name", "INVALID", "")));
 
     assertThat(tried(refused)).containsExactly(refused);
     assertThat(asked).isEmpty();

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.benchmark.image.TestImage;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
-import io.sealift.client.RestClient;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.StrictJson;
@@ -49,7 +49,7 @@ public final class BenchCluster implements AutoCloseable {
   private Running running;
 
   /** One run of the cluster. */
-  private record Running(StandaloneCluster cluster, RestClient client) {
+  private record Running(StandaloneCluster cluster, ApiClient client) {
     static Running start(ClusterSettings plan)
         throws IOException, InterruptedException, TimeoutException {
       StandaloneCluster cluster =
@@ -62,7 +62,7 @@ public final class BenchCluster implements AutoCloseable {
               });
       ClientSettings settings =
           new ClientSettings(URI.create(cluster.endpoint()), cluster.administratorKey());
-      return new Running(cluster, new RestClient(settings, Duration.ofSeconds(30)));
+      return new Running(cluster, new ApiClient(settings, Duration.ofSeconds(30)));
     }
   }
 
@@ -171,7 +171,7 @@ public final class BenchCluster implements AutoCloseable {
         .toList();
   }
 
-  RestClient client() {
+  ApiClient client() {
     return running.client();
   }
 

@@ -2,8 +2,8 @@ package io.sealift.benchmark.scale;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.benchmark.product.BenchCluster;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
-import io.sealift.client.RestClient;
 import io.sealift.coordinator.Coordinator;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.copy.RandomIdSource;
@@ -62,8 +62,8 @@ final class CoordinatorStart {
 
   /** Sends a request, and returns when the engine has decided it. */
   static void decide(Coordinator coordinator) throws IOException, InterruptedException {
-    RestClient client =
-        new RestClient(
+    ApiClient client =
+        new ApiClient(
             new ClientSettings(
                 URI.create("http://%s:%d".formatted(HOST, coordinator.port())),
                 coordinator.administratorKey()),

@@ -1,7 +1,8 @@
 package io.sealift.benchmark.scale;
 
+import io.sealift.api.ImportRequest;
+import io.sealift.api.TransferApi.UploadedDisk;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.ImportRequest;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
@@ -224,9 +225,7 @@ final class Decisions {
     tasks.addAll(engine.step(uploads));
     List<Integer> all = IntStream.range(0, segments).boxed().collect(Collectors.toList());
     engine.command(
-        account,
-        new Command.CompleteImport(job, List.of(new Command.UploadedDisk(snapshot, all))),
-        tasks);
+        account, new Command.CompleteImport(job, List.of(new UploadedDisk(snapshot, all))), tasks);
     perform(tasks);
     return engine.state.image(target.imageId().orElseThrow()).orElseThrow();
   }

@@ -2,7 +2,7 @@ package io.sealift.site.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.authority.JoinToken;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
@@ -28,7 +28,7 @@ import java.util.Optional;
  *
  * @param key this machine's key; only its public half is sent
  */
-record JoinClient(RestClient server, JoinToken token, TlsCertificate key) {
+record JoinClient(ApiClient server, JoinToken token, TlsCertificate key) {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String AUTHORITY = "/v1/authority";
 
@@ -36,8 +36,8 @@ record JoinClient(RestClient server, JoinToken token, TlsCertificate key) {
   static JoinClient connect(
       URI url, JoinToken token, TlsCertificate key, Map<String, String> environment)
       throws IOException, InterruptedException, CommandFailure {
-    RestClient unchecked =
-        RestClient.anonymous(
+    ApiClient unchecked =
+        ApiClient.anonymous(
                 url, Optional.of(ShownCertificate.trustingAll(Optional.empty())), Duration.ZERO)
             .withProxyOf(environment);
     try {
@@ -45,14 +45,14 @@ record JoinClient(RestClient server, JoinToken token, TlsCertificate key) {
       if (pinned.isEmpty()) {
         throw anotherAuthority(url);
       }
-      RestClient server =
-          RestClient.anonymous(url, Optional.of(TrustedAuthorities.context(pinned)), Duration.ZERO)
+      ApiClient server =
+          ApiClient.anonymous(url, Optional.of(TrustedAuthorities.context(pinned)), Duration.ZERO)
               .withProxyOf(environment);
       // Anybody can show the authority's certificate. Only this handshake proves the server.
       List<X509Certificate> unused = authorities(server);
       return new JoinClient(server.withTimeout(TIMEOUT), token, key);
     } catch (IOException e) {
-      if (RestClient.isUntrusted(e.getCause())) {
+      if (ApiClient.isUntrusted(e.getCause())) {
         throw anotherAuthority(url);
       }
       if (e.getCause() instanceof SocketException
@@ -73,7 +73,7 @@ record JoinClient(RestClient server, JoinToken token, TlsCertificate key) {
             .formatted(url));
   }
 
-  private static List<X509Certificate> authorities(RestClient server)
+  private static List<X509Certificate> authorities(ApiClient server)
       throws IOException, InterruptedException {
     return Pem.certificates(
         server.endpoint().toString(),

@@ -6,9 +6,9 @@ import io.sealift.authority.CertificateDirectory;
 import io.sealift.authority.RoleCertificate;
 import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
-import io.sealift.client.RestClient;
 import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -268,8 +268,8 @@ public final class ServerInit implements Callable<Integer> {
       start(
           services,
           roles,
-          new RestClient(login, Duration.ZERO),
-          new RestClient(first, Duration.ZERO));
+          new ApiClient(login, Duration.ZERO),
+          new ApiClient(first, Duration.ZERO));
       printout.line("Region %s is running. %s".formatted(region, who));
     } else {
       printout.line("Region %s is set up. %s".formatted(region, who));
@@ -287,7 +287,7 @@ public final class ServerInit implements Callable<Integer> {
     printout.result(result);
   }
 
-  private void start(SystemServices services, Roles roles, RestClient client, RestClient first)
+  private void start(SystemServices services, Roles roles, ApiClient client, ApiClient first)
       throws IOException, InterruptedException, CommandFailure {
     String verb = options.given().isEmpty() && !newAuthority ? "start" : "restart";
     String broker = host + ":" + roles.kafka().get(BROKER_PORT);
@@ -302,7 +302,7 @@ public final class ServerInit implements Callable<Integer> {
   }
 
   /** The saved key may lack the right, or be from before a restore. Then the first key is tried. */
-  private static JsonNode agents(RestClient saved, RestClient first)
+  private static JsonNode agents(ApiClient saved, ApiClient first)
       throws IOException, InterruptedException {
     try {
       return saved.get("/v1/agents", Map.of());

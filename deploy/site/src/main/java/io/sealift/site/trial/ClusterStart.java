@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.context.StatusCommand;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterSignal;
 import io.sealift.client.OwnDirectories;
-import io.sealift.client.RestClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -145,15 +145,15 @@ final class ClusterStart {
     return cluster;
   }
 
-  static RestClient client(StandaloneCluster cluster) {
-    return new RestClient(
+  static ApiClient client(StandaloneCluster cluster) {
+    return new ApiClient(
         new ClientSettings(URI.create(cluster.endpoint()), cluster.administratorKey()),
         AGENTS_TIMEOUT);
   }
 
   private static void awaitAgents(StandaloneCluster cluster, ClusterSettings settings)
       throws IOException, InterruptedException, CommandFailure {
-    RestClient client = client(cluster);
+    ApiClient client = client(cluster);
     Retries retries = new Retries(Backoff.NEARBY, AGENTS_TIMEOUT);
     while (!retries.isOver()) {
       int able = 0;

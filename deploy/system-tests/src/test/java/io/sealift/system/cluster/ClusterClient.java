@@ -2,10 +2,10 @@ package io.sealift.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.client.ApiClient;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.client.ClientSettings;
-import io.sealift.client.RestClient;
 import io.sealift.client.RestFailure;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
@@ -31,14 +31,14 @@ public final class ClusterClient {
   private static final Duration POLL = Duration.ofMillis(50);
 
   private final ClientSettings settings;
-  private final RestClient rest;
+  private final ApiClient rest;
 
   public ClusterClient(ClientSettings settings) {
     this.settings = settings;
-    this.rest = new RestClient(settings, Duration.ofSeconds(30));
+    this.rest = new ApiClient(settings, Duration.ofSeconds(30));
   }
 
-  RestClient rest() {
+  ApiClient rest() {
     return rest;
   }
 
@@ -115,7 +115,7 @@ public final class ClusterClient {
   /** Why the coordinator is not ready; empty when it is. */
   String whyNotReady() throws IOException, InterruptedException {
     try {
-      new RestClient(settings, Duration.ZERO).get("/health/ready", Map.of());
+      new ApiClient(settings, Duration.ZERO).get("/health/ready", Map.of());
       return "";
     } catch (RestFailure e) {
       return String.valueOf(e.getMessage());

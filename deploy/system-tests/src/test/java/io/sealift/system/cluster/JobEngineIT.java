@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.intake.KafkaReporter;
+import io.sealift.api.OperationState;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.engine.KafkaCommandSender;
@@ -338,7 +339,7 @@ class JobEngineIT {
             .until(
                 () ->
                     view.read(state -> state.find(Operation.class, Operation.KIND + operation))
-                        .filter(found -> found.state() == Operation.State.SUCCEEDED)
+                        .filter(found -> found.state() == OperationState.SUCCEEDED)
                         .isPresent());
         assertThat(engine.isOwner()).isTrue();
         assertThat(reader.failure()).isEmpty();

@@ -1,6 +1,7 @@
 package io.sealift.system.cluster;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.api.AccountRole;
 import io.sealift.audit.AuditTrail;
 import io.sealift.coordinator.audit.CoordinatorAudit;
 import io.sealift.coordinator.audit.KeyNames;
@@ -48,7 +49,7 @@ record TestEngine(TopicReader reader, JobEngine engine) implements AutoCloseable
           return existing.orElseGet(
               () ->
                   new Account(
-                      ACCOUNT, Account.Role.ADMINISTRATOR, List.of(ACCESS_KEY), Instant.EPOCH));
+                      ACCOUNT, AccountRole.ADMINISTRATOR, List.of(ACCESS_KEY), Instant.EPOCH));
         }
       };
 

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.agent.testing.InstalledProgram;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
-import io.sealift.client.RestClient;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Principals;
 import io.sealift.site.standalone.FreePort;
@@ -137,8 +137,8 @@ class TransportSecurityIT {
   @Test
   void aClientWithoutTlsLearnsTheRightScheme() {
     URI clear = URI.create("http://" + cluster.endpoint().getAuthority());
-    RestClient client =
-        new RestClient(new ClientSettings(clear, cluster.administratorKey()), Duration.ZERO);
+    ApiClient client =
+        new ApiClient(new ClientSettings(clear, cluster.administratorKey()), Duration.ZERO);
 
     assertThatThrownBy(() -> client.get("/v1/images", Map.of()))
         .hasMessageContaining("begins with https://");

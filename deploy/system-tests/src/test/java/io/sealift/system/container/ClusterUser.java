@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.client.RestClient;
+import io.sealift.client.ApiClient;
 import io.sealift.protocol.StrictJson;
 import io.sealift.system.process.DiskImages;
 import java.io.IOException;
@@ -32,13 +32,13 @@ final class ClusterUser {
 
   private final ComposeCluster cluster;
   private final String coordinator;
-  private final RestClient rest;
+  private final ApiClient rest;
 
   /** A user who talks to this coordinator. */
   ClusterUser(ComposeCluster cluster, String coordinator) {
     this.cluster = cluster;
     this.coordinator = coordinator;
-    this.rest = new RestClient(cluster.settings(coordinator), API_TIMEOUT);
+    this.rest = new ApiClient(cluster.settings(coordinator), API_TIMEOUT);
   }
 
   /** Runs a command, which must end well, and gives the JSON that it prints. */

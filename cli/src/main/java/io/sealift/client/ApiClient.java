@@ -1,0 +1,397 @@
+package io.sealift.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ApiRoute;
+import io.sealift.api.ListFilter;
+import io.sealift.protocol.StrictJson;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
+import io.sealift.signature.AccessKey;
+import io.sealift.signature.Acs3Signature;
+import io.sealift.signature.SignedRequest;
+import io.sealift.tls.CertificateProblem;
+import io.sealift.tls.TrustedAuthorities;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Signed calls of the coordinator's REST API. While the coordinator is away, calls that can be
+ * repeated safely are repeated, up to the client's timeout. The others are made once. Safe for use
+ * by many threads.
+ */
+public final class ApiClient {
+  private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(1);
+
+  /** A request that is still refused after some seconds shows its reason. */
+  private static final int NOTED_ATTEMPT = 6;
+
+  private static final int UNAUTHORIZED = 401;
+  private static final int PROXY_UNAUTHORIZED = 407;
+  private static final int SERVICE_UNAVAILABLE = 503;
+  private static final int FIRST_ERROR = 300;
+  private static final int MAX_ANSWER_BYTES = 64 << 20;
+
+  private final ClientSettings settings;
+  private final Optional<SSLSocketFactory> trust;
+  private final Duration timeout;
+  private final Outage outage;
+  private final Proxies proxies;
+  private final BooleanSupplier isStopped;
+
+  /** Creates a client that waits up to this long for a coordinator that is away. */
+  public ApiClient(ClientSettings settings, Duration timeout) {
+    this(
+        settings,
+        trust(settings),
+        timeout,
+        new Outage(note -> {}, true),
+        Proxies.NONE,
+        () -> false);
+  }
+
+  /**
+   * Creates a client for people who wait. If the first connection fails, the call fails at once:
+   * probably no cluster runs there.
+   *
+   * @param notes receives a line when the coordinator goes away, and one when it is back
+   */
+  public ApiClient(ClientSettings settings, Duration timeout, Consumer<String> notes) {
+    this(settings, trust(settings), timeout, new Outage(notes, false), Proxies.NONE, () -> false);
+  }
+
+  /**
+   * Creates a client for the paths that need no access key. It trusts the servers that the context
+   * trusts.
+   */
+  public static ApiClient anonymous(URI endpoint, Optional<SSLContext> trust, Duration timeout) {
+    return new ApiClient(
+        new ClientSettings(endpoint, new AccessKey("none", "none")),
+        trust.map(SSLContext::getSocketFactory),
+        timeout,
+        new Outage(note -> {}, false),
+        Proxies.NONE,
+        () -> false);
+  }
+
+  private static Optional<SSLSocketFactory> trust(ClientSettings settings) {
+    try {
+      return settings.authorities().isPresent()
+          ? Optional.of(TrustedAuthorities.context(settings.authorities().get()).getSocketFactory())
+          : Optional.empty();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private ApiClient(
+      ClientSettings settings,
+      Optional<SSLSocketFactory> trust,
+      Duration timeout,
+      Outage outage,
+      Proxies proxies,
+      BooleanSupplier isStopped) {
+    this.isStopped = isStopped;
+    this.proxies = proxies;
+    this.settings = settings;
+    this.trust = trust;
+    this.timeout = timeout;
+    this.outage = outage;
+  }
+
+  /** The same client with a longer timeout, for running work that survives a restart. */
+  public ApiClient withTimeout(Duration longer) {
+    return new ApiClient(settings, trust, longer, outage, proxies, isStopped);
+  }
+
+  /**
+   * The same client, but it sends nothing while its cluster is stopped: a stranger may listen at
+   * the address.
+   */
+  public ApiClient unless(BooleanSupplier stopped) {
+    return new ApiClient(settings, trust, timeout, outage, proxies, stopped);
+  }
+
+  /** The same client, with the proxy that these environment variables name. */
+  public ApiClient withProxyOf(Map<String, String> environment) {
+    return new ApiClient(settings, trust, timeout, outage, new Proxies(environment), isStopped);
+  }
+
+  /** The coordinator's address. */
+  public URI endpoint() {
+    return settings.endpoint();
+  }
+
+  /** Calls a route that needs no request. */
+  public <A> A call(ApiRoute<?, A> route) throws IOException, InterruptedException {
+    return send(route, Map.of());
+  }
+
+  /** Calls a route. A repeatable one is repeated while the coordinator is away. */
+  public <Q, A> A call(ApiRoute<Q, A> route, Q request) throws IOException, InterruptedException {
+    return send(route, request instanceof ListFilter filter ? filter.parameters() : request);
+  }
+
+  /** Calls a route with a single request, and gives up after this time. */
+  public <A> A callWithin(Duration limit, ApiRoute<?, A> route)
+      throws IOException, InterruptedException {
+    return decode(
+        route, once(route.method(), route.path(), Map.of(), body(route, Map.of()), limit));
+  }
+
+  private <A> A send(ApiRoute<?, A> route, Object request)
+      throws IOException, InterruptedException {
+    byte[] body = body(route, request);
+    Map<String, String> query = new TreeMap<>();
+    if (body.length == 0) {
+      ApiJson.tree(request).forEachEntry((name, value) -> query.put(name, value.asText()));
+    }
+    return decode(
+        route,
+        route.repeatable()
+            ? repeat(route.method(), route.path(), query, body)
+            : once(route.method(), route.path(), query, body, ANSWER_TIMEOUT));
+  }
+
+  private static byte[] body(ApiRoute<?, ?> route, Object request) throws IOException {
+    return route.method().equals("POST") ? ApiJson.encode(request) : new byte[0];
+  }
+
+  private <A> A decode(ApiRoute<?, A> route, JsonNode answer) throws IOException {
+    try {
+      return ApiJson.decode(answer, route.answer());
+    } catch (IOException e) {
+      throw new IOException(
+          "cannot read the answer of %s to %s: %s".formatted(endpoint(), route, e.getMessage()), e);
+    }
+  }
+
+  /** Reads an object or a list. */
+  public JsonNode get(String path, Map<String, String> query)
+      throws IOException, InterruptedException {
+    return repeat("GET", path, query, new byte[0]);
+  }
+
+  /** Reads an object with a single request. Gives up after this time. */
+  public JsonNode getWithin(Duration timeout, String path)
+      throws IOException, InterruptedException {
+    return once("GET", path, Map.of(), new byte[0], timeout);
+  }
+
+  /** Like {@link #getWithin}, for a {@code POST} without a body. */
+  public JsonNode postWithin(Duration timeout, String path)
+      throws IOException, InterruptedException {
+    return once("POST", path, Map.of(), "{}".getBytes(StandardCharsets.UTF_8), timeout);
+  }
+
+  /** Deletes an object. This is not repeated, because a second try may find nothing. */
+  public JsonNode delete(String path, Map<String, String> query)
+      throws IOException, InterruptedException {
+    return once("DELETE", path, query, new byte[0], ANSWER_TIMEOUT);
+  }
+
+  /** Requests a change that must not be repeated. */
+  public JsonNode post(String path, JsonNode body) throws IOException, InterruptedException {
+    return once(
+        "POST", path, Map.of(), StrictJson.mapper().writeValueAsBytes(body), ANSWER_TIMEOUT);
+  }
+
+  /** Requests a change that can be repeated safely, for example because of its request token. */
+  public JsonNode postRepeatable(String path, JsonNode body)
+      throws IOException, InterruptedException {
+    return repeat("POST", path, Map.of(), StrictJson.mapper().writeValueAsBytes(body));
+  }
+
+  private JsonNode repeat(String method, String path, Map<String, String> query, byte[] body)
+      throws IOException, InterruptedException {
+    Retries retries = new Retries(Backoff.REQUEST, timeout);
+    for (int attempt = 1; ; attempt++) {
+      try {
+        JsonNode answer = once(method, path, query, body, ANSWER_TIMEOUT);
+        outage.ended(settings.endpoint());
+        return answer;
+      } catch (IOException e) {
+        boolean away =
+            e instanceof RestFailure refusal ? passing(refusal, attempt) : outage.isReached();
+        if (!away || retries.isOver()) {
+          throw e;
+        }
+        if (!(e instanceof RestFailure)) {
+          outage.began(String.valueOf(e.getMessage()));
+        } else if (attempt == NOTED_ATTEMPT) {
+          outage.waits(String.valueOf(e.getMessage()));
+        }
+        retries.pause();
+      }
+    }
+  }
+
+  // The JDK sends other requests again when their connection breaks, with the same nonce. That can
+  // cause one refused signature.
+  private static boolean passing(RestFailure refusal, int attempt) {
+    return refusal.status() == SERVICE_UNAVAILABLE
+        || (refusal.status() == UNAUTHORIZED && attempt == 1);
+  }
+
+  private JsonNode once(
+      String method, String path, Map<String, String> query, byte[] body, Duration timeout)
+      throws IOException, InterruptedException {
+    if (isStopped.getAsBoolean()) {
+      throw unconnected(new ConnectException("the cluster is stopped"));
+    }
+    List<Map.Entry<String, String>> parameters = List.copyOf(query.entrySet());
+    URI uri = URI.create(settings.endpoint().resolve(path) + queryText(parameters));
+    Map<String, String> headers = new TreeMap<>();
+    if (body.length > 0) {
+      headers.put("content-type", "application/json");
+    }
+    headers.put("host", hostHeader(uri));
+    String date = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+    headers.putAll(
+        Acs3Signature.headersFor(
+            new SignedRequest(method, uri.getRawPath(), parameters, headers),
+            body,
+            settings.accessKey(),
+            date,
+            UUID.randomUUID().toString()));
+    HttpCall call = new HttpCall(method, uri, headers, trust, proxies);
+    HttpCall.Answer answer;
+    try {
+      answer = call.send(body, MAX_ANSWER_BYTES, timeout);
+    } catch (IOException e) {
+      throw call.isConnected() || e instanceof SSLException
+          ? unreachable(reason(e), e)
+          : unconnected(e);
+    } finally {
+      if (call.isConnected()) {
+        outage.reached();
+      }
+    }
+    return read(answer.status(), answer.body());
+  }
+
+  /** The file with the cluster's own authority, if the JDK's do not sign its certificate. */
+  public Optional<Path> authorities() {
+    return settings.authorities();
+  }
+
+  private IOException unconnected(IOException cause) throws IOException {
+    if (!proxies.route(settings.endpoint()).isEmpty()) {
+      return unreachable(reason(cause) + "; to connect directly, add the host to NO_PROXY", cause);
+    }
+    return outage.isReached()
+        ? unreachable("no connection", cause)
+        : new IOException(
+            "no cluster answers at %s: %s, or check the address"
+                .formatted(
+                    settings.endpoint(),
+                    trust.isPresent() ? "start its coordinator" : "start it with sealift up"),
+            cause);
+  }
+
+  private IOException unreachable(String reason, IOException cause) throws IOException {
+    return new IOException(
+        "cannot reach %s%s: %s"
+            .formatted(settings.endpoint(), proxies.route(settings.endpoint()), reason),
+        cause);
+  }
+
+  /**
+   * Whether a handshake has failed because no trusted authority has signed the server's
+   * certificate.
+   */
+  public static boolean isUntrusted(@Nullable Throwable failure) {
+    return failure instanceof SSLException
+        && String.valueOf(failure.getMessage()).contains("PKIX")
+        && CertificateProblem.of(failure).isEmpty();
+  }
+
+  private String reason(IOException e) {
+    Optional<String> refused = CertificateProblem.of(e);
+    if (refused.isPresent()) {
+      return "its certificate " + refused.get();
+    }
+    if (isUntrusted(e)) {
+      return "its certificate is not trusted; name the cluster's ca.pem with 'sealift login --ca'"
+          + " or SEALIFT_CA";
+    }
+    if (String.valueOf(e.getMessage()).matches("No (subject alternative|name matching).*")) {
+      return e.getMessage() + "; use the server's name in its certificate, as given with --host";
+    }
+    if (String.valueOf(e.getMessage()).contains("unrecognized SSL message")) {
+      return "it has no TLS; the address of a trial cluster begins with http://";
+    }
+    if (String.valueOf(e.getMessage()).contains("end of file from server")
+        && settings.endpoint().getScheme().equals("http")) {
+      return e.getMessage() + "; the address of an installed cluster begins with https://";
+    }
+    return e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+  }
+
+  private static JsonNode read(int status, byte[] answer) throws IOException {
+    if (status < FIRST_ERROR) {
+      return answer.length == 0
+          ? StrictJson.mapper().createObjectNode()
+          : StrictJson.mapper().readTree(answer);
+    }
+    try {
+      JsonNode error = StrictJson.mapper().readTree(answer);
+      if (error.isObject() && error.hasNonNull("code")) {
+        throw new RestFailure(status, error);
+      }
+    } catch (com.fasterxml.jackson.core.JsonProcessingException e) {
+      // Not one of our answers: the status alone has to do.
+    }
+    throw new RestFailure(
+        status,
+        StrictJson.mapper()
+            .createObjectNode()
+            .put("code", "Http" + status)
+            .put(
+                "message",
+                status == PROXY_UNAUTHORIZED
+                    ? Proxies.REFUSED
+                    : "the server answered with status " + status));
+  }
+
+  private static String queryText(List<Map.Entry<String, String>> parameters) {
+    StringBuilder text = new StringBuilder();
+    for (Map.Entry<String, String> parameter : parameters) {
+      text.append(text.isEmpty() ? '?' : '&')
+          .append(escape(parameter.getKey()))
+          .append('=')
+          .append(escape(parameter.getValue()));
+    }
+    return text.toString();
+  }
+
+  private static String escape(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+
+  /** The host header exactly as the JDK's client sends it, because the signature covers it. */
+  private static String hostHeader(URI uri) {
+    int standard = "https".equals(uri.getScheme()) ? 443 : 80;
+    return uri.getPort() < 0 || uri.getPort() == standard
+        ? uri.getHost()
+        : uri.getHost() + ":" + uri.getPort();
+  }
+}

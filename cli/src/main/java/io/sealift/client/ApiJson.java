@@ -1,0 +1,229 @@
+package io.sealift.client;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.Open;
+import io.sealift.api.WeeklyHours;
+import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts between JSON and the records of the API. Fields that a record does not have are ignored,
+ * but not lost: {@link #tree} returns the JSON that a record was decoded from.
+ *
+ * <p>It uses plain reflection, because Jackson's binding would add about 150 ms to each command.
+ * Safe for use by many threads.
+ */
+public final class ApiJson {
+  private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+  private static final Originals ORIGINALS = new Originals();
+
+  private static final ClassValue<Shape> SHAPES =
+      new ClassValue<>() {
+        @Override
+        protected Shape computeValue(Class<?> type) {
+          return new Shape(type);
+        }
+      };
+
+  private ApiJson() {}
+
+  /** Decodes a record. The exception names a field that is missing or has a wrong value. */
+  public static <T> T decode(byte[] json, Class<T> type) throws IOException {
+    try {
+      return decode(StrictJson.mapper().readTree(json), type);
+    } catch (JsonProcessingException e) {
+      throw new IOException("it is not JSON", e);
+    }
+  }
+
+  public static <T> T decode(JsonNode json, Class<T> type) throws IOException {
+    return type.cast(decode(json, type, "the top level"));
+  }
+
+  private static Object decode(JsonNode json, Type type, String field) throws IOException {
+    Class<?> raw = (Class<?>) (type instanceof ParameterizedType of ? of.getRawType() : type);
+    boolean isAbsent = json.isMissingNode() || json.isNull();
+    if (raw == Optional.class) {
+      return isAbsent ? Optional.empty() : Optional.of(decode(json, content(type), field));
+    }
+    if (raw == List.class && json.isArray()) {
+      List<Object> items = new ArrayList<>();
+      for (JsonNode item : json) {
+        items.add(decode(item, content(type), field));
+      }
+      return List.copyOf(items);
+    }
+    if (raw == Map.class && json.isObject()) {
+      Map<String, Object> entries = new LinkedHashMap<>();
+      for (Map.Entry<String, JsonNode> entry : json.properties()) {
+        entries.put(entry.getKey(), decode(entry.getValue(), content(type), field));
+      }
+      return Collections.unmodifiableMap(entries);
+    }
+    try {
+      Object value = json.isObject() && raw.isRecord() ? object(json, raw) : scalar(json, raw);
+      if (value == null) {
+        throw new IOException(field + (isAbsent ? " is missing" : " has another type"));
+      }
+      return value;
+    } catch (IllegalArgumentException | DateTimeException e) {
+      throw new IOException("%s is malformed: %s".formatted(field, e.getMessage()), e);
+    }
+  }
+
+  /** Returns the type of an optional value, of a list's items, or of a map's values. */
+  private static Type content(Type container) {
+    Type[] arguments = ((ParameterizedType) container).getActualTypeArguments();
+    return arguments[arguments.length - 1];
+  }
+
+  private static Object object(JsonNode json, Class<?> type) throws IOException {
+    Shape shape = SHAPES.get(type);
+    Object[] values = new Object[shape.components.length];
+    for (int i = 0; i < values.length; i++) {
+      RecordComponent component = shape.components[i];
+      String name = component.getName();
+      values[i] = decode(json.path(name), component.getGenericType(), name);
+    }
+    Object record = shape.create(values);
+    ORIGINALS.put(record, json);
+    return record;
+  }
+
+  /** Returns null if the JSON has another type. */
+  private static @Nullable Object scalar(JsonNode json, Class<?> type) {
+    if (type == boolean.class || type == Boolean.class) {
+      return json.isBoolean() ? json.booleanValue() : null;
+    }
+    if (type == int.class || type == Integer.class) {
+      return json.isInt() ? json.intValue() : null;
+    }
+    if (type == long.class || type == Long.class) {
+      return json.isInt() || json.isLong() ? json.longValue() : null;
+    }
+    return json.isTextual() ? text(json.textValue(), type) : null;
+  }
+
+  private static @Nullable Object text(String text, Class<?> type) {
+    if (type == String.class) {
+      return text;
+    }
+    if (type == Instant.class) {
+      return Instant.parse(text);
+    }
+    if (type == Endpoint.class) {
+      return Endpoint.parse(text);
+    }
+    if (type == WeeklyHours.class) {
+      return WeeklyHours.onlyText(text);
+    }
+    return type.isRecord() && SHAPES.get(type).isText ? SHAPES.get(type).create(text) : null;
+  }
+
+  /** Returns the JSON of a request, or of the content of a file. */
+  public static byte[] encode(Object value) throws IOException {
+    return StrictJson.mapper().writeValueAsBytes(tree(value));
+  }
+
+  /**
+   * Returns the JSON of a record, a map or a list. Empty optional values are left out. A decoded
+   * record, also a nested one, gives the JSON that it came from, which must not be changed.
+   */
+  public static JsonNode tree(Object value) {
+    JsonNode original = value instanceof JsonNode json ? json : ORIGINALS.get(value);
+    if (original != null) {
+      return original;
+    }
+    if (value instanceof WeeklyHours hours) {
+      return NODES.textNode(hours.text());
+    }
+    if (value instanceof Record && !SHAPES.get(value.getClass()).isText) {
+      return tree(SHAPES.get(value.getClass()).fields(value));
+    }
+    if (value instanceof Map<?, ?> fields) {
+      ObjectNode object = NODES.objectNode();
+      for (Map.Entry<?, ?> field : fields.entrySet()) {
+        Optional<?> given =
+            field.getValue() instanceof Optional<?> some ? some : Optional.of(field.getValue());
+        given.ifPresent(present -> object.set(field.getKey().toString(), tree(present)));
+      }
+      return object;
+    }
+    if (value instanceof Collection<?> items) {
+      return NODES.arrayNode().addAll(items.stream().map(ApiJson::tree).toList());
+    }
+    if (value instanceof Integer || value instanceof Long) {
+      return NODES.numberNode(((Number) value).longValue());
+    }
+    return value instanceof Boolean is ? NODES.booleanNode(is) : NODES.textNode(value.toString());
+  }
+
+  /** The components and the constructor of a record. */
+  private static final class Shape {
+    final RecordComponent[] components;
+
+    /** Whether JSON has the record as a string, like an id. */
+    final boolean isText;
+
+    private final Constructor<?> constructor;
+
+    Shape(Class<?> type) {
+      components = type.getRecordComponents();
+      isText =
+          type == Open.class
+              || type == Endpoint.class
+              || (components.length == 1 && components[0].getName().equals("value"));
+      Class<?>[] types = new Class<?>[components.length];
+      for (int i = 0; i < types.length; i++) {
+        types[i] = components[i].getType();
+        components[i].getAccessor().setAccessible(true);
+      }
+      try {
+        constructor = type.getDeclaredConstructor(types);
+      } catch (NoSuchMethodException e) {
+        throw new IllegalStateException("every record has this constructor", e);
+      }
+      constructor.setAccessible(true);
+    }
+
+    Object create(Object... values) {
+      try {
+        return constructor.newInstance(values);
+      } catch (ReflectiveOperationException e) {
+        throw e.getCause() instanceof IllegalArgumentException invalid
+            ? invalid
+            : new IllegalStateException("cannot call " + constructor, e);
+      }
+    }
+
+    Map<String, Object> fields(Object record) {
+      Map<String, Object> fields = new LinkedHashMap<>();
+      try {
+        for (RecordComponent component : components) {
+          fields.put(component.getName(), component.getAccessor().invoke(record));
+        }
+      } catch (ReflectiveOperationException e) {
+        throw new IllegalStateException("cannot read a " + record.getClass(), e);
+      }
+      return fields;
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package io.sealift.client;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.sealift.authority.CertificateAuthority;
+import io.sealift.signature.AccessKey;
+import io.sealift.tls.Pem;
+import io.sealift.tls.TlsCertificate;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Calls of servers that do not answer as a coordinator does. */
+class ApiClientTest {
+  private final HttpServer server = listen();
+
+  @AfterEach
+  void stop() {
+    server.stop(0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2020, has expired", "2100, is not valid yet"})
+  void aCertificateOutsideItsTimeIsNamedWithItsDate(
+      int year, String problem, @TempDir Path directory) throws Exception {
+    Instant past = Instant.parse("2020-06-01T00:00:00Z");
+    TlsCertificate authority = CertificateAuthority.create("ca", past, Duration.ofDays(36_500));
+    SSLContext tls = SSLContext.getInstance("TLS");
+    tls.init(
+        new CertificateAuthority(authority)
+            .issue(
+                "api",
+                List.of("127.0.0.1"),
+                Instant.parse(year + "-06-15T00:00:00Z"),
+                Duration.ofDays(9))
+            .keyManagers()
+            .getKeyManagers(),
+        null,
+        null);
+    Path trusted = Files.writeString(directory.resolve("ca.pem"), Pem.of(authority.chain()));
+    HttpsServer expired =
+        HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    expired.setHttpsConfigurator(new HttpsConfigurator(tls));
+    expired.start();
+    try {
+      ApiClient client =
+          new ApiClient(
+              new ClientSettings(
+                  URI.create("https://127.0.0.1:" + expired.getAddress().getPort()),
+                  new AccessKey("ak-1", "secret"),
+                  Optional.of(trusted)),
+              Duration.ZERO);
+
+      assertThatThrownBy(() -> client.get("/v1/images", Map.of()))
+          .hasMessageMatching(
+              ".*its certificate %s .*Jun .*%d.*check the clocks".formatted(problem, year));
+    } finally {
+      expired.stop(0);
+    }
+  }
+
+  @Test
+  void anAnswerWithoutEndIsRefused() {
+    ApiClient client =
+        clientOf(
+            exchange -> {
+              exchange.sendResponseHeaders(200, 0);
+              // Ends when the client closes the connection.
+              while (true) {
+                exchange.getResponseBody().write(new byte[1 << 20]);
+              }
+            });
+
+    assertThatThrownBy(() -> client.delete("/v1/images/m-1", Map.of()))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("the answer has more than 67108864 bytes");
+  }
+
+  /** Otherwise a command that waits would take the empty answer for a job that has failed. */
+  @Test
+  void anAnswerThatEndsAfterItsHeadIsABrokenConnection() {
+    ApiClient client =
+        clientOf(
+            exchange -> {
+              exchange.sendResponseHeaders(200, 100);
+              exchange.getResponseBody().flush();
+              throw new IOException("the coordinator stops");
+            });
+
+    assertThatThrownBy(() -> client.get("/v1/jobs/j-1", Map.of()))
+        .isInstanceOf(IOException.class)
+        .hasMessageStartingWith("cannot reach " + client.endpoint());
+  }
+
+  /** Otherwise Ctrl-C would wait for a server that hangs. */
+  @Test
+  void anInterruptEndsTheWaitForAnAnswer() {
+    ApiClient client = clientOf(exchange -> {}); // The request stays open.
+
+    Thread.currentThread().interrupt();
+
+    assertThatThrownBy(() -> client.get("/v1/images", Map.of()))
+        .isInstanceOf(InterruptedException.class);
+  }
+
+  private ApiClient clientOf(HttpHandler handler) {
+    server.createContext("/", handler);
+    server.start();
+    URI endpoint = URI.create("http://127.0.0.1:%d/".formatted(server.getAddress().getPort()));
+    return new ApiClient(
+        new ClientSettings(endpoint, new AccessKey("id", "secret")), Duration.ZERO);
+  }
+
+  private static HttpServer listen() {
+    try {
+      return HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+}

@@ -1,0 +1,166 @@
+package io.sealift.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.audit.AuditReader;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Accounts, access keys, sessions, quotas and resource groups. */
+public final class AccountApi {
+  public static final ApiRoute<Empty, AccountsJson> LIST_ACCOUNTS =
+      ApiRoute.get("/v1/accounts", AccountsJson.class);
+  public static final ApiRoute<NewAccount, NewAccessKey> CREATE_ACCOUNT =
+      ApiRoute.postOnce("/v1/accounts", NewAccessKey.class);
+  public static final ApiRoute<AccessKeyRequest, NewAccessKey> CREATE_ACCESS_KEY =
+      ApiRoute.postOnce("/v1/accounts/:accountId/keys", NewAccessKey.class);
+  public static final ApiRoute<Empty, Empty> ENABLE_ACCESS_KEY =
+      ApiRoute.post("/v1/accounts/:accountId/keys/:accessKeyId/enable", Empty.class);
+  public static final ApiRoute<Empty, Empty> DISABLE_ACCESS_KEY =
+      ApiRoute.post("/v1/accounts/:accountId/keys/:accessKeyId/disable", Empty.class);
+  public static final ApiRoute<Empty, Empty> DELETE_ACCESS_KEY =
+      ApiRoute.delete("/v1/accounts/:accountId/keys/:accessKeyId", Empty.class);
+  public static final ApiRoute<Empty, SessionJson> CREATE_SESSION =
+      ApiRoute.postOnce("/v1/sessions", SessionJson.class);
+  public static final ApiRoute<Empty, SessionJson> GET_SESSION =
+      ApiRoute.get("/v1/sessions/current", SessionJson.class);
+  public static final ApiRoute<Empty, Empty> END_SESSION =
+      ApiRoute.delete("/v1/sessions/current", Empty.class);
+  public static final ApiRoute<Empty, SignInLinkJson> CREATE_SIGN_IN_LINK =
+      ApiRoute.post("/v1/sign-in-links", SignInLinkJson.class);
+  public static final ApiRoute<NewToken, TokenJson> CREATE_TOKEN =
+      ApiRoute.post("/v1/tokens", TokenJson.class);
+  public static final ApiRoute<ListFilter, UsageListJson> LIST_USAGE =
+      ApiRoute.get("/v1/usage", UsageListJson.class);
+  public static final ApiRoute<QuotaRequest, StorageUsage> SET_QUOTA =
+      ApiRoute.post("/v1/accounts/:accountId/quotas/:region", StorageUsage.class);
+  public static final ApiRoute<Empty, Empty> REMOVE_QUOTA =
+      ApiRoute.delete("/v1/accounts/:accountId/quotas/:region", Empty.class);
+  public static final ApiRoute<ListFilter, ResourceGroupsJson> LIST_RESOURCE_GROUPS =
+      ApiRoute.get("/v1/resource-groups", ResourceGroupsJson.class);
+  public static final ApiRoute<NewResourceGroup, ResourceGroupCreated> CREATE_RESOURCE_GROUP =
+      ApiRoute.postOnce("/v1/resource-groups", ResourceGroupCreated.class);
+  public static final ApiRoute<Empty, Empty> DELETE_RESOURCE_GROUP =
+      ApiRoute.delete("/v1/resource-groups/:resourceGroupId", Empty.class);
+  public static final ApiRoute<AuditReader.Question, AuditReader.Found> LIST_AUDIT =
+      ApiRoute.get("/v1/audit", AuditReader.Found.class);
+
+  public record AccountsJson(List<AccountJson> accounts) {}
+
+  public record AccountJson(
+      AccountId accountId,
+      Open<AccountRole> role,
+      Instant createdAt,
+      List<AccessKeyJson> accessKeys) {}
+
+  /**
+   * @param scope absent if the key has all rights of its account
+   * @param lastUsedAt up to an hour before the last use; absent if it was never used
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  public record AccessKeyJson(
+      String accessKeyId,
+      boolean enabled,
+      Optional<AccessScopeJson> scope,
+      Optional<Instant> expiresAt,
+      Optional<String> description,
+      Optional<Instant> lastUsedAt) {}
+
+  /**
+   * @param allow by default, the key has all rights of its account
+   * @param regions limits allow to these regions
+   * @param images limits allow to these names, as {@code web} or {@code ACCOUNT/web}
+   * @param expiresInSeconds by default, the key does not expire
+   * @param description up to 64 characters, such as the name of the key's host
+   */
+  public record AccessKeyRequest(
+      Optional<KeyPermission> allow,
+      Optional<List<RegionId>> regions,
+      Optional<List<String>> images,
+      Optional<Integer> expiresInSeconds,
+      Optional<String> description) {}
+
+  /**
+   * @param accountId 1 to 40 lower-case letters, digits or inner hyphens
+   * @param role by default, OPERATOR
+   */
+  public record NewAccount(String accountId, Optional<AccountRole> role) {}
+
+  /**
+   * @param accessKeySecret returned only in this response
+   */
+  public record NewAccessKey(String accountId, String accessKeyId, String accessKeySecret) {
+    @Override
+    public String toString() {
+      return "NewAccessKey[" + accessKeyId + "]";
+    }
+  }
+
+  /**
+   * @param endsAt the time after which the session cannot be renewed
+   * @param pageSecret only in the response to signing in; send it in the header {@code
+   *     x-sealift-console} with every request of the session
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  public record SessionJson(
+      AccountId accountId,
+      Open<AccountRole> role,
+      Optional<AccessScopeJson> scope,
+      Optional<Instant> keyExpiresAt,
+      Optional<Instant> endsAt,
+      Optional<String> pageSecret) {}
+
+  /**
+   * @param linkToken for the address {@code /console/#/link/TOKEN}
+   */
+  public record SignInLinkJson(String linkToken, AccountId accountId, Instant expiresAt) {
+    @Override
+    public String toString() {
+      return "SignInLinkJson[" + expiresAt + "]";
+    }
+  }
+
+  /**
+   * @param validitySeconds 60 to 3600, by default 900
+   */
+  public record NewToken(Optional<Long> validitySeconds) {}
+
+  /**
+   * @param token send it in the header {@code authorization} after {@code Bearer}
+   */
+  public record TokenJson(String token, Instant expiresAt) {
+    @Override
+    public String toString() {
+      return "TokenJson[" + expiresAt + "]";
+    }
+  }
+
+  public record UsageListJson(List<StorageUsage> usage) {}
+
+  /**
+   * @param quotaBytes the most bytes that the account may store in the region; 0 allows no new data
+   */
+  public record QuotaRequest(long quotaBytes) {}
+
+  public record ResourceGroupsJson(List<ResourceGroupJson> resourceGroups) {}
+
+  public record ResourceGroupJson(String resourceGroupId, String name, Instant createdAt) {}
+
+  public record NewResourceGroup(String name, Optional<String> resourceGroupId) {}
+
+  public record ResourceGroupCreated(String resourceGroupId) {}
+
+  /**
+   * The storage of an account in a region.
+   *
+   * @param storedBytes the size of its snapshots' files, with the finished segments of running jobs
+   * @param quotaBytes absent if there is no limit
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  public record StorageUsage(
+      AccountId accountId, RegionId region, long storedBytes, Optional<Long> quotaBytes) {}
+
+  private AccountApi() {}
+}

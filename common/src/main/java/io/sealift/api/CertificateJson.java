@@ -1,0 +1,20 @@
+package io.sealift.api;
+
+import io.sealift.copy.RegionId;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A certificate that the cluster uses.
+ *
+ * @param holder in words, for example {@code agent south-1 of region south}
+ * @param renews whether the cluster's own authority renews it
+ * @param needsUser it has expired, or expires within 30 days and its renewal is overdue or
+ *     impossible
+ */
+public record CertificateJson(
+    String holder,
+    Optional<RegionId> region,
+    Instant expiresAt,
+    boolean renews,
+    boolean needsUser) {}

@@ -1,0 +1,3 @@
+package io.sealift.api;
+
+public record Empty() {}

@@ -1,0 +1,56 @@
+package io.sealift.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The versions of one name. Only the owner sees the rule and the shares.
+ *
+ * @param latest the version that the bare name means; absent if none is released
+ * @param versions the newest first
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record FamilyJson(
+    String name,
+    AccountId owner,
+    Optional<Integer> latest,
+    int versionCount,
+    Optional<Rule> rule,
+    List<ShareJson> shares,
+    List<VersionJson> versions) {
+
+  /**
+   * A replication rule.
+   *
+   * @param allRegions whether it also covers regions that are added later
+   * @param keep how many released versions stay; absent if nothing is deleted
+   * @param graceSeconds the time from the expiry of a version to its deletion
+   * @param manual whether a complete version waits for its release
+   * @param transfer {@code plain}, {@code compact} or {@code full}; absent if the cluster's
+   *     settings decide
+   * @param held whether releases and retention wait for the confirmation of a restore
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  public record Rule(
+      boolean allRegions,
+      List<RuleRegion> regions,
+      Optional<Integer> keep,
+      long graceSeconds,
+      boolean manual,
+      Optional<String> transfer,
+      boolean held) {}
+
+  /**
+   * A region of a rule.
+   *
+   * @param keyId absent for the default key
+   * @param optional whether a release does not wait for it
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  public record RuleRegion(
+      RegionId region, Optional<Open<KeyReference>> keyId, String keyName, boolean optional) {}
+}

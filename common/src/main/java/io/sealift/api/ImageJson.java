@@ -1,0 +1,92 @@
+package io.sealift.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * An image as users see it. Every image is encrypted; the region's default key has no id here. Only
+ * the owner sees the key, shares, holds, tags, resource group, source, origin, imported file and
+ * job.
+ *
+ * @param family the name of its versions. It is the name, unless an ECS client gave a family
+ * @param keyName {@code default}, {@code service}, the name of a key, or its id
+ * @param statusReason why a finished image cannot be used
+ * @param withdrawn true if its version is withdrawn, and absent otherwise
+ * @param progress 0 to 100 percent
+ * @param jobId the job that created the image, or the first of its snapshots
+ * @param holds absent if there are none
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record ImageJson(
+    ImageId imageId,
+    RegionId region,
+    AccountId owner,
+    List<AccountId> sharedWith,
+    String name,
+    String family,
+    int version,
+    Optional<String> label,
+    Optional<ImportedFrom> importedFrom,
+    Optional<String> bootMode,
+    Optional<String> architecture,
+    Optional<String> platform,
+    Optional<String> description,
+    Open<Status> status,
+    Optional<String> statusReason,
+    Optional<Boolean> withdrawn,
+    int progress,
+    Optional<String> keyName,
+    Optional<Open<KeyReference>> keyId,
+    List<ImageDisk> disks,
+    Map<String, String> tags,
+    Optional<String> resourceGroup,
+    Instant createdAt,
+    Optional<RegionId> sourceRegion,
+    Optional<ImageId> sourceImageId,
+    Optional<Open<Origin>> origin,
+    Optional<CopyJobId> jobId,
+    Optional<List<ImageHold>> holds) {
+
+  /** Keeps the image from deletion, because the linked disk at this host and path reads it. */
+  public record ImageHold(
+      String holdId, String diskId, String host, String path, Instant createdAt) {}
+
+  /** Whether the image can be used. */
+  public enum Status {
+    WAITING,
+    CREATING,
+    AVAILABLE,
+    /** The region has no running agent, or its agents cannot find their store. */
+    UNREACHABLE,
+    /** The image's key is disabled or scheduled for deletion. */
+    KEY_DISABLED,
+    /** The region's key ring is missing, or lacks the image's key. */
+    KEY_MISSING,
+    CREATE_FAILED,
+    /** A file of the image is missing or was altered. */
+    DAMAGED,
+    /** The region's store does not have the image, or its key was given up. */
+    LOST;
+  }
+
+  /** The source of the image's data. */
+  public enum Origin {
+    COPY,
+    IMPORT,
+    SNAPSHOTS
+  }
+
+  /**
+   * One disk. The system disk is first in the list. {@code storedBytes} is the size of its files.
+   */
+  public record ImageDisk(SnapshotId snapshotId, long sizeBytes, long storedBytes) {}
+}

@@ -1,0 +1,49 @@
+package io.sealift.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonView;
+import io.sealift.protocol.CopyTargetRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A request to upload an image. The engine checks the fields.
+ *
+ * @param baseId an older version in the region: an image. The client does not send its equal
+ *     blocks. The engine chooses one by default.
+ * @param transfer {@code auto}, {@code plain}, {@code compact} or {@code full}; how the client
+ *     sends blocks. By default, the image's rule decides, or else the cluster's settings.
+ * @param label free text of the new version, 1 to 128 characters
+ * @param afterVersion the newest version that the client has seen, or 0. The import is refused if
+ *     there is a newer one
+ * @param bootMode {@code BIOS} or {@code UEFI}
+ * @param architecture {@code i386}, {@code x86_64} or {@code arm64}
+ * @param platform the operating system, such as {@code Debian}
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record ImportRequest(
+    String requestToken,
+    String region,
+    String name,
+    Optional<String> description,
+    List<Disk> disks,
+    Optional<Boolean> encrypt,
+    Optional<String> keyId,
+    Optional<String> resourceGroup,
+    Optional<Map<String, String>> tags,
+    @JsonView(CopyTargetRequest.Hint.class) Optional<String> baseId,
+    @JsonView(CopyTargetRequest.Hint.class) Optional<String> transfer,
+    Optional<String> label,
+    @JsonView(CopyTargetRequest.Hint.class) Optional<Integer> afterVersion,
+    Optional<String> bootMode,
+    Optional<String> architecture,
+    Optional<String> platform,
+    Optional<ImportedFrom> importedFrom) {
+  public ImportRequest {
+    disks = List.copyOf(disks);
+  }
+
+  /** One disk. The system disk is first in the list. */
+  public record Disk(long sizeBytes) {}
+}

@@ -1,0 +1,58 @@
+package io.sealift.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.RegionId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A job as users see it. The targets are in the order of the request.
+ *
+ * @param paused true if the job is running, but all its unfinished targets are paused
+ * @param restartable true for a rule's cancelled copy, which a retry starts again as a new job
+ * @param name the image's name; absent for images without one, and for copies of snapshots
+ * @param priority 0 to 9; higher runs first
+ * @param archived true if the job ended long ago, so that it cannot be retried
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record JobJson(
+    CopyJobId jobId,
+    AccountId account,
+    Open<JobKind> kind,
+    Open<JobState> state,
+    Optional<Boolean> paused,
+    Optional<Boolean> restartable,
+    Optional<String> name,
+    Optional<Integer> version,
+    Optional<RegionId> sourceRegion,
+    Optional<ImageId> sourceImageId,
+    int priority,
+    Optional<Long> maxBytesPerSecond,
+    Instant createdAt,
+    Optional<Instant> finishedAt,
+    Optional<Boolean> archived,
+    List<TargetJson> targets) {
+  public JobJson inArchive() {
+    return new JobJson(
+        jobId,
+        account,
+        kind,
+        state,
+        paused,
+        restartable,
+        name,
+        version,
+        sourceRegion,
+        sourceImageId,
+        priority,
+        maxBytesPerSecond,
+        createdAt,
+        finishedAt,
+        Optional.of(true),
+        targets);
+  }
+}

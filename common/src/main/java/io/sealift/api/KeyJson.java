@@ -1,0 +1,36 @@
+package io.sealift.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.KeyState;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A key as users see it. The keys that a region creates for itself have no owner.
+ *
+ * @param name {@code default}, {@code service}, the first alias without {@code alias/}, or the id
+ * @param missingVersions the versions that the region's outdated key ring lacks
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record KeyJson(
+    KeyId keyId,
+    String name,
+    RegionId region,
+    Open<KeyState> state,
+    int version,
+    Optional<List<Integer>> missingVersions,
+    List<String> aliases,
+    String description,
+    Instant createdAt,
+    Optional<Instant> deletionAt,
+    Optional<Long> rotationSeconds,
+    Optional<Instant> nextRotationAt,
+    Optional<AccountId> owner) {
+  public KeyJson {
+    aliases = List.copyOf(aliases);
+  }
+}

@@ -1,0 +1,29 @@
+package io.sealift.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.ImageId;
+import io.sealift.protocol.KeyProtection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The protection of a region's keys, and its health.
+ *
+ * @param problem why an agent cannot use the keys now
+ * @param unprotectedImages with Vault: the older images that the key ring alone decrypts; of the
+ *     caller's account, or of all accounts for administrators
+ * @param unprotectedSnapshots the same for disks, also those without an image
+ * @param examples up to 10 of these images
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record KeyProtectionJson(
+    Open<KeyProtection.Kind> kind,
+    Optional<String> problem,
+    long unprotectedImages,
+    long unprotectedSnapshots,
+    List<UnprotectedImage> examples) {
+
+  /** An image from before Vault. Its name ends with its version, as in {@code web:7}. */
+  public record UnprotectedImage(ImageId imageId, String name, AccountId owner) {}
+}

@@ -1,0 +1,78 @@
+package io.sealift.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.copy.RegionId;
+import java.util.List;
+import java.util.Optional;
+
+/** Regions, their agents and the links between them. */
+public final class RegionApi {
+  public static final ApiRoute<ListFilter, RegionsJson> LIST_REGIONS =
+      ApiRoute.get("/v1/regions", RegionsJson.class);
+  public static final ApiRoute<ListFilter, AgentsJson> LIST_AGENTS =
+      ApiRoute.get("/v1/agents", AgentsJson.class);
+  public static final ApiRoute<ListFilter, LinksJson> LIST_LINKS =
+      ApiRoute.get("/v1/links", LinksJson.class);
+  public static final ApiRoute<Empty, ProblemsJson> LIST_PROBLEMS = ApiRoute.get("/v1/problems", ProblemsJson.class);
+  public static final ApiRoute<NewRegion, AddedRegion> ADD_REGION =
+      ApiRoute.post("/v1/regions", AddedRegion.class);
+  public static final ApiRoute<RegionsChange, Empty> CHANGE_REGIONS =
+      ApiRoute.post("/v1/region-settings", Empty.class);
+  public static final ApiRoute<Empty, RegionRemovalJson> GET_REGION_REMOVAL =
+      ApiRoute.get("/v1/regions/:region/removal", RegionRemovalJson.class);
+  public static final ApiRoute<RemovalQuery, RemovedRegion> REMOVE_REGION =
+      ApiRoute.delete("/v1/regions/:region", RemovedRegion.class);
+
+  /**
+   * @param maxTargets how many regions one copy request may name
+   */
+  public record RegionsJson(List<RegionJson> regions, int maxTargets) {}
+
+  public record AgentsJson(List<AgentJson> agents) {}
+
+  public record LinksJson(List<LinkJson> links) {}
+
+  public record NewRegion(RegionId region) {}
+
+  /**
+   * @param principal the Kafka user of the region's agents
+   */
+  public record AddedRegion(RegionId region, String principal) {}
+
+  /**
+   * @param force also if data would be lost
+   */
+  public record RemovalQuery(Optional<Boolean> force) {}
+
+  /**
+   * @param remaining a command that must still end the region's access to Kafka
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  public record RemovedRegion(RegionId region, Optional<String> remaining) {}
+
+  public record RegionsChange(List<String> regions, RegionChange change) {}
+
+  /**
+   * What the removal of a region costs.
+   *
+   * @param images the number of its finished images
+   * @param onlyCopies the images and single snapshots that no other region has, in words; at most
+   *     1000
+   * @param keys the number of users' keys
+   * @param holds the number of linked disks that read its images
+   * @param jobs the number of running copies and imports that would fail
+   * @param rules the names with a replication rule that names the region, as {@code account/name}
+   * @param hubOf the regions that fetch through it
+   */
+  public record RegionRemovalJson(
+      RegionId region,
+      long images,
+      List<String> onlyCopies,
+      long keys,
+      long holds,
+      long jobs,
+      List<String> rules,
+      List<RegionId> hubOf) {}
+
+  private RegionApi() {}
+}

@@ -1,0 +1,94 @@
+package io.sealift.api;
+
+import io.sealift.copy.KeyRingId;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.StoreId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The joining of sites, certificates, and a coordinator's health. */
+public final class SiteApi {
+  public static final ApiRoute<Empty, CertificatesJson> LIST_CERTIFICATES =
+      ApiRoute.get("/v1/certificates", CertificatesJson.class);
+  public static final ApiRoute<Empty, AuthorityJson> GET_AUTHORITY =
+      ApiRoute.get("/v1/authority", AuthorityJson.class);
+  public static final ApiRoute<NewJoinToken, JoinTokenJson> CREATE_JOIN_TOKEN =
+      ApiRoute.post("/v1/regions/:region/join-tokens", JoinTokenJson.class);
+  public static final ApiRoute<Joining, JoinStatusJson> GET_JOIN_STATUS =
+      ApiRoute.post("/v1/join/status", JoinStatusJson.class);
+  public static final ApiRoute<Joining, JoinedJson> JOIN =
+      ApiRoute.post("/v1/join", JoinedJson.class);
+  public static final ApiRoute<Empty, StatusJson> LIVE =
+      ApiRoute.get("/health/live", StatusJson.class);
+  public static final ApiRoute<Empty, StatusJson> READY =
+      ApiRoute.get("/health/ready", StatusJson.class);
+  public static final ApiRoute<Empty, Empty> OPENAPI =
+      ApiRoute.get("/v1/openapi.json", Empty.class);
+
+  /**
+   * @param hasAuthority whether this coordinator signs certificates, so that sites can join by
+   *     token
+   */
+  public record CertificatesJson(boolean hasAuthority, List<CertificateJson> certificates) {}
+
+  /**
+   * @param certificates in PEM
+   */
+  public record AuthorityJson(String certificates) {}
+
+  /**
+   * @param command to run at the new site
+   */
+  public record JoinTokenJson(
+      RegionId region, String token, String url, String command, Instant expiresAt) {
+    @Override
+    public String toString() {
+      return "JoinTokenJson[" + region + "]";
+    }
+  }
+
+  /**
+   * @param expiresInSeconds 1 to 3600, which is the default
+   */
+  public record NewJoinToken(Optional<Long> expiresInSeconds) {}
+
+  /**
+   * @param publicKey of the machine: P-256, X.509 encoding in base64
+   */
+  public record Joining(String token, String publicKey) {
+    @Override
+    public String toString() {
+      return "Joining";
+    }
+  }
+
+  /**
+   * @param kafka the addresses of the brokers
+   * @param storeId the store that the machine needs; absent for a new region
+   * @param keyRingId the same for the key ring
+   * @param agents the region's running agents
+   * @param links from and to the region
+   */
+  public record JoinStatusJson(
+      RegionId region,
+      String kafka,
+      Optional<StoreId> storeId,
+      Optional<KeyRingId> keyRingId,
+      Optional<StoreJson> store,
+      Optional<KeyProtectionJson> keyProtection,
+      List<AgentJson> agents,
+      List<LinkJson> links) {}
+
+  /**
+   * @param certificate in PEM
+   */
+  public record JoinedJson(RegionId region, String certificate) {}
+
+  /**
+   * @param status {@code live} or {@code ready}
+   */
+  public record StatusJson(String status) {}
+
+  private SiteApi() {}
+}

@@ -1,0 +1,57 @@
+package io.sealift.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A snapshot as users see it. Snapshots with the region's default key show no key.
+ *
+ * @param statusReason why a finished snapshot cannot be used
+ * @param retentionDays 1 to 65536 days that the owner wants to keep the snapshot
+ * @param imageIds the images that use the snapshot
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record SnapshotJson(
+    SnapshotId snapshotId,
+    RegionId region,
+    String name,
+    Open<Status> status,
+    Optional<String> statusReason,
+    long sizeBytes,
+    long storedBytes,
+    String keyName,
+    Optional<Open<KeyReference>> keyId,
+    Optional<RegionId> sourceRegion,
+    Optional<SnapshotId> sourceSnapshotId,
+    Optional<String> description,
+    Optional<Integer> retentionDays,
+    List<ImageId> imageIds,
+    CopyJobId jobId,
+    Instant createdAt) {
+  public SnapshotJson {
+    imageIds = List.copyOf(imageIds);
+  }
+
+  /** Whether the snapshot can be used. */
+  public enum Status {
+    CREATING,
+    AVAILABLE,
+    /** The region's agents cannot find their store. */
+    UNREACHABLE,
+    /** The snapshot's key is disabled or scheduled for deletion. */
+    KEY_DISABLED,
+    /** The region's key ring is missing, or lacks the snapshot's key. */
+    KEY_MISSING,
+    /** A file of the snapshot is missing or was altered. */
+    DAMAGED,
+    /** The region's store does not have the snapshot, or its key was given up. */
+    LOST;
+  }
+}

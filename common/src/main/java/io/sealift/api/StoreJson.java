@@ -1,0 +1,19 @@
+package io.sealift.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.protocol.StoreStatus;
+import java.util.Optional;
+
+/**
+ * The kind and the health of a region's store.
+ *
+ * @param location a directory, or s3://BUCKET/PREFIX; only for administrators
+ * @param singleAgentReason why the region can have only one agent
+ * @param problem why an agent cannot use the store now
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record StoreJson(
+    Open<StoreStatus.Kind> kind,
+    Optional<String> location,
+    Optional<String> singleAgentReason,
+    Optional<String> problem) {}

@@ -1,0 +1,47 @@
+package io.sealift.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.StageTimes;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The history of a job's targets, in the order of the request. */
+public record TimelineJson(CopyJobId jobId, List<TargetTimeline> targets) {
+  public TimelineJson {
+    targets = List.copyOf(targets);
+  }
+
+  /**
+   * The history of one target.
+   *
+   * @param states all states of the target, the current one last
+   * @param times how long its segments spent in each stage, as far as this coordinator remembers
+   * @param rates absent if this coordinator does not remember them
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  public record TargetTimeline(
+      RegionId region, List<Step> states, StageTimes times, Optional<Rates> rates) {
+    public TargetTimeline {
+      states = List.copyOf(states);
+    }
+  }
+
+  /** A state, and when it started. */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  public record Step(Open<TargetStateName> state, Instant at, Optional<Open<FailureCode>> code) {}
+
+  /**
+   * Plain bytes that were copied in each step of time.
+   *
+   * @param since start of the first step
+   */
+  public record Rates(Instant since, long stepSeconds, List<Long> bytes) {
+    public Rates {
+      bytes = List.copyOf(bytes);
+    }
+  }
+}

@@ -1,0 +1,132 @@
+package io.sealift.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotGeometry;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.SegmentFileName;
+import io.sealift.protocol.Transfer;
+import java.util.List;
+import java.util.Optional;
+
+/** Imports, and the tickets for uploads and downloads. */
+public final class TransferApi {
+  public static final ApiRoute<ImportRequest, ImportAccepted> CREATE_IMPORT =
+      ApiRoute.post("/v1/imports", ImportAccepted.class);
+  public static final ApiRoute<Empty, UploadJson> UPLOAD_IMPORT =
+      ApiRoute.post("/v1/imports/:jobId/upload", UploadJson.class);
+  public static final ApiRoute<UploadComplete, Empty> COMPLETE_IMPORT =
+      ApiRoute.post("/v1/imports/:jobId/complete", Empty.class);
+  public static final ApiRoute<UploadAnnouncement, UploadReady> ANNOUNCE_SEGMENT =
+      ApiRoute.post("/v1/uploads/:snapshotId/:segment", UploadReady.class);
+  public static final ApiRoute<Empty, Empty> UPLOAD_SEGMENT =
+      ApiRoute.put("/v1/uploads/:snapshotId/:segment", Empty.class);
+  public static final ApiRoute<Empty, DownloadJson> DOWNLOAD_IMAGE =
+      ApiRoute.post("/v1/images/:imageId/download", DownloadJson.class);
+  public static final ApiRoute<Empty, ReadPlace> CHECK_READ =
+      ApiRoute.get("/v1/images/:imageId/read", ReadPlace.class);
+  public static final ApiRoute<Empty, DownloadJson> READ_IMAGE =
+      ApiRoute.post("/v1/images/:imageId/read", DownloadJson.class);
+
+  /**
+   * The started import.
+   *
+   * @param transfer how to send the blocks: {@code auto}, {@code plain}, {@code compact} or {@code
+   *     full}
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  public record ImportAccepted(
+      CopyJobId jobId,
+      ImageId imageId,
+      Optional<String> family,
+      Optional<Integer> version,
+      String transfer) {}
+
+  public record UploadComplete(List<UploadedDisk> disks) {}
+
+  /**
+   * Announces the upload of a segment.
+   *
+   * @param sealedKey the secret of this upload, encrypted for the agent
+   * @param transfer {@code PLAIN} to compare the blocks with the older version; by default {@code
+   *     FULL}
+   */
+  public record UploadAnnouncement(String sealedKey, Optional<Transfer> transfer) {}
+
+  /**
+   * The agent waits for the segment.
+   *
+   * @param transferId allows one upload, within a minute
+   */
+  public record UploadReady(String transferId) {}
+
+  /**
+   * The place of an image's data at this moment.
+   *
+   * @param region that of the source while the image is a copy that has not finished
+   * @param snapshotIds one for each disk. They change after the copy, and after a repair
+   * @param contentIds one for each disk. They are equal in all copies of one import
+   * @param notice says that the data comes from the source, and why
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  public record ReadPlace(
+      RegionId region,
+      List<SnapshotId> snapshotIds,
+      List<String> contentIds,
+      Optional<String> notice) {}
+
+  /** The segments of an uploaded disk that contain data. */
+  public record UploadedDisk(SnapshotId snapshotId, List<Integer> dataSegments) {
+    public UploadedDisk {
+      dataSegments = List.copyOf(dataSegments);
+    }
+  }
+
+  /**
+   * Where to upload, as users see it.
+   *
+   * @param publicKey the agent's X25519 key in base64, for the keys of web pages
+   */
+  public record UploadJson(
+      Endpoint endpoint,
+      String certificateSha256,
+      RegionId region,
+      AgentId agentId,
+      String publicKey,
+      List<UploadDiskJson> disks) {}
+
+  public record UploadDiskJson(
+      SnapshotId snapshotId,
+      SnapshotGeometry geometry,
+      String ticket,
+      Optional<SnapshotId> baseSnapshotId,
+      List<SegmentFileName> sealedSegments) {}
+
+  /**
+   * Where to download, as users see it.
+   *
+   * @param transfer how to receive the blocks by the cluster's settings: {@code auto}, {@code
+   *     plain}, {@code compact} or {@code full}
+   */
+  public record DownloadJson(
+      Endpoint endpoint, String certificateSha256, String transfer, List<DownloadDiskJson> disks) {}
+
+  /**
+   * A disk to download.
+   *
+   * @param dataSegments the segments that hold data; all others contain only zeros
+   * @param dataBytes bytes in the blocks that are not empty, which are the bytes to download
+   */
+  public record DownloadDiskJson(
+      SnapshotId snapshotId,
+      SnapshotGeometry geometry,
+      String ticket,
+      List<Integer> dataSegments,
+      long dataBytes) {}
+
+  private TransferApi() {}
+}

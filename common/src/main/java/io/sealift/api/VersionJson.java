@@ -1,0 +1,89 @@
+package io.sealift.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.RegionId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One version, and its state in each region.
+ *
+ * @param sizeBytes the size of all its disks
+ * @param deleteAt when retention deletes it, unless it is pinned before
+ * @param waitsFor the required regions that do not have it yet
+ * @param needsUser whether it will not reach all of them by itself
+ * @param rollbackObstacles the regions that keep a rollback from going to it
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record VersionJson(
+    int version,
+    Optional<String> label,
+    Optional<ImportedFrom> importedFrom,
+    Open<VersionState> state,
+    boolean latest,
+    boolean pinned,
+    Instant createdAt,
+    long sizeBytes,
+    Optional<Instant> deleteAt,
+    List<RegionId> waitsFor,
+    boolean needsUser,
+    List<RegionId> rollbackObstacles,
+    List<VersionCopy> regions) {
+
+  /** How far a version has come. */
+  public enum VersionState {
+    /** Its import runs. */
+    CREATING,
+    /** Its import has failed. */
+    FAILED,
+    /** An older version is still being copied. */
+    WAITING,
+    /** It is being copied for its release. */
+    CANDIDATE,
+    /** It waits for its release. */
+    READY,
+    RELEASED,
+    /** It was passed over. */
+    SKIPPED,
+    WITHDRAWN
+  }
+
+  /** The status of an image, or {@code MISSING} if the rule has not made it yet. */
+  public enum CopyState {
+    MISSING,
+    WAITING,
+    CREATING,
+    AVAILABLE,
+    UNREACHABLE,
+    KEY_DISABLED,
+    KEY_MISSING,
+    CREATE_FAILED,
+    DAMAGED,
+    LOST
+  }
+
+  /**
+   * A version in one region.
+   *
+   * @param progress 0 to 100 percent
+   * @param reason what it waits for, why it cannot be used, or why retention keeps it
+   * @param paused true while its copy is paused, and otherwise absent
+   * @param bytesTotal the size of its blocks with data; only for a finished image
+   * @param bytesTransferred how much of that the region has received; absent if a rebuild found it
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  public record VersionCopy(
+      RegionId region,
+      Open<CopyState> state,
+      Optional<ImageId> imageId,
+      Optional<CopyJobId> jobId,
+      int progress,
+      Optional<String> keyName,
+      Optional<String> reason,
+      Optional<Boolean> paused,
+      Optional<Long> bytesTotal,
+      Optional<Long> bytesTransferred) {}
+}
