@@ -272,10 +272,10 @@ public final class ApiClient {
             settings.accessKey(),
             date,
             UUID.randomUUID().toString()));
-    HttpCall call = new HttpCall(method, uri, headers, trust, proxies);
+    HttpCall call = new HttpCall(method, uri, headers, trust, proxies, timeout);
     HttpCall.Answer answer;
     try {
-      answer = call.send(body, MAX_ANSWER_BYTES, timeout);
+      answer = call.send(body, MAX_ANSWER_BYTES);
     } catch (IOException e) {
       throw call.isConnected() || e instanceof SSLException
           ? unreachable(reason(e), e)

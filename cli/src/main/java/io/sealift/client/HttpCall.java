@@ -1,18 +1,22 @@
 package io.sealift.client;
 
+import io.sealift.client.report.Amounts;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.HttpsURLConnection;
@@ -20,54 +24,63 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One short request to a coordinator or an agent. Confined to one thread.
+ * One HTTP request: a short one with {@link #send}, or a download with {@link #open}. The
+ * connection has its own thread, because a blocked connection notices no interrupt. The object is
+ * confined to the caller's thread.
  *
  * <p>It uses the JDK's old HTTP client. The new one takes a third of a short command's time, and
  * its thread delays the end of the process by 0.3 s.
  */
-public final class HttpCall {
-  /** How many times its timeout a whole call may take, so that a trickle of bytes ends, too. */
+public final class HttpCall implements AutoCloseable {
+  /** How many times its timeout a short answer may take, so that a trickle of bytes ends, too. */
   private static final int MAX_ROUNDS = 15;
+
+  /** A download that gets fewer bytes within its timeout has stalled. */
+  private static final int LEAST_BYTES = 1 << 10;
 
   private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
 
   private final HttpURLConnection connection;
+  private final Duration timeout;
+  private final ExecutorService worker =
+      Executors.newSingleThreadExecutor(
+          work -> {
+            Thread thread = new Thread(work, "http-call");
+            thread.setDaemon(true);
+            return thread;
+          });
   private volatile boolean isConnected;
-  private volatile boolean isAnswered;
+  private int status;
 
   /** The status and the body of a response. */
   @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
   public record Answer(int status, byte[] body) {}
 
   /**
-   * Prepares a request without a proxy, and sends nothing yet.
+   * Prepares a request, and sends nothing yet.
    *
    * @param trust decides about the server's certificate; without it, the system's authorities do
+   * @param timeout until the answer's head has arrived, and then for each read
    */
   public HttpCall(
-      String method, URI uri, Map<String, String> headers, Optional<SSLSocketFactory> trust)
-      throws IOException {
-    this(method, uri, headers, trust, Proxies.NONE);
-  }
-
-  /** Prepares a request that may go through a proxy. */
-  HttpCall(
       String method,
       URI uri,
       Map<String, String> headers,
       Optional<SSLSocketFactory> trust,
-      Proxies proxies)
+      Proxies proxies,
+      Duration timeout)
       throws IOException {
     // Without a default, the JDK would take 70 ms to load all authorities of the system. No call
     // uses the default, because each one sets its factory.
     trust.ifPresent(HttpsURLConnection::setDefaultSSLSocketFactory);
+    this.timeout = timeout;
     connection = proxies.open(uri);
     if (connection instanceof HttpsURLConnection secure) {
       secure.setSSLSocketFactory(trust.orElseGet(() -> SystemTrust.SOCKETS));
     }
     connection.setRequestMethod(method);
     headers.forEach(connection::setRequestProperty);
-    connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
+    connection.setReadTimeout(Math.toIntExact(timeout.toMillis()));
     connection.setInstanceFollowRedirects(false);
   }
 
@@ -76,82 +89,135 @@ public final class HttpCall {
     static final SSLSocketFactory SOCKETS = (SSLSocketFactory) SSLSocketFactory.getDefault();
   }
 
-  /**
-   * Sends the request, and reads the whole answer.
-   *
-   * @param timeout until the answer's head has arrived, and then for each read
-   */
-  public Answer send(byte[] body, int maxAnswerBytes, Duration timeout)
-      throws IOException, InterruptedException {
-    connection.setReadTimeout(Math.toIntExact(timeout.toMillis()));
-    // This thread notices an interrupt, which a blocked connection does not.
-    FutureTask<Answer> answer = new FutureTask<>(() -> exchange(body, maxAnswerBytes));
-    Thread exchange = new Thread(answer, "http-call");
-    exchange.setDaemon(true);
-    exchange.start();
+  /** Sends the request, and reads the whole answer. Another call can then use the connection. */
+  public Answer send(byte[] body, int maxAnswerBytes) throws IOException, InterruptedException {
+    connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
     try {
-      return await(answer, timeout);
-    } catch (ExecutionException e) {
-      // The handshake of TLS reads, too. Only its message tells a read from a failed connect.
-      if (e.getCause() instanceof SocketTimeoutException late
-          && String.valueOf(late.getMessage()).startsWith("Read")) {
-        throw stalled(timeout, e);
+      status = within(timeout, () -> request(body));
+      byte[] answer = within(timeout.multipliedBy(MAX_ROUNDS), () -> readAll(maxAnswerBytes + 1));
+      if (answer.length > maxAnswerBytes) {
+        throw new IOException("the answer has more than %d bytes".formatted(maxAnswerBytes));
       }
-      if (e.getCause() instanceof IOException problem) {
-        throw problem;
+      // The JDK does not report an answer that is shorter than its head says.
+      if (answer.length < length()) {
+        throw new EOFException("its answer ended early");
       }
-      throw new IllegalStateException(e.getCause());
+      return new Answer(status, answer);
+    } finally {
+      worker.shutdown();
     }
   }
 
-  private Answer await(Future<Answer> answer, Duration timeout)
-      throws IOException, InterruptedException, ExecutionException {
-    // The read timeout limits each pause of an answer, but not the sending of the request.
-    for (int round = 1; ; round++) {
-      try {
-        return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-      } catch (TimeoutException e) {
-        if (!isAnswered || round == MAX_ROUNDS) {
-          throw stalled(timeout, e);
-        }
-      }
+  /** Sends the request, and waits for the head of the answer. The caller must close the call. */
+  public void open() throws IOException, InterruptedException {
+    connection.setConnectTimeout(connection.getReadTimeout());
+    status = within(timeout, connection::getResponseCode);
+    long lengths =
+        connection.getHeaderFields().entrySet().stream()
+            .filter(field -> "Content-Length".equalsIgnoreCase(field.getKey()))
+            .flatMap(field -> field.getValue().stream())
+            .distinct()
+            .count();
+    if (lengths > 1) {
+      throw new IOException("the server announces different lengths");
     }
   }
 
-  private IOException stalled(Duration timeout, Exception cause) {
-    // Closing TLS may wait for the server, too.
-    ForkJoinPool.commonPool().execute(connection::disconnect);
-    return new IOException("nothing has moved for %d ms".formatted(timeout.toMillis()), cause);
-  }
-
-  /** Whether the server was reached, even if the call failed afterwards. */
+  /** Whether {@link #send} has reached the server, even if it failed afterwards. */
   public boolean isConnected() {
     return isConnected;
   }
 
-  private Answer exchange(byte[] body, int maxAnswerBytes) throws IOException {
+  public int status() {
+    return status;
+  }
+
+  /** Returns an empty text for a missing header. */
+  public String header(String name) {
+    return Objects.requireNonNullElse(connection.getHeaderField(name), "");
+  }
+
+  /** The announced length of the body, or -1. */
+  public long length() {
+    return isChunked() ? -1 : Math.max(-1, connection.getContentLengthLong());
+  }
+
+  /** Whether the body has an end mark. Without the mark, {@link #read} fails. */
+  public boolean isChunked() {
+    return header("Transfer-Encoding").equalsIgnoreCase("chunked");
+  }
+
+  /**
+   * Reads the next bytes of the body into the array. Returns none at the end, even an early one.
+   */
+  public ByteBuffer read(byte[] piece) throws IOException, InterruptedException {
+    return ByteBuffer.wrap(piece, 0, within(timeout, () -> fill(piece)));
+  }
+
+  private int request(byte[] body) throws IOException {
     connection.setDoOutput(body.length > 0);
     connection.connect();
     isConnected = true;
     if (body.length > 0) {
       connection.getOutputStream().write(body);
     }
-    int status = connection.getResponseCode();
-    isAnswered = true;
-    byte[] answer;
+    return connection.getResponseCode();
+  }
+
+  private byte[] readAll(int mostBytes) throws IOException {
     try (@Nullable InputStream content =
         status < HttpURLConnection.HTTP_BAD_REQUEST
             ? connection.getInputStream()
             : connection.getErrorStream()) {
-      answer = content == null ? new byte[0] : content.readNBytes(maxAnswerBytes + 1);
+      return content == null ? new byte[0] : content.readNBytes(mostBytes);
     }
-    if (answer.length > maxAnswerBytes) {
-      throw new IOException("the answer has more than %d bytes".formatted(maxAnswerBytes));
+  }
+
+  private int fill(byte[] piece) throws IOException {
+    InputStream body = connection.getInputStream();
+    int filled = 0;
+    while (filled < LEAST_BYTES || (filled < piece.length && body.available() > 0)) {
+      int count = body.read(piece, filled, piece.length - filled);
+      if (count < 0) {
+        break;
+      }
+      filled += count;
     }
-    // The JDK does not report an answer that is shorter than its head says.
-    if (answer.length < connection.getContentLengthLong()) {
-      throw new EOFException("its answer ended early");
+    return filled;
+  }
+
+  /** The socket's timeout limits each pause of an answer, but not a trickle or the sending. */
+  private <T> T within(Duration limit, Callable<T> step) throws IOException, InterruptedException {
+    try {
+      return worker.submit(step).get(limit.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      throw stalled(e);
+    } catch (ExecutionException e) {
+      // The handshake of TLS reads, too. Only its message tells a read from a failed connect.
+      if (e.getCause() instanceof SocketTimeoutException late
+          && String.valueOf(late.getMessage()).startsWith("Read")) {
+        throw stalled(e);
+      }
+      // The JDK answers some malformed responses with an unchecked exception.
+      throw e.getCause() instanceof IOException problem
+          ? problem
+          : new IOException("the answer is malformed", e);
     }
-    return new Answer(status, answer);
+  }
+
+  private IOException stalled(Exception cause) {
+    // Closing TLS may wait for the server, too.
+    ForkJoinPool.commonPool().execute(connection::disconnect);
+    String time =
+        timeout.toSeconds() > 0
+            ? Amounts.duration(timeout.toSeconds())
+            : timeout.toMillis() + " ms";
+    return new IOException("nothing has moved for " + time, cause);
+  }
+
+  @Override
+  public void close() {
+    worker.execute(connection::disconnect);
+    worker.shutdown();
   }
 }

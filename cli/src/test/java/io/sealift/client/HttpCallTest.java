@@ -39,9 +39,8 @@ class HttpCallTest {
 
   private Future<HttpCall.Answer> call(Duration timeout) throws IOException {
     URI uri = URI.create("http://127.0.0.1:" + server.getLocalPort());
-    HttpCall call = new HttpCall("GET", uri, Map.of(), Optional.empty());
-    FutureTask<HttpCall.Answer> answer =
-        new FutureTask<>(() -> call.send(new byte[0], BYTES, timeout));
+    HttpCall call = new HttpCall("GET", uri, Map.of(), Optional.empty(), Proxies.NONE, timeout);
+    FutureTask<HttpCall.Answer> answer = new FutureTask<>(() -> call.send(new byte[0], BYTES));
     new Thread(answer).start();
     return answer;
   }

@@ -1,5 +1,6 @@
 package io.sealift.client.download;
 
+import io.sealift.client.HttpCall;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -148,7 +149,7 @@ public final class Download implements AutoCloseable {
       if (expected.isEmpty()) {
         headers.put("If-Range", part.validator());
       }
-      try (WebResponse response = web.get(address, headers)) {
+      try (HttpCall response = web.get(address, headers)) {
         if (response.status() != HttpURLConnection.HTTP_PARTIAL
             && response.status() != RANGE_NOT_SATISFIABLE
             && response.header("Content-Range").isEmpty()) {
@@ -162,13 +163,13 @@ public final class Download implements AutoCloseable {
         }
       }
     }
-    try (WebResponse response = web.get(address, Map.of())) {
+    try (HttpCall response = web.get(address, Map.of())) {
       return fromStart(response, part, display);
     }
   }
 
   /** The size of the file if the answer continues it, or -1. Some servers ignore If-Range. */
-  private long continuedTotal(WebResponse response, PartialFile part) {
+  private long continuedTotal(HttpCall response, PartialFile part) {
     Matcher range = RANGE.matcher(response.header("Content-Range"));
     if (response.status() != HttpURLConnection.HTTP_PARTIAL || !range.matches()) {
       return -1;
@@ -183,13 +184,13 @@ public final class Download implements AutoCloseable {
   }
 
   /** A weak ETag does not promise equal bytes. */
-  private static String validator(WebResponse response) {
+  private static String validator(HttpCall response) {
     String tag = response.header("ETag");
     String found = tag.isEmpty() || tag.startsWith("W/") ? response.header("Last-Modified") : tag;
     return found.matches("[ -~]{1,500}") ? found : "";
   }
 
-  private long fromStart(WebResponse response, PartialFile part, ProgressDisplay display)
+  private long fromStart(HttpCall response, PartialFile part, ProgressDisplay display)
       throws IOException, InterruptedException, CommandFailure {
     WebClient.requireStatus(address, response, HttpURLConnection.HTTP_OK);
     if (expected.isEmpty() && response.length() < 0 && !response.isChunked()) {
@@ -224,7 +225,7 @@ public final class Download implements AutoCloseable {
    * @param total the size of the whole file, or -1
    */
   private long copy(
-      WebResponse response, int known, long total, PartialFile part, ProgressDisplay display)
+      HttpCall response, int known, long total, PartialFile part, ProgressDisplay display)
       throws IOException, InterruptedException, CommandFailure {
     requireWithinLimit(total, part);
     long free = entry.toFile().getUsableSpace();
@@ -235,7 +236,10 @@ public final class Download implements AutoCloseable {
                   Amounts.bytes(total - part.size()), entry.getParent(), Amounts.bytes(free)));
     }
     int skip = known;
-    for (ByteBuffer piece = response.read(); piece.hasRemaining(); piece = response.read()) {
+    byte[] buffer = new byte[WebClient.PIECE_BYTES];
+    for (ByteBuffer piece = response.read(buffer);
+        piece.hasRemaining();
+        piece = response.read(buffer)) {
       long size = part.size() + piece.position(skip).remaining();
       skip = 0;
       requireWithinLimit(size, part);

@@ -1,5 +1,6 @@
 package io.sealift.client.download;
 
+import io.sealift.client.HttpCall;
 import io.sealift.client.Proxies;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
@@ -22,13 +23,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocketFactory;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Gets files from web servers, through redirects and proxies. In this package, an {@link
@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * cannot. Confined to one thread.
  */
 public final class WebClient {
+  static final int PIECE_BYTES = 256 << 10;
+
   private static final int MAX_REDIRECTS = 10;
   private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
   private static final Set<Integer> PASSING = Set.of(408, 429, 500, 502, 503, 504);
@@ -46,7 +48,7 @@ public final class WebClient {
   private final Duration stall;
   private final Duration timeout;
   private final Consumer<String> notes;
-  private @Nullable SSLSocketFactory trust;
+  private Optional<SSLSocketFactory> trust = Optional.empty();
   private boolean wasAnswered;
 
   /**
@@ -84,12 +86,13 @@ public final class WebClient {
         address,
         () -> 0,
         () -> {
-          try (WebResponse response = get(address, Map.of())) {
+          try (HttpCall response = get(address, Map.of())) {
             requireStatus(address, response, HttpURLConnection.HTTP_OK);
             ByteArrayOutputStream content = new ByteArrayOutputStream();
-            for (ByteBuffer piece = response.read();
+            byte[] buffer = new byte[PIECE_BYTES];
+            for (ByteBuffer piece = response.read(buffer);
                 piece.hasRemaining();
-                piece = response.read()) {
+                piece = response.read(buffer)) {
               content.write(piece.array(), piece.arrayOffset(), piece.limit());
               if (content.size() > maxBytes) {
                 throw failure(
@@ -131,11 +134,11 @@ public final class WebClient {
   }
 
   /** Returns the first answer that is no redirect. */
-  WebResponse get(Address address, Map<String, String> headers)
+  HttpCall get(Address address, Map<String, String> headers)
       throws IOException, InterruptedException, CommandFailure {
     Address current = address;
     for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
-      WebResponse response = request(address, current, headers);
+      HttpCall response = request(address, current, headers);
       if (!REDIRECTS.contains(response.status()) || response.header("Location").isEmpty()) {
         return response;
       }
@@ -148,30 +151,21 @@ public final class WebClient {
     throw failure(ExitCode.FAILED, address, "more than %d redirects".formatted(MAX_REDIRECTS));
   }
 
-  private WebResponse request(Address address, Address current, Map<String, String> headers)
+  private HttpCall request(Address address, Address current, Map<String, String> headers)
       throws IOException, InterruptedException, CommandFailure {
-    HttpURLConnection connection;
+    Map<String, String> all = new TreeMap<>(headers);
+    all.putAll(Map.of("User-Agent", "sealift", "Accept", "*/*", "Accept-Encoding", "identity"));
+    current.authorization().ifPresent(value -> all.put("Authorization", value));
+    HttpCall response;
     String server;
     try {
       server = current.target().getHost() + proxies.route(current.target());
-      connection = proxies.open(current.target());
+      response = new HttpCall("GET", current.target(), all, trust(current), proxies, stall);
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.USAGE, reason(e), e);
     }
-    if (connection instanceof HttpsURLConnection secure) {
-      secure.setSSLSocketFactory(trust());
-    }
-    connection.setInstanceFollowRedirects(false);
-    connection.setRequestProperty("User-Agent", "sealift");
-    connection.setRequestProperty("Accept", "*/*");
-    connection.setRequestProperty("Accept-Encoding", "identity");
-    headers.forEach(connection::setRequestProperty);
-    current
-        .authorization()
-        .ifPresent(value -> connection.setRequestProperty("Authorization", value));
-    WebResponse response = new WebResponse(connection, stall);
     try {
-      response.await();
+      response.open();
       wasAnswered = true;
       return response;
     } catch (InterruptedException e) {
@@ -187,14 +181,10 @@ public final class WebClient {
     }
   }
 
-  /** Never the default of {@link HttpsURLConnection}, which may be the cluster's authority. */
-  private SSLSocketFactory trust() throws CommandFailure {
-    if (trust == null) {
+  private Optional<SSLSocketFactory> trust(Address address) throws CommandFailure {
+    if (trust.isEmpty() && address.isSecure() && !authorities.isBlank()) {
       try {
-        trust =
-            authorities.isBlank()
-                ? (SSLSocketFactory) SSLSocketFactory.getDefault()
-                : TrustedAuthorities.context(Path.of(authorities)).getSocketFactory();
+        trust = Optional.of(TrustedAuthorities.context(Path.of(authorities)).getSocketFactory());
       } catch (IOException e) {
         throw new CommandFailure(ExitCode.USAGE, AUTHORITIES + ": " + e.getMessage(), e);
       }
@@ -232,7 +222,7 @@ public final class WebClient {
   }
 
   /** Fails for any other status. The message has none of the server's text. */
-  static void requireStatus(Address address, WebResponse response, int expected)
+  static void requireStatus(Address address, HttpCall response, int expected)
       throws IOException, CommandFailure {
     int status = response.status();
     if (status == expected) {

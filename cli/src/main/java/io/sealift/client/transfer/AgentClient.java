@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cipher.TransferCipher;
 import io.sealift.client.HttpCall;
+import io.sealift.client.Proxies;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.delta.BlockMapPage;
@@ -213,10 +214,16 @@ public final class AgentClient {
         Map.of(
             "Authorization", "Sealift-Ticket " + disk.ticket(), "Content-Type", "application/json");
     HttpCall call =
-        new HttpCall(method, URI.create("https://" + endpoint + path), headers, Optional.of(trust));
+        new HttpCall(
+            method,
+            URI.create("https://" + endpoint + path),
+            headers,
+            Optional.of(trust),
+            Proxies.NONE,
+            stallLimit);
     HttpCall.Answer answer;
     try {
-      answer = call.send(body, MAX_ANSWER_BYTES, stallLimit);
+      answer = call.send(body, MAX_ANSWER_BYTES);
     } catch (IOException e) {
       if (call.isConnected() || e instanceof SSLException) {
         throw e;

@@ -80,7 +80,7 @@ class DownloadTest {
     server.answer(stalling(cut(DISK, HALF)), file(DISK));
 
     assertThat(fetched()).isEqualTo(DISK);
-    assertThat(notes).anyMatch(note -> note.contains("stalled"));
+    assertThat(notes).anyMatch(note -> note.contains("nothing has moved"));
   }
 
   @Test
