@@ -47,7 +47,7 @@ class DamagedExportTest extends WithTransfers {
     Files.writeString(
         directory.resolve("out.raw.part.state"), "2 65536\n3 65536\n", StandardOpenOption.APPEND);
 
-    CliRun run = CliRun.of(environment(), "image", "export", "golden:1", "-o", output.toString());
+    CliRun run = run("image export golden:1 -o " + output);
 
     assertThat(Files.mismatch(system, output)).as(run.err()).isEqualTo(-1);
     assertThat(run.err()).contains("out.raw.part differed from the image");
@@ -58,16 +58,7 @@ class DamagedExportTest extends WithTransfers {
     int before = agent.requests.get();
     agent.fault = n -> n <= before + 4 ? 401 : 0;
 
-    CliRun run =
-        CliRun.of(
-            environment(),
-            "image",
-            "export",
-            "golden:1",
-            "-o",
-            output.toString(),
-            "--connections",
-            "1");
+    CliRun run = run("image export golden:1 -o %s --connections 1".formatted(output));
 
     assertThat(Files.mismatch(system, output)).as(run.err()).isEqualTo(-1);
     assertThat(run.err()).containsOnlyOnce("; trying again");

@@ -164,8 +164,7 @@ class ExportedFilesTest extends WithTransfers {
     Files.writeString(directory.resolve("out-disk1.raw"), "another file");
 
     assertEnded(exporting("golden:2", raw), 4, "out-disk1.raw exists");
-    assertEnded(
-        CliRun.of(environment(), "image", "export", "golden:2", "-o", "-"), 2, "has 2 disks");
+    assertEnded(run("image export golden:2 -o -"), 2, "has 2 disks");
     exported("golden:2", raw, "--disk=1");
     assertThat(raw).hasSameBinaryContentAs(data);
   }

@@ -1,10 +1,8 @@
 package io.sealift.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.coordinator.TestAgents;
-import io.sealift.disk.image.QemuImg;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +11,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,8 +42,8 @@ class ImportAndExportTest extends WithTransfers {
     }
     String output = directory.resolve("out.raw").toString();
 
-    CliRun in = CliRun.of(environment(), "image", "import", system.toString());
-    CliRun out = CliRun.of(environment(), "image", "export", "system", "--output", output);
+    CliRun in = run("image import " + system);
+    CliRun out = run("image export system --output " + output);
 
     assertThat(in.err())
         .contains("import: sending  100%  192.0 KiB of 192.0 KiB" + System.lineSeparator())
@@ -248,8 +245,7 @@ class ImportAndExportTest extends WithTransfers {
 
     assertThat(noDisk.exitCode()).isEqualTo(3);
     assertThat(noDisk.err()).contains("--disk: image m-", " has no disk 3, only 0 to 0");
-    assertThat(noFile.exitCode()).isEqualTo(2);
-    assertThat(noFile.err()).contains("--json: not with --output -");
+    assertEnded(noFile, 2, "--json: not with --output -");
     assertThat(noDirectory.exitCode()).isEqualTo(3);
     assertThat(noDirectory.err())
         .contains("--output: no such directory: " + directory.resolve("no"))
@@ -280,10 +276,7 @@ class ImportAndExportTest extends WithTransfers {
     agent.fault = n -> n <= afterImport + 1 ? 0 : 422;
     String output = directory.resolve("out.raw").toString();
 
-    CliRun run =
-        CliRun.of(
-            environment(),
-            ("image export golden:1 --region a --connections 1 --output " + output).split(" ", -1));
+    CliRun run = run("image export golden:1 --region a --connections 1 --output " + output);
 
     assertThat(run.exitCode()).isEqualTo(1);
     assertThat(run.err())
@@ -302,10 +295,10 @@ class ImportAndExportTest extends WithTransfers {
 
   @Test
   void aQcow2GoesInAndOutAsQcow2() throws Exception {
-    assumeTrue(QemuImg.available(), "qemu-img is not installed");
+
     Path raw = disk("system.raw", 1 << 20, 0, 3, 9);
     Path qcow2 = directory.resolve("system.qcow2");
-    qemuImg("convert", "-f", "raw", "-O", "qcow2", raw.toString(), qcow2.toString());
+    shell("qemu-img convert -f raw -O qcow2 system.raw system.qcow2");
 
     CliRun in = importing(qcow2);
     CliRun out = exporting("golden:1", directory.resolve("out.qcow2"), "--format", "qcow2");
@@ -313,23 +306,7 @@ class ImportAndExportTest extends WithTransfers {
     assertThat(in.exitCode()).as(in.err()).isZero();
     assertThat(out.exitCode()).as(out.err()).isZero();
     assertThat(stored("golden:1", 0)).isEqualTo(Files.readAllBytes(raw));
-    qemuImg(
-        "compare",
-        "-f",
-        "qcow2",
-        "-F",
-        "raw",
-        directory.resolve("out.qcow2").toString(),
-        raw.toString());
+    shell("qemu-img compare -f qcow2 -F raw out.qcow2 system.raw");
     assertThat(directory.resolve("out.qcow2.part")).doesNotExist();
-  }
-
-  private static void qemuImg(String... arguments) throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(concat(new String[] {"qemu-img"}, arguments))
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-    assertThat(process.exitValue()).isZero();
   }
 }

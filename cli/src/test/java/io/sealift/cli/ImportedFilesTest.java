@@ -249,7 +249,7 @@ class ImportedFilesTest extends WithTransfers {
   /** Runs a program that not every machine has, or allows. */
   private static String program(String... command) throws Exception {
     // With env, a missing program is an exit code.
-    String[] line = WithTransfers.concat(new String[] {"env"}, command);
+    String[] line = concat(new String[] {"env"}, command);
     Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
     String said = new String(process.getInputStream().readAllBytes(), US_ASCII).strip();
     assumeTrue(process.waitFor() == 0, said);

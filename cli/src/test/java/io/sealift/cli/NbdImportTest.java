@@ -94,7 +94,7 @@ class NbdImportTest extends WithTransfers {
     assertEnded(importing("--checksum=SUMS"), 2, "not for an NBD export");
     assertEnded(
         importing("--data-disk=nbd://host/vda"), 2, "must be nbd+unix:///EXPORT?socket=PATH");
-    assertEnded(CliRun.of(environment(), "image", "import", url), 2, "--name: is needed");
+    assertEnded(run("image import " + url), 2, "--name: is needed");
   }
 
   @Test

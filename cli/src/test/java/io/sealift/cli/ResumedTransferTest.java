@@ -75,7 +75,7 @@ class ResumedTransferTest extends WithTransfers {
     Path system = disk("system.raw", 1 << 20, 0);
     String command = "image import --region a --request-token t1 --base %s %s";
 
-    CliRun run = CliRun.of(environment(), command.formatted(base, system).split(" ", -1));
+    CliRun run = run(command.formatted(base, system));
 
     assertThat(run.exitCode()).as(run.err()).isZero();
     assertThat(run.err().lines())
@@ -206,8 +206,7 @@ class ResumedTransferTest extends WithTransfers {
 
     CliRun run = importing(system, "--connections", "1");
 
-    assertThat(run.exitCode()).isEqualTo(1);
-    assertThat(run.err()).contains("changed during the import; the import was cancelled");
+    assertEnded(run, 1, "changed during the import; the import was cancelled");
     assertThat(leftOf(system)).isEmpty();
     assertThat(imports()).containsExactly("CANCELLED");
   }
@@ -257,8 +256,7 @@ class ResumedTransferTest extends WithTransfers {
 
     CliRun run = importing(system);
 
-    assertThat(run.exitCode()).isEqualTo(5);
-    assertThat(run.err()).contains("import cancelled");
+    assertEnded(run, 5, "import cancelled");
     assertThat(leftOf(system)).isEmpty();
   }
 
@@ -270,9 +268,7 @@ class ResumedTransferTest extends WithTransfers {
     int afterImport = agent.requests.get();
     interruptAt(afterImport + 4);
     CliRun broken = exporting("golden:1", output, "--connections", "1");
-    assertThat(broken.exitCode()).isEqualTo(130);
-    assertThat(broken.err())
-        .contains("to continue: sealift image export --json golden:1 --region a");
+    assertEnded(broken, 130, "to continue: sealift image export --json golden:1 --region a");
     assertThat(output).doesNotExist();
     agent.fault = n -> 0;
 
