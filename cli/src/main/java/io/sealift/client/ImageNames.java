@@ -1,6 +1,8 @@
 package io.sealift.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageJson;
+import io.sealift.api.JobJson;
 
 /** The names of images and their disks, as users type them. */
 public final class ImageNames {
@@ -32,5 +34,21 @@ public final class ImageNames {
    */
   public static String diskName(String name, int disk) {
     return disk == 0 ? name : name + "-disk" + disk;
+  }
+
+  /** The name of an image with its version, as {@code web:7} or {@code OWNER/web:7}. */
+  public static String version(ImageJson image) {
+    return family(image) + ":" + image.version();
+  }
+
+  /** The image of a job, as {@code web:7}. A job without a name has a hyphen. */
+  public static String version(JobJson job) {
+    return job.name().orElse("-") + job.version().map(number -> ":" + number).orElse("");
+  }
+
+  /** The name of an image's versions: {@code web}, or {@code ACCOUNT/web} if it is shared. */
+  public static String family(ImageJson image) {
+    // Only the owner sees the key of an image.
+    return (image.keyName().isEmpty() ? image.owner() + "/" : "") + image.family();
   }
 }

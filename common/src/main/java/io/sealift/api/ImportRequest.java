@@ -3,6 +3,7 @@ package io.sealift.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonView;
 import io.sealift.protocol.CopyTargetRequest;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import java.util.Optional;
  * @param platform the operating system, such as {@code Debian}
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
+@RecordBuilder
 public record ImportRequest(
     String requestToken,
     String region,
@@ -39,7 +41,8 @@ public record ImportRequest(
     Optional<String> bootMode,
     Optional<String> architecture,
     Optional<String> platform,
-    Optional<ImportedFrom> importedFrom) {
+    Optional<ImportedFrom> importedFrom)
+    implements ImportRequestBuilder.With {
   public ImportRequest {
     disks = List.copyOf(disks);
   }

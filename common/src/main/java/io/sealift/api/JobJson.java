@@ -5,6 +5,7 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param archived true if the job ended long ago, so that it cannot be retried
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
+@RecordBuilder
 public record JobJson(
     CopyJobId jobId,
     AccountId account,
@@ -35,24 +37,5 @@ public record JobJson(
     Instant createdAt,
     Optional<Instant> finishedAt,
     Optional<Boolean> archived,
-    List<TargetJson> targets) {
-  public JobJson inArchive() {
-    return new JobJson(
-        jobId,
-        account,
-        kind,
-        state,
-        paused,
-        restartable,
-        name,
-        version,
-        sourceRegion,
-        sourceImageId,
-        priority,
-        maxBytesPerSecond,
-        createdAt,
-        finishedAt,
-        Optional.of(true),
-        targets);
-  }
-}
+    List<TargetJson> targets)
+    implements JobJsonBuilder.With {}

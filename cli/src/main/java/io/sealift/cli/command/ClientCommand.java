@@ -1,6 +1,7 @@
 package io.sealift.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.ProgressBars;
@@ -198,5 +199,10 @@ public abstract class ClientCommand implements Callable<Integer> {
 
   private PrintWriter err() {
     return spec.commandLine().getErr();
+  }
+
+  /** Prints the notice about an image's version, if there is one. */
+  protected final void noteVersion(ImageFound found) {
+    found.notice().ifPresent(this::note);
   }
 }

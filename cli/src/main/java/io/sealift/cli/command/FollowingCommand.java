@@ -1,6 +1,9 @@
 package io.sealift.cli.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.JobJson;
+import io.sealift.api.JobKind;
+import io.sealift.api.TargetJson;
+import io.sealift.api.TargetStateName;
 import io.sealift.cli.argument.TimeArgument;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
@@ -17,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -51,7 +53,7 @@ public abstract class FollowingCommand extends ClientCommand {
   }
 
   /** Shows the job's progress, and returns the job when it has ended. */
-  protected final JsonNode follow(ApiClient client, String jobId)
+  protected final JobJson follow(ApiClient client, String jobId)
       throws IOException, InterruptedException {
     return follow(client, jobId, region -> true);
   }
@@ -60,17 +62,17 @@ public abstract class FollowingCommand extends ClientCommand {
    * Follows the jobs of a copy, and prints their ends. Returns the first job that did not succeed,
    * if there is one.
    */
-  protected final JsonNode follow(ApiClient client, StartedCopy copy, Printout printout)
+  protected final JobJson follow(ApiClient client, StartedCopy copy, Printout printout)
       throws IOException, InterruptedException {
-    List<JsonNode> ended = new ArrayList<>();
+    List<JobJson> ended = new ArrayList<>();
     for (Map.Entry<String, Set<String>> each : copy.jobs().entrySet()) {
-      JsonNode job = follow(client, each.getKey(), each.getValue()::contains);
+      JobJson job = follow(client, each.getKey(), each.getValue()::contains);
       ended.add(printEnd(job, each.getKey(), printout) == ExitCode.DONE ? ended.size() : 0, job);
     }
     return ended.get(0);
   }
 
-  private JsonNode follow(ApiClient client, String jobId, Predicate<String> regions)
+  private JobJson follow(ApiClient client, String jobId, Predicate<String> regions)
       throws IOException, InterruptedException {
     onEarlyEnd(
         "still running: %1$s job watch %2$s, or %1$s job cancel %2$s"
@@ -81,12 +83,12 @@ public abstract class FollowingCommand extends ClientCommand {
   }
 
   /** How little was sent, if the regions had older versions of the image. */
-  private static String sent(JsonNode job) {
+  private static String sent(JobJson job) {
     long total = 0;
     long sent = 0;
-    for (JsonNode target : job.path("targets")) {
-      total += target.path("bytesTotal").asLong();
-      sent += target.path("bytesTransferred").asLong();
+    for (TargetJson target : job.targets()) {
+      total += target.bytesTotal();
+      sent += target.bytesTransferred().orElse(0L);
     }
     boolean succeeded = JobWatcher.exitCode(job) == ExitCode.DONE;
     return succeeded && sent < total
@@ -95,28 +97,27 @@ public abstract class FollowingCommand extends ClientCommand {
   }
 
   /** Prints how the job ended. */
-  protected final ExitCode printEnd(JsonNode job, String jobId, Printout printout) {
-    String name = job.has("name") ? ImageNames.version(job) : jobId;
-    printout.line(
-        "%s: %s%s".formatted(name, Wording.constant(job.path("state").asText()), sent(job)));
+  protected final ExitCode printEnd(JobJson job, String jobId, Printout printout) {
+    String name = job.name().isPresent() ? ImageNames.version(job) : jobId;
+    printout.line("%s: %s%s".formatted(name, Wording.constant(job.state().text()), sent(job)));
     JobWatcher.failure(job).ifPresent(this::note);
-    if (job.path("kind").asText().equals("COPY")
+    if (job.kind().is(JobKind.COPY)
         && !spec().commandLine().getParseResult().hasMatchedOption("--transfer")) {
       explainSmallSaving(
-          job.path("version").asInt(), job.path("targets").valueStream(), "--transfer compact");
+          job.version().orElse(0),
+          job.targets().stream()
+              .anyMatch(
+                  target ->
+                      target.state().is(TargetStateName.AVAILABLE)
+                          && 2 * target.bytesTransferred().orElse(0L) > target.bytesTotal()),
+          "--transfer compact");
     }
     return JobWatcher.exitCode(job);
   }
 
   /** Tells a person how to send less, if a later version has saved less than half. */
-  protected final void explainSmallSaving(int version, Stream<JsonNode> copies, String remedy) {
-    if (isInteractive()
-        && version > 1
-        && copies.anyMatch(
-            copy ->
-                copy.path("state").asText().equals("AVAILABLE")
-                    && 2 * copy.path("bytesTransferred").asLong()
-                        > copy.path("bytesTotal").asLong())) {
+  protected final void explainSmallSaving(int version, boolean sentMost, String remedy) {
+    if (isInteractive() && version > 1 && sentMost) {
       note(
           "on a fast link, moved data is sent again by default; %s may send less"
               .formatted(remedy));

@@ -1,19 +1,34 @@
 package io.sealift.cli.command;
 
+import static io.sealift.api.TargetStateName.AVAILABLE;
+import static io.sealift.api.TargetStateName.CANCELLED;
+import static io.sealift.api.TargetStateName.COMMITTING;
+import static io.sealift.api.TargetStateName.CREATE_FAILED;
+import static io.sealift.api.TargetStateName.CREATING;
+import static io.sealift.api.TargetStateName.PAUSED;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.JobApi;
+import io.sealift.api.JobApi.JobWait;
+import io.sealift.api.JobJson;
+import io.sealift.api.JobState;
+import io.sealift.api.Open;
+import io.sealift.api.TargetJson;
+import io.sealift.api.TargetJson.FailureJson;
 import io.sealift.cli.terminal.Waits;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
+import io.sealift.copy.FailureCode;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -31,14 +46,7 @@ public final class JobWatcher {
   public static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
   /** The query for a job that is answered at the job's end, or in time for a progress bar. */
-  public static final Map<String, String> UNTIL_END = Map.of("waitMillis", "300");
-
-  private static final String RUNNING = "RUNNING";
-  private static final Set<String> ENDS = Set.of("AVAILABLE", "CREATE_FAILED", "CANCELLED");
-
-  /** These reasons name an address or a time, which the progress has no room for. */
-  private static final Set<String> EXPLAINED =
-      Set.of("SOURCE_UNREACHABLE", "STORE_UNAVAILABLE", "KEY_SERVICE_UNAVAILABLE", "BANDWIDTH_OFF");
+  public static final JobWait UNTIL_END = new JobWait(Optional.of(300));
 
   private final ApiClient client;
   private final String jobId;
@@ -52,20 +60,21 @@ public final class JobWatcher {
   }
 
   /** Returns the job once it has ended. */
-  public JsonNode untilEnd(ProgressDisplay display) throws IOException, InterruptedException {
+  public JobJson untilEnd(ProgressDisplay display) throws IOException, InterruptedException {
     return untilEnd(display, region -> true);
   }
 
   /** Does the same for some of the job's regions, as if it had no others. */
-  public JsonNode untilEnd(ProgressDisplay display, Predicate<String> regions)
+  public JobJson untilEnd(ProgressDisplay display, Predicate<String> regions)
       throws IOException, InterruptedException {
     Set<String> told = new HashSet<>();
     while (true) {
-      JsonNode job = part(client.get("/v1/jobs/" + jobId, UNTIL_END), regions);
-      show(job, display);
-      job.findValues("waitingReason").stream()
-          .filter(reason -> EXPLAINED.contains(reason.path("code").asText()))
-          .map(reason -> reason.path("message").asText())
+      JobJson job = part(client.call(JobApi.GET_JOB.of(jobId), UNTIL_END), regions);
+      job.targets().forEach(target -> show(target, display));
+      job.targets().stream()
+          .flatMap(target -> target.waitingReason().stream())
+          .filter(JobWatcher::needsOwnLine)
+          .map(FailureJson::message)
           .filter(told::add)
           .forEach(waits::print);
       waits.set(unfinished(job));
@@ -75,19 +84,29 @@ public final class JobWatcher {
     }
   }
 
+  /** These reasons name an address or a time, which the progress has no room for. */
+  private static boolean needsOwnLine(FailureJson reason) {
+    return reason
+        .code()
+        .isAnyOf(
+            FailureCode.SOURCE_UNREACHABLE,
+            FailureCode.STORE_UNAVAILABLE,
+            FailureCode.KEY_SERVICE_UNAVAILABLE,
+            FailureCode.BANDWIDTH_OFF);
+  }
+
   /** Returns the job once its first target is not waiting any more, or the job has ended. */
-  public JsonNode untilStarted() throws IOException, InterruptedException {
+  public JobJson untilStarted() throws IOException, InterruptedException {
     Retries retries = new Retries(Backoff.POLL);
     while (true) {
-      JsonNode job = current();
-      String target = job.path("targets").path(0).path("state").asText();
-      boolean isWaiting =
-          target.equals("WAITING") || target.equals("PREFLIGHT") || target.equals("PAUSED");
-      if (!isWaiting || hasEnded(job)) {
+      JobJson job = client.call(JobApi.GET_JOB.of(jobId));
+      TargetJson target = job.targets().get(0);
+      // A state of a newer release may come before the upload, so only known ones end the wait.
+      if (hasEnded(job) || hasEnded(target) || target.state().isAnyOf(CREATING, COMMITTING)) {
         waits.set("");
         return job;
       }
-      if (target.equals("PAUSED") || job.at("/targets/0/waitingReason").isObject()) {
+      if (target.state().is(PAUSED) || target.waitingReason().isPresent()) {
         waits.print(unfinished(job));
       } else {
         waits.set(unfinished(job));
@@ -97,104 +116,119 @@ public final class JobWatcher {
   }
 
   /** Names the unfinished targets with their reasons. Empty for an ended job. */
-  private String unfinished(JsonNode job) {
+  private String unfinished(JobJson job) {
     return hasEnded(job)
         ? ""
-        : job.path("targets")
-            .valueStream()
-            .filter(target -> !ENDS.contains(target.path("state").asText()))
-            .map(target -> target.path("region").asText() + ": " + reason(target))
+        : job.targets().stream()
+            .filter(target -> !hasEnded(target))
+            .map(target -> target.region() + ": " + reason(target))
             .collect(Collectors.joining("; ", "waiting for ", ""));
   }
 
-  private String reason(JsonNode target) {
-    String state = target.path("state").asText();
-    return state.equals("PAUSED")
+  private String reason(TargetJson target) {
+    return target.state().is(PAUSED)
         ? Wording.paused(jobId)
-        : target.at("/waitingReason/message").asText(Wording.constant(state) + waitsFor(target));
+        : target
+            .waitingReason()
+            .map(FailureJson::message)
+            .orElse(Wording.constant(target.state().text()) + waitsFor(target));
   }
 
-  private static JsonNode part(JsonNode job, Predicate<String> regions) {
-    List<JsonNode> targets =
-        job.path("targets")
-            .valueStream()
-            .filter(target -> regions.test(target.path("region").asText()))
-            .toList();
-    if (targets.size() == job.path("targets").size()) {
+  private static JobJson part(JobJson job, Predicate<String> regions) {
+    List<TargetJson> targets =
+        job.targets().stream().filter(target -> regions.test(target.region().value())).toList();
+    if (targets.size() == job.targets().size()) {
       return job;
     }
-    Set<String> states =
-        targets.stream().map(target -> target.path("state").asText()).collect(Collectors.toSet());
-    ObjectNode part = job.deepCopy();
-    part.putArray("targets").addAll(targets);
-    if (!ENDS.containsAll(states)) {
+    JobJson part = job.withTargets(targets);
+    if (!targets.stream().allMatch(JobWatcher::hasEnded)) {
       return part;
     }
-    return part.put(
-        "state",
-        states.equals(Set.of("AVAILABLE"))
-            ? "SUCCEEDED"
-            : states.equals(Set.of("CANCELLED")) ? "CANCELLED" : "FAILED");
-  }
-
-  private JsonNode current() throws IOException, InterruptedException {
-    return client.get("/v1/jobs/" + jobId, Map.of());
+    if (targets.stream().allMatch(target -> target.state().is(AVAILABLE))) {
+      return part.withState(Open.of(JobState.SUCCEEDED));
+    }
+    boolean isCancelled = targets.stream().allMatch(target -> target.state().is(CANCELLED));
+    return part.withState(Open.of(isCancelled ? JobState.CANCELLED : JobState.FAILED));
   }
 
   /** Whether the job's state is final. */
-  public static boolean hasEnded(JsonNode job) {
-    return !RUNNING.equals(job.path("state").asText());
+  public static boolean hasEnded(JobJson job) {
+    return !job.state().is(JobState.RUNNING);
+  }
+
+  private static boolean hasEnded(TargetJson target) {
+    return target.state().isAnyOf(AVAILABLE, CREATE_FAILED, CANCELLED);
   }
 
   /** The exit code of a command that waited for this ended job. */
-  public static ExitCode exitCode(JsonNode endedJob) {
-    return switch (endedJob.path("state").asText()) {
-      case "SUCCEEDED" -> ExitCode.DONE;
-      case "CANCELLED" -> ExitCode.CANCELLED;
-      default -> ExitCode.FAILED;
-    };
+  public static ExitCode exitCode(JobJson endedJob) {
+    if (endedJob.state().is(JobState.SUCCEEDED)) {
+      return ExitCode.DONE;
+    }
+    return endedJob.state().is(JobState.CANCELLED) ? ExitCode.CANCELLED : ExitCode.FAILED;
   }
 
   /** The first failure among the job's targets, in words. */
-  public static Optional<String> failure(JsonNode job) {
-    for (JsonNode target : job.path("targets")) {
-      JsonNode failure = target.path("failure");
-      if (failure.isObject()) {
-        String advice = failure.path("advice").asText("");
+  public static Optional<String> failure(JobJson job) {
+    for (TargetJson target : job.targets()) {
+      if (target.failure().isPresent()) {
+        FailureJson failure = target.failure().get();
         return Optional.of(
             "%s: %s: %s%s"
                 .formatted(
-                    target.path("region").asText(),
-                    failure.path("code").asText(),
-                    failure.path("message").asText(),
-                    advice.isEmpty() ? "" : " (" + advice + ")"));
+                    target.region(),
+                    failure.code(),
+                    failure.message(),
+                    failure.advice().isEmpty() ? "" : " (" + failure.advice() + ")"));
       }
     }
     return Optional.empty();
   }
 
   /** The reason why a target waits, in brackets after a space; empty if it does not wait. */
-  public static String waitsFor(JsonNode target) {
-    String waitingReason = target.path("waitingReason").path("code").asText();
-    if (waitingReason.equals("NOT_AT_HUB")) {
-      return " (for hub %s)".formatted(target.path("via").asText());
+  public static String waitsFor(TargetJson target) {
+    if (target.waitingReason().isEmpty()) {
+      return target.queuePlace().map(" (place %d)"::formatted).orElse("");
     }
-    if (!waitingReason.isEmpty()) {
-      return " (waits: " + Wording.constant(waitingReason) + ")";
-    }
-    return target.hasNonNull("queuePlace")
-        ? " (place " + target.get("queuePlace").asText() + ")"
-        : "";
+    Open<FailureCode> code = target.waitingReason().get().code();
+    return code.is(FailureCode.NOT_AT_HUB) && target.via().isPresent()
+        ? " (for hub %s)".formatted(target.via().get())
+        : " (waits: %s)".formatted(Wording.constant(code.text()));
   }
 
-  private static void show(JsonNode job, ProgressDisplay display) {
-    for (JsonNode target : job.path("targets")) {
-      String state = target.path("state").asText() + waitsFor(target);
-      long total = target.path("bytesTotal").asLong();
-      long done = target.path("bytesDone").asLong();
-      // 100% is shown only for an available image: after the data, the manifests are written.
-      long shown = state.equals("AVAILABLE") ? done : Math.min(done, Math.max(0, total - 1));
-      display.report(target.path("region").asText(), state, shown, total);
+  private static void show(TargetJson target, ProgressDisplay display) {
+    long total = target.bytesTotal();
+    // 100% is shown only for an available image: after the data, the manifests are written.
+    long most = target.state().is(AVAILABLE) ? total : Math.max(0, total - 1);
+    display.report(
+        target.region().value(),
+        target.state() + waitsFor(target),
+        Math.min(target.bytesDone(), most),
+        total);
+  }
+
+  // Until all callers are converted.
+  private static <T> T typed(JsonNode json, Class<T> type) {
+    try {
+      return ApiJson.decode(json, type);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+  }
+
+  public static boolean hasEnded(JsonNode job) {
+    return hasEnded(typed(job, JobJson.class));
+  }
+
+  public static ExitCode exitCode(JsonNode job) {
+    return exitCode(typed(job, JobJson.class));
+  }
+
+  public static Optional<String> failure(JsonNode job) {
+    return failure(typed(job, JobJson.class));
+  }
+
+  public static String waitsFor(JsonNode target) {
+    return waitsFor(typed(target, TargetJson.class));
   }
 }

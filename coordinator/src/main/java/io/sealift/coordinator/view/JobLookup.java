@@ -22,7 +22,7 @@ public record JobLookup(ClusterView view, Archive archive, JobReader jobs, Insta
             () ->
                 archived(account, id)
                     .flatMap(state -> jobs.job(state, account, id, now))
-                    .map(JobJson::inArchive));
+                    .map(JobLookup::archived));
   }
 
   public Optional<TimelineJson> timeline(AccountId account, CopyJobId id) {
@@ -48,8 +48,12 @@ public record JobLookup(ClusterView view, Archive archive, JobReader jobs, Insta
         found.shown().stream()
             .map(ArchivedWork::shown)
             .flatMap(state -> jobs.jobs(state, account, JobQuery.ALL, now).shown().stream())
-            .map(JobJson::inArchive)
+            .map(JobLookup::archived)
             .toList(),
         found.total());
+  }
+
+  private static JobJson archived(JobJson job) {
+    return job.withArchived(Optional.of(true));
   }
 }

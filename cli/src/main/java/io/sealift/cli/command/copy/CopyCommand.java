@@ -10,6 +10,7 @@ import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.StartedCopy;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -98,7 +99,7 @@ public final class CopyCommand extends FollowingCommand {
       suggest("follow it", "job watch " + result.path("jobId").asText());
       return ExitCode.DONE;
     }
-    JsonNode job = follow(client, started, printout);
+    JsonNode job = ApiJson.tree(follow(client, started, printout));
     printout.result(result.put("state", job.path("state").asText()));
     return JobWatcher.exitCode(job);
   }

@@ -8,6 +8,7 @@ import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
 import io.sealift.client.disk.LocalDisk;
@@ -235,7 +236,7 @@ public final class ImageImport extends FollowingCommand {
       throws IOException, InterruptedException, CommandFailure {
     UnchangedImport.Follower follower =
         started -> {
-          JsonNode job = follow(client, started, printout);
+          JsonNode job = ApiJson.tree(follow(client, started, printout));
           notResumable();
           return job;
         };
@@ -262,7 +263,12 @@ public final class ImageImport extends FollowingCommand {
           version
               .path("regions")
               .valueStream()
-              .filter(copy -> !copy.path("region").equals(result.path("region"))),
+              .anyMatch(
+                  copy ->
+                      !copy.path("region").equals(result.path("region"))
+                          && copy.path("state").asText().equals("AVAILABLE")
+                          && 2 * copy.path("bytesTransferred").asLong()
+                              > copy.path("bytesTotal").asLong()),
           "'sealift image replicate %s --transfer compact'".formatted(name));
     }
     result.setAll(version.<ObjectNode>deepCopy().retain("state", "regions"));

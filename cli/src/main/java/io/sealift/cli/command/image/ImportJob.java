@@ -7,6 +7,7 @@ import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.version.Families;
 import io.sealift.cli.terminal.Waits;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
@@ -40,9 +41,9 @@ final class ImportJob {
       throws IOException, InterruptedException {
     JobWatcher watcher = new JobWatcher(client, jobId, waits);
     for (int conflicts = 1; ; conflicts++) {
-      JsonNode job = watcher.untilStarted();
+      JsonNode job = ApiJson.tree(watcher.untilStarted());
       if (!job.path("targets").path(0).path("state").asText().equals("CREATING")) {
-        JsonNode ended = watcher.untilEnd(ProgressDisplay.SILENT);
+        JsonNode ended = ApiJson.tree(watcher.untilEnd(ProgressDisplay.SILENT));
         if (!uploaded && JobWatcher.exitCode(ended) == ExitCode.DONE) {
           // An earlier run completed the image, and the files may have changed since.
           upload.compare(this::download, progress);

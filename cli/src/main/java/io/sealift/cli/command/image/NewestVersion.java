@@ -1,10 +1,12 @@
 package io.sealift.cli.command.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.JobApi;
 import io.sealift.cli.argument.KeyChoice;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.version.Families;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
 import io.sealift.client.disk.LocalFileException;
@@ -204,7 +206,7 @@ record NewestVersion(
     String before = "";
     long movedAt = System.nanoTime();
     while (System.nanoTime() - movedAt < ABANDONED.toNanos()) {
-      JsonNode job = client.get("/v1/jobs/" + jobId, JobWatcher.UNTIL_END);
+      JsonNode job = ApiJson.tree(client.call(JobApi.GET_JOB.of(jobId), JobWatcher.UNTIL_END));
       if (JobWatcher.hasEnded(job)) {
         return true;
       }

@@ -1,9 +1,11 @@
 package io.sealift.cli.command.job;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.JobJson;
 import io.sealift.cli.command.FollowingCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
@@ -25,8 +27,8 @@ public final class JobWatch extends FollowingCommand {
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     String jobId = job.find(client).path("jobId").asText();
-    JsonNode ended = follow(client, jobId);
+    JsonNode ended = ApiJson.tree(follow(client, jobId));
     printout.result(ended);
-    return printEnd(ended, jobId, printout);
+    return printEnd(ApiJson.decode(ended, JobJson.class), jobId, printout);
   }
 }

@@ -3,11 +3,13 @@ package io.sealift.cli.command.recovery;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.JobJson;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.FollowingCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.StrictJson;
@@ -67,9 +69,9 @@ public final class ImageRepair extends FollowingCommand {
     JsonNode accepted = client.post("/v1/images/%s/repair".formatted(imageId), body);
     ExitCode code = ExitCode.DONE;
     for (JsonNode jobId : accepted.path("jobIds")) {
-      JsonNode ended = follow(client, jobId.asText());
+      JsonNode ended = ApiJson.tree(follow(client, jobId.asText()));
       jobs.add(ended);
-      ExitCode own = printEnd(ended, jobId.asText(), printout);
+      ExitCode own = printEnd(ApiJson.decode(ended, JobJson.class), jobId.asText(), printout);
       code = own == ExitCode.DONE ? code : own;
     }
     printout.result(result.put("repaired", code == ExitCode.DONE));

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
+import io.sealift.api.JobApi;
 import io.sealift.benchmark.image.TestImage;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.protocol.CopyMode;
@@ -105,7 +106,11 @@ public final class SourceImage implements AutoCloseable {
   }
 
   private String state(String job) throws IOException, InterruptedException {
-    return cluster.client().get(job, JobWatcher.UNTIL_END).path("state").asText();
+    return cluster
+        .client()
+        .call(JobApi.GET_JOB.of(job.substring(job.lastIndexOf('/') + 1)), JobWatcher.UNTIL_END)
+        .state()
+        .text();
   }
 
   /** Deletes the image. */
