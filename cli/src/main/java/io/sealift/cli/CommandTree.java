@@ -1,5 +1,6 @@
 package io.sealift.cli;
 
+import io.sealift.api.AccountApi;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.command.account.AccessKeyAction;
 import io.sealift.cli.command.account.AccessKeyCreate;
@@ -126,7 +127,8 @@ public final class CommandTree {
     program.add("context", this::context);
     program.add("region", this::region);
     program.add(
-        "agent", () -> listGroup("agent", "Show the agents.", Listing.AGENTS, "List the agents."));
+        "agent",
+        () -> listGroup("agent", "Show the agents.", Listing.agents(), "List the agents."));
     program.add("account", this::account);
     program.add("resource-group", this::resourceGroup);
     program.add("confirm-restore", () -> new ConfirmRestoreCommand(environment));
@@ -163,7 +165,7 @@ public final class CommandTree {
 
   private CommandGroup region() {
     CommandGroup region =
-        listGroup("region", "Show and change the regions.", Listing.REGIONS, "List the regions.");
+        listGroup("region", "Show and change the regions.", Listing.regions(), "List the regions.");
     region.add("add", () -> new RegionAdd(environment));
     region.add("remove", () -> new RegionRemove(environment));
     region.add("set", () -> new RegionSet(environment));
@@ -190,19 +192,19 @@ public final class CommandTree {
         "key-enable",
         () ->
             ObjectCommands.described(
-                new AccessKeyAction(environment, AccessKeyAction.Action.ENABLE),
+                new AccessKeyAction(environment, AccountApi.ENABLE_ACCESS_KEY),
                 "Enable an access key."));
     account.add(
         "key-disable",
         () ->
             ObjectCommands.described(
-                new AccessKeyAction(environment, AccessKeyAction.Action.DISABLE),
+                new AccessKeyAction(environment, AccountApi.DISABLE_ACCESS_KEY),
                 "Disable an access key."));
     account.add(
         "key-delete",
         () ->
             ObjectCommands.described(
-                new AccessKeyAction(environment, AccessKeyAction.Action.DELETE),
+                new AccessKeyAction(environment, AccountApi.DELETE_ACCESS_KEY),
                 "Delete an access key."));
     return account;
   }
@@ -211,13 +213,14 @@ public final class CommandTree {
     CommandGroup resourceGroup =
         new CommandGroup("resource-group", "Group images, snapshots and keys.");
     resourceGroup.add("create", () -> new ResourceGroupCreate(environment));
-    resourceGroup.add("list", () -> objects.list(Listing.RESOURCE_GROUPS, "List resource groups."));
+    resourceGroup.add(
+        "list", () -> objects.list(Listing.resourceGroups(), "List resource groups."));
     resourceGroup.add("delete", () -> new ResourceGroupDelete(environment));
     return resourceGroup;
   }
 
   private CommandGroup listGroup(
-      String name, String description, Listing listing, String listDescription) {
+      String name, String description, Listing<?, ?> listing, String listDescription) {
     CommandGroup group = new CommandGroup(name, description);
     group.add("list", () -> objects.list(listing, listDescription));
     return group;

@@ -1,5 +1,14 @@
 package io.sealift.cli;
 
+import io.sealift.api.ApiRoute;
+import io.sealift.api.FamilyJson;
+import io.sealift.api.JobApi;
+import io.sealift.api.JobApi.JobControl;
+import io.sealift.api.JobJson;
+import io.sealift.api.KeyApi;
+import io.sealift.api.OperationAccepted;
+import io.sealift.api.VersionApi;
+import io.sealift.api.VersionApi.VersionChange;
 import io.sealift.cli.argument.ObjectFinder.Kind;
 import io.sealift.cli.command.catalog.ListCommand;
 import io.sealift.cli.command.catalog.Listing;
@@ -50,7 +59,7 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
         () ->
             forcible(
                 versionAction(
-                    "rollback",
+                    VersionApi.ROLLBACK_VERSION,
                     "withdrawn",
                     "Withdraw the latest version, so that the one before it is the latest.",
                     "web withdraws the latest each time. Scripts name it: web:8 can be"
@@ -60,18 +69,25 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
         () ->
             forcible(
                 versionAction(
-                    "withdraw",
+                    VersionApi.WITHDRAW_VERSION,
                     "withdrawn",
                     "Withdraw a version. Only its number still reaches it.")));
     image.add(
         "release",
         () ->
             versionAction(
-                "release", "released", "Release a version that is ready or was withdrawn."));
-    image.add("pin", () -> versionAction("pin", "pinned", "Keep a version, however old it is."));
+                VersionApi.RELEASE_VERSION,
+                "released",
+                "Release a version that is ready or was withdrawn."));
+    image.add(
+        "pin",
+        () ->
+            versionAction(VersionApi.PIN_VERSION, "pinned", "Keep a version, however old it is."));
     image.add(
         "unpin",
-        () -> versionAction("unpin", "not pinned", "Let retention delete a version again."));
+        () ->
+            versionAction(
+                VersionApi.UNPIN_VERSION, "not pinned", "Let retention delete a version again."));
     image.add("share", () -> new ImageShare(environment));
     image.add("unshare", () -> new ImageUnshare(environment));
     image.add("export", () -> new ImageExport(environment));
@@ -94,13 +110,13 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
 
   CommandGroup job() {
     CommandGroup job = new CommandGroup("job", "Follow, pause, limit and cancel copies.");
-    job.add("list", () -> listOfAccounts(Listing.JOBS, "List jobs, newest first."));
+    job.add("list", () -> listOfAccounts(Listing.jobs(), "jobs", "List jobs, newest first."));
     job.add("show", () -> new JobShow(environment));
     job.add("watch", () -> new JobWatch(environment));
-    job.add("cancel", () -> jobAction("cancel", "Cancel a job or one target."));
-    job.add("pause", () -> jobAction("pause", "Pause a job or one target."));
-    job.add("resume", () -> jobAction("resume", "Resume a paused job or target."));
-    job.add("retry", () -> jobAction("retry", "Retry failed targets."));
+    job.add("cancel", () -> jobAction(JobApi.CANCEL_JOB, "Cancel a job or one target."));
+    job.add("pause", () -> jobAction(JobApi.PAUSE_JOB, "Pause a job or one target."));
+    job.add("resume", () -> jobAction(JobApi.RESUME_JOB, "Resume a paused job or target."));
+    job.add("retry", () -> jobAction(JobApi.RETRY_JOB, "Retry failed targets."));
     job.add("limit", () -> new JobLimit(environment));
     return job;
   }
@@ -112,7 +128,9 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
         "list",
         () ->
             listOfAccounts(
-                Listing.OPERATIONS, "List unfinished key changes, verifications and rebuilds."));
+                Listing.operations(),
+                "operations",
+                "List unfinished key changes, verifications and rebuilds."));
     operation.add("cancel", () -> new OperationCancel(environment));
     return operation;
   }
@@ -120,7 +138,7 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
   CommandGroup snapshot() {
     CommandGroup snapshot =
         new CommandGroup("snapshot", "List, copy and delete the disks of images.");
-    snapshot.add("list", () -> list(Listing.SNAPSHOTS, "List snapshots."));
+    snapshot.add("list", () -> list(Listing.snapshots(), "List snapshots."));
     snapshot.add("show", () -> show(Kind.SNAPSHOT, "Show a snapshot."));
     snapshot.add("copy", () -> copy(Kind.SNAPSHOT, "Copy a snapshot to one or several regions."));
     snapshot.add("delete", () -> new SnapshotDelete(environment));
@@ -130,26 +148,32 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
   CommandGroup key() {
     CommandGroup key = new CommandGroup("key", "Create and manage your own encryption keys.");
     key.add("create", () -> new KeyCreate(environment));
-    key.add("list", () -> list(Listing.KEYS, "List keys."));
+    key.add("list", () -> list(Listing.keys(), "List keys."));
     key.add("show", () -> show(Kind.KEY, "Show a key."));
     key.add("name", () -> new KeyName(environment));
-    key.add("enable", () -> keyAction("enable", "Enable a key."));
+    key.add("enable", () -> keyAction(KeyApi.ENABLE_KEY, "Enable a key."));
     key.add(
         "disable",
         () ->
             keyAction(
-                "disable",
+                KeyApi.DISABLE_KEY,
                 "Disable a key. Its images and VM disks do not open until you enable it."));
     key.add(
         "rotate",
-        () -> keyAction("rotate", "Create a new version of a key. Existing images stay readable."));
+        () ->
+            keyAction(
+                KeyApi.ROTATE_KEY,
+                "Create a new version of a key. Existing images stay readable."));
     key.add("schedule-deletion", this::scheduleDeletion);
-    key.add("cancel-deletion", () -> keyAction("cancel-deletion", "Cancel a scheduled deletion."));
+    key.add(
+        "cancel-deletion",
+        () -> keyAction(KeyApi.CANCEL_KEY_DELETION, "Cancel a scheduled deletion."));
     return key;
   }
 
-  private CommandLine versionAction(String action, String outcome, String... description) {
-    return described(new VersionAction(environment, action, outcome), description);
+  private CommandLine versionAction(
+      ApiRoute<VersionChange, FamilyJson> route, String outcome, String... description) {
+    return described(new VersionAction(environment, route, outcome), description);
   }
 
   private static CommandLine forcible(CommandLine command) {
@@ -165,25 +189,25 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
 
   CommandLine usage() {
     CommandLine usage =
-        list(Listing.USAGE, "Show stored bytes and quotas. Administrators see all accounts.");
+        list(Listing.usage(), "Show stored bytes and quotas. Administrators see all accounts.");
     usage.getCommandSpec().name("usage").aliases(new String[0]);
     return usage;
   }
 
-  private CommandLine listOfAccounts(Listing listing, String description) {
+  private CommandLine listOfAccounts(Listing<?, ?> listing, String noun, String description) {
     CommandLine list = list(listing, description);
     list.getCommandSpec()
         .addOption(
             OptionSpec.builder("-A", "--all-accounts")
-                .description(
-                    "The %s of all accounts. Administrators only.".formatted(listing.field()))
+                .description("The %s of all accounts. Administrators only.".formatted(noun))
                 .arity("0")
                 .build());
     return list;
   }
 
   private CommandLine scheduleDeletion() {
-    CommandLine deletion = keyAction("schedule-deletion", "Delete a key after a waiting period.");
+    CommandLine deletion =
+        keyAction(KeyApi.SCHEDULE_KEY_DELETION, "Delete a key after a waiting period.");
     deletion
         .getCommandSpec()
         .addOption(
@@ -196,7 +220,7 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
     return deletion;
   }
 
-  CommandLine list(Listing listing, String description) {
+  CommandLine list(Listing<?, ?> listing, String description) {
     CommandLine command = described(new ListCommand(environment, listing), description);
     for (Listing.Filter filter : listing.filters()) {
       command
@@ -219,12 +243,12 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
     return described(new CopyCommand(environment, kind), description);
   }
 
-  private CommandLine jobAction(String action, String description) {
-    return described(new JobAction(environment, action), description);
+  private CommandLine jobAction(ApiRoute<JobControl, JobJson> route, String description) {
+    return described(new JobAction(environment, route), description);
   }
 
-  private CommandLine keyAction(String action, String description) {
-    return described(new KeyAction(environment, action), description);
+  private CommandLine keyAction(ApiRoute<?, OperationAccepted> route, String description) {
+    return described(new KeyAction(environment, route), description);
   }
 
   static CommandLine described(Object command, String... description) {

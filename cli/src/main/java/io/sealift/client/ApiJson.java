@@ -176,6 +176,15 @@ public final class ApiJson {
     return value instanceof Boolean is ? NODES.booleanNode(is) : NODES.textNode(value.toString());
   }
 
+  /** Returns the fields of these records and maps as one object. A later field wins. */
+  public static JsonNode merged(Object... parts) {
+    ObjectNode all = NODES.objectNode();
+    for (Object part : parts) {
+      all.setAll((ObjectNode) tree(part));
+    }
+    return all;
+  }
+
   /** The components and the constructor of a record. */
   private static final class Shape {
     final RecordComponent[] components;

@@ -53,4 +53,8 @@ public record FamilyJson(
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record RuleRegion(
       RegionId region, Optional<Open<KeyReference>> keyId, String keyName, boolean optional) {}
+
+  public FamilyJson withName(String shown) {
+    return new FamilyJson(shown, owner, latest, versionCount, rule, shares, versions);
+  }
 }

@@ -33,4 +33,17 @@ public record CopyRequest(
   public CopyRequest {
     targets = List.copyOf(targets);
   }
+
+  public CopyRequest withTargets(List<CopyTargetRequest> others) {
+    return new CopyRequest(
+        requestToken,
+        region,
+        imageId,
+        snapshotId,
+        others,
+        priority,
+        maxBytesPerSecond,
+        dryRun,
+        transfer);
+  }
 }

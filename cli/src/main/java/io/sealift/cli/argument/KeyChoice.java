@@ -2,6 +2,7 @@ package io.sealift.cli.argument;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
 import java.io.IOException;
 import java.util.List;
@@ -10,23 +11,27 @@ import java.util.Optional;
 /**
  * The key of a new image. All data is encrypted: with the region's default key, with its service
  * key, or with a key of the user.
+ *
+ * @param encrypt the API's field; false means the default key, and empty lets the coordinator
+ *     choose
  */
-public final class KeyChoice {
+public record KeyChoice(Optional<Boolean> encrypt, Optional<String> keyId) {
+  /** The user has named no key. */
+  public static final KeyChoice NONE = new KeyChoice(Optional.empty(), Optional.empty());
+
   /** The word for the region's default key. */
   public static final String DEFAULT = "default";
 
   /** The name of the region's service key, and its alias for ECS clients. */
   private static final List<String> SERVICE = List.of("service", "alias/acs/ecs");
 
-  private KeyChoice() {}
-
-  /** Adds the key that a user has named. The coordinator then chooses no other one. */
-  public static void addTo(ObjectNode image, ApiClient client, String region, String key)
+  /** The key that a user has named. The coordinator then chooses no other one. */
+  public static KeyChoice of(ApiClient client, String region, String key)
       throws IOException, InterruptedException, CommandFailure {
-    image.put("encrypt", !key.equals(DEFAULT));
-    if (!key.equals(DEFAULT) && !SERVICE.contains(key)) {
-      image.put("keyId", id(client, region, key));
-    }
+    boolean isOwn = !key.equals(DEFAULT) && !SERVICE.contains(key);
+    return new KeyChoice(
+        Optional.of(!key.equals(DEFAULT)),
+        isOwn ? Optional.of(id(client, region, key)) : Optional.empty());
   }
 
   /** The key for the API: the id of a user's key, or the name of one of the region's. */
@@ -37,5 +42,11 @@ public final class KeyChoice {
     return key.equals(DEFAULT) || SERVICE.contains(key)
         ? key
         : new ObjectFinder(client).id(ObjectFinder.Kind.KEY, key, scope);
+  }
+
+  // Until the last caller takes records.
+  public static void addTo(ObjectNode image, ApiClient client, String region, String key)
+      throws IOException, InterruptedException, CommandFailure {
+    image.setAll((ObjectNode) ApiJson.tree(of(client, region, key)));
   }
 }

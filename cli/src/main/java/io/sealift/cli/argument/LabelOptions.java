@@ -1,8 +1,10 @@
 package io.sealift.cli.argument;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.client.ApiJson;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -23,17 +25,29 @@ public final class LabelOptions {
       description = "Tag; repeat the option for more.")
   private Map<String, String> tags = new LinkedHashMap<>();
 
-  /** Adds the labels to a request for an image. */
+  public Optional<String> description() {
+    return Optional.ofNullable(description);
+  }
+
+  public Optional<String> resourceGroup() {
+    return Optional.ofNullable(resourceGroup);
+  }
+
+  public Optional<Map<String, String>> tags() {
+    return tags.isEmpty() ? Optional.empty() : Optional.of(tags);
+  }
+
+  // Until the last caller takes records.
   public void addTo(ObjectNode image) {
-    if (description != null) {
-      image.put("description", description);
-    }
-    if (resourceGroup != null) {
-      image.put("resourceGroup", resourceGroup);
-    }
-    if (!tags.isEmpty()) {
-      ObjectNode given = image.putObject("tags");
-      tags.forEach(given::put);
-    }
+    image.setAll(
+        (ObjectNode)
+            ApiJson.tree(
+                Map.of(
+                    "description",
+                    description(),
+                    "resourceGroup",
+                    resourceGroup(),
+                    "tags",
+                    tags())));
   }
 }

@@ -1,6 +1,6 @@
 package io.sealift.cli.argument;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import java.io.IOException;
@@ -30,26 +30,22 @@ public final class ObjectArgument {
     return name;
   }
 
-  /** The region, if the user named one. */
   public Optional<String> region() {
     return Optional.ofNullable(region);
   }
 
-  /** Finds the object. */
-  public JsonNode find(ApiClient client, ObjectFinder.Kind kind)
+  public FoundObject find(ApiClient client, ObjectFinder.Kind kind)
       throws IOException, InterruptedException, CommandFailure {
-    return new ObjectFinder(client).find(kind, name, Optional.ofNullable(region));
+    return new ObjectFinder(client).find(kind, name, region());
   }
 
-  /** Finds the object's id. */
+  public ImageFound image(ApiClient client)
+      throws IOException, InterruptedException, CommandFailure {
+    return new ObjectFinder(client).image(name, region());
+  }
+
   public String id(ApiClient client, ObjectFinder.Kind kind)
       throws IOException, InterruptedException, CommandFailure {
-    return new ObjectFinder(client).id(kind, name, Optional.ofNullable(region));
-  }
-
-  /** Finds the id of an object to delete. */
-  public String idToDelete(ApiClient client, ObjectFinder.Kind kind)
-      throws IOException, InterruptedException, CommandFailure {
-    return new ObjectFinder(client).idToDelete(kind, name, Optional.ofNullable(region));
+    return new ObjectFinder(client).id(kind, name, region());
   }
 }

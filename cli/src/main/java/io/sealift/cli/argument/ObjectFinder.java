@@ -1,22 +1,32 @@
 package io.sealift.cli.argument;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.ImageApi;
+import io.sealift.api.JobApi;
+import io.sealift.api.KeyApi;
+import io.sealift.api.KeyJson;
+import io.sealift.api.ListFilter;
 import io.sealift.api.Reason;
+import io.sealift.api.SnapshotJson;
+import io.sealift.api.VersionApi;
+import io.sealift.api.VersionApi.ImageFound;
+import io.sealift.api.VersionApi.ImageLookup;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
-import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.SnapshotId;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the object that a user names by its id, the beginning of its id, or its name.
@@ -29,60 +39,29 @@ import java.util.regex.Pattern;
 public record ObjectFinder(ApiClient client) {
   private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N}.:_/-]{0,255}");
   private static final int NOT_FOUND = 404;
-  private static final String LOOKUP = "/v1/lookup";
 
-  /** The kinds of objects, as the API names their collections and fields. */
+  /** The kinds of objects that users name. */
   public enum Kind {
-    /** An image. The coordinator looks its name up. */
-    IMAGE("images", "imageId", "m-", "", ""),
-    /** A snapshot; {@code search} finds it by a part of its name. */
-    SNAPSHOT("snapshots", "snapshotId", "s-", "search", "sourceSnapshotId"),
-    /** A customer key. Its names are aliases; an account has few keys, so all are read. */
-    KEY("keys", "keyId", "key-", "", ""),
-    /** A job, which has no name. */
-    JOB("jobs", "jobId", "j-", "", ""),
-    /** An operation, which has no name. Only running ones are found by a part of their id. */
-    OPERATION("operations", "operationId", "j-", "", "");
+    IMAGE("image", ImageId.PREFIX),
+    SNAPSHOT("snapshot", SnapshotId.PREFIX),
+    KEY("key", KeyId.PREFIX),
+    JOB("job", CopyJobId.PREFIX),
+    /** Only running operations are found by the beginning of their id. */
+    OPERATION("operation", CopyJobId.PREFIX);
 
     private static final int RANDOM_CHARACTERS = 20;
     private static final int LEAST_RANDOM_CHARACTERS = 8;
 
-    private final String collection;
-    private final String idField;
+    private final String noun;
     private final String prefix;
-    private final String nameParameter;
-    private final String sourceField;
 
-    Kind(
-        String collection,
-        String idField,
-        String prefix,
-        String nameParameter,
-        String sourceField) {
-      this.collection = collection;
-      this.idField = idField;
+    Kind(String noun, String prefix) {
+      this.noun = noun;
       this.prefix = prefix;
-      this.nameParameter = nameParameter;
-      this.sourceField = sourceField;
-    }
-
-    /** The path of the API for all objects of this kind. */
-    public String path() {
-      return "/v1/" + collection;
-    }
-
-    /** The field of the API with an object's id. */
-    public String idField() {
-      return idField;
     }
 
     private boolean hasNames() {
       return this != JOB && this != OPERATION;
-    }
-
-    /** The word for one object. */
-    String noun() {
-      return collection.substring(0, collection.length() - 1);
     }
 
     /** Whether the text has the prefix and the characters of an id. */
@@ -105,26 +84,24 @@ public record ObjectFinder(ApiClient client) {
     }
   }
 
-  /** The id of an object. A whole id is returned as it is. */
+  /** Returns a whole id as it is, without a request. */
   public String id(Kind kind, String given, Optional<String> region)
       throws IOException, InterruptedException, CommandFailure {
-    return kind.isWholeId(given) && region.isEmpty()
-        ? given
-        : find(kind, given, region).path(kind.idField).asText();
+    return kind.isWholeId(given) && region.isEmpty() ? given : find(kind, given, region).id();
   }
 
-  /** An object as the API describes it. */
-  public JsonNode find(Kind kind, String given, Optional<String> region)
+  /** Only an image that was found by its name comes with its copies and a notice. */
+  public ImageFound image(String given, Optional<String> region)
       throws IOException, InterruptedException, CommandFailure {
-    return find(kind, given, region, ObjectFinder::likeliest);
+    return find(Kind.IMAGE, given, region).as(ImageFound.class);
   }
 
-  /** The id of an object to delete. Copies and failed objects with the same name count, too. */
-  public String idToDelete(Kind kind, String given, Optional<String> region)
+  /** Like {@link #id}, but copies and lost snapshots with the same name count, too. */
+  public String idOfSnapshotToDelete(String given, Optional<String> region)
       throws IOException, InterruptedException, CommandFailure {
-    return kind.isWholeId(given) && region.isEmpty()
+    return Kind.SNAPSHOT.isWholeId(given) && region.isEmpty()
         ? given
-        : find(kind, given, region, (any, all) -> all).path(kind.idField).asText();
+        : find(Kind.SNAPSHOT, given, region, UnaryOperator.identity()).id();
   }
 
   /**
@@ -138,7 +115,9 @@ public record ObjectFinder(ApiClient client) {
       Kind kind, String given, String region, boolean isRepeated)
       throws IOException, InterruptedException, CommandFailure {
     try {
-      return Optional.of(idOfOlderVersion(kind, given, region));
+      UnaryOperator<List<SnapshotJson>> finished =
+          all -> likeliest(preferred(all, each -> each.status().is(SnapshotJson.Status.AVAILABLE)));
+      return Optional.of(find(kind, given, Optional.of(region), finished).id());
     } catch (CommandFailure | RestFailure e) {
       if (isRepeated && (e instanceof CommandFailure || ((RestFailure) e).refused())) {
         return Optional.empty();
@@ -147,66 +126,27 @@ public record ObjectFinder(ApiClient client) {
     }
   }
 
-  private String idOfOlderVersion(Kind kind, String given, String region)
+  public FoundObject find(Kind kind, String given, Optional<String> region)
       throws IOException, InterruptedException, CommandFailure {
-    return find(
-            kind,
-            given,
-            Optional.of(region),
-            (any, all) ->
-                likeliest(
-                    any,
-                    preferred(all, object -> object.path("status").asText().equals("AVAILABLE"))))
-        .path(kind.idField)
-        .asText();
+    return find(kind, given, region, ObjectFinder::likeliest);
   }
 
-  /** All images of an image's version. */
-  public List<JsonNode> copiesOf(JsonNode image) throws IOException, InterruptedException {
-    return client
-        .get(LOOKUP, Map.of("image", image.path("imageId").asText()))
-        .path("copies")
-        .valueStream()
-        .toList();
-  }
-
-  /** The image has a field {@code notice} if its region is behind, or its version is withdrawn. */
-  private List<JsonNode> version(String name, Optional<String> region)
-      throws IOException, InterruptedException {
-    Map<String, String> query = new TreeMap<>(Map.of("image", name));
-    region.ifPresent(id -> query.put("region", id));
-    try {
-      JsonNode found = client.get(LOOKUP, query);
-      ObjectNode image = found.withObjectProperty("image");
-      return List.of(found.has("notice") ? image.set("notice", found.get("notice")) : image);
-    } catch (RestFailure e) {
-      // It may be the beginning of an id. Other refusals name the versions or regions that exist.
-      if (e.is(Reason.NO_SUCH_IMAGE)) {
-        return List.of();
-      }
-      throw e;
-    }
-  }
-
-  private JsonNode find(
-      Kind kind,
-      String given,
-      Optional<String> region,
-      BiFunction<Kind, List<JsonNode>, List<JsonNode>> choice)
+  private FoundObject find(
+      Kind kind, String given, Optional<String> region, UnaryOperator<List<SnapshotJson>> choice)
       throws IOException, InterruptedException, CommandFailure {
     if (!NAME.matcher(given).matches()) {
       throw notFound(kind, given, region);
     }
-    Optional<JsonNode> byId = kind.hasIdForm(given) ? byId(kind, given) : Optional.empty();
+    Optional<FoundObject> byId = kind.hasIdForm(given) ? byId(kind, given) : Optional.empty();
     if (byId.isPresent()) {
       requireRegion(kind, byId.get(), region);
       return byId.get();
     }
-    List<JsonNode> named = choice.apply(kind, named(kind, given, region));
+    List<FoundObject> named = named(kind, given, region, choice);
     if (!named.isEmpty()) {
       requireNoIdBeginsWith(kind, given);
     }
-    List<JsonNode> found = named.isEmpty() ? beginningWith(kind, given, region) : named;
+    List<FoundObject> found = named.isEmpty() ? beginningWith(kind, given, region) : named;
     if (found.isEmpty()) {
       throw notFound(kind, given, region);
     }
@@ -222,12 +162,12 @@ public record ObjectFinder(ApiClient client) {
    */
   public void requireNoIdBeginsWith(Kind kind, String name)
       throws IOException, InterruptedException, CommandFailure {
-    List<JsonNode> found = beginningWith(kind, name, Optional.empty());
+    List<FoundObject> found = beginningWith(kind, name, Optional.empty());
     if (!found.isEmpty()) {
       throw new CommandFailure(
           ExitCode.USAGE,
           "\"%s\" is a name, and also the beginning of the id %s; use a whole id"
-              .formatted(name, found.get(0).path(kind.idField).asText()));
+              .formatted(name, found.get(0).id()));
     }
   }
 
@@ -237,14 +177,22 @@ public record ObjectFinder(ApiClient client) {
         kind == Kind.JOB
             ? "an archived job needs its whole id, as does another account's; for recent jobs,"
                 + " run sealift job list"
-            : "to see all, run sealift %s list".formatted(kind.noun());
+            : "to see all, run sealift %s list".formatted(kind.noun);
     return new CommandFailure(
-        ExitCode.NOT_FOUND, "no %s \"%s\"%s; %s".formatted(kind.noun(), given, where, advice));
+        ExitCode.NOT_FOUND, "no %s \"%s\"%s; %s".formatted(kind.noun, given, where, advice));
   }
 
-  private Optional<JsonNode> byId(Kind kind, String id) throws IOException, InterruptedException {
+  private Optional<FoundObject> byId(Kind kind, String id)
+      throws IOException, InterruptedException {
     try {
-      return Optional.of(client.get(kind.path() + "/" + id, Map.of()));
+      return Optional.of(
+          switch (kind) {
+            case IMAGE -> FoundObject.of(client.call(ImageApi.GET_IMAGE.of(id)));
+            case SNAPSHOT -> FoundObject.of(client.call(ImageApi.GET_SNAPSHOT.of(id)));
+            case KEY -> FoundObject.of(client.call(KeyApi.GET_KEY.of(id)));
+            case JOB -> FoundObject.of(client.call(JobApi.GET_JOB.of(id)));
+            case OPERATION -> FoundObject.of(client.call(JobApi.GET_OPERATION.of(id)));
+          });
     } catch (RestFailure e) {
       // It may be the beginning of an id, or a name.
       if (e.status() != NOT_FOUND || kind.isWholeId(id)) {
@@ -254,97 +202,98 @@ public record ObjectFinder(ApiClient client) {
     }
   }
 
-  private static void requireRegion(Kind kind, JsonNode object, Optional<String> region)
+  private static void requireRegion(Kind kind, FoundObject found, Optional<String> region)
       throws CommandFailure {
-    String actual = object.path("region").asText();
-    if (region.isPresent() && !region.get().equals(actual)) {
+    if (region.isPresent() && !region.get().equals(found.region())) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND,
           "%s %s is in region %s, not in %s"
-              .formatted(kind.noun(), object.path(kind.idField).asText(), actual, region.get()));
+              .formatted(kind.noun, found.id(), found.region(), region.get()));
     }
   }
 
-  private List<JsonNode> named(Kind kind, String name, Optional<String> region)
+  private List<FoundObject> named(
+      Kind kind, String name, Optional<String> region, UnaryOperator<List<SnapshotJson>> choice)
       throws IOException, InterruptedException {
-    if (!kind.hasNames()) {
-      return List.of();
-    }
-    if (kind == Kind.IMAGE) {
-      return version(name, region);
-    }
-    Map<String, String> query = new TreeMap<>();
-    region.ifPresent(id -> query.put("region", id));
-    if (!kind.nameParameter.isEmpty()) {
-      query.put(kind.nameParameter, name);
-    }
-    return list(kind, query, object -> isNamed(object, name));
-  }
-
-  private static List<JsonNode> likeliest(Kind kind, List<JsonNode> found) {
-    List<JsonNode> usable = preferred(found, object -> !isFailed(object));
-    return preferred(usable, object -> !object.hasNonNull(kind.sourceField));
-  }
-
-  private static boolean isNamed(JsonNode object, String name) {
-    for (JsonNode alias : object.path("aliases")) {
-      if (alias.asText().equals(name) || alias.asText().equals("alias/" + name)) {
-        return true;
+    return switch (kind) {
+      case IMAGE -> lookUp(name, region);
+      case SNAPSHOT -> {
+        List<SnapshotJson> named =
+            client.call(ImageApi.LIST_SNAPSHOTS, in(region).search(name)).snapshots().stream()
+                .filter(snapshot -> snapshot.name().equals(name))
+                .toList();
+        yield choice.apply(named).stream().map(FoundObject::of).toList();
       }
+      case KEY ->
+          client.call(KeyApi.LIST_KEYS, in(region)).keys().stream()
+              .filter(key -> isNamed(key, name))
+              .map(FoundObject::of)
+              .toList();
+      case JOB, OPERATION -> List.of();
+    };
+  }
+
+  private List<FoundObject> lookUp(String name, Optional<String> region)
+      throws IOException, InterruptedException {
+    try {
+      ImageLookup query = new ImageLookup(Optional.of(name), region);
+      return List.of(FoundObject.of(client.call(VersionApi.LOOK_UP_IMAGE, query)));
+    } catch (RestFailure e) {
+      // It may be the beginning of an id. Other refusals name the versions or regions that exist.
+      if (e.is(Reason.NO_SUCH_IMAGE)) {
+        return List.of();
+      }
+      throw e;
     }
-    return object.path("name").asText().equals(name);
   }
 
-  private static boolean isFailed(JsonNode object) {
-    String status = object.path("status").asText();
-    return status.equals("CREATE_FAILED") || status.equals("LOST");
+  private static boolean isNamed(KeyJson key, String name) {
+    return key.name().equals(name)
+        || key.aliases().contains(name)
+        || key.aliases().contains("alias/" + name);
   }
 
-  /** Those that match, or all where none does. */
-  private static List<JsonNode> preferred(List<JsonNode> objects, Predicate<JsonNode> condition) {
-    List<JsonNode> matching = objects.stream().filter(condition).toList();
-    return matching.isEmpty() ? objects : matching;
+  private static List<SnapshotJson> likeliest(List<SnapshotJson> all) {
+    List<SnapshotJson> usable = preferred(all, each -> !each.status().is(SnapshotJson.Status.LOST));
+    return preferred(usable, each -> each.sourceSnapshotId().isEmpty());
   }
 
-  private List<JsonNode> beginningWith(Kind kind, String given, Optional<String> region)
+  /** Returns the snapshots that match, or all if none does. */
+  private static List<SnapshotJson> preferred(
+      List<SnapshotJson> all, Predicate<SnapshotJson> condition) {
+    List<SnapshotJson> matching = all.stream().filter(condition).toList();
+    return matching.isEmpty() ? all : matching;
+  }
+
+  private List<FoundObject> beginningWith(Kind kind, String given, Optional<String> region)
       throws IOException, InterruptedException {
     if (!kind.mayBeginId(given)) {
       return List.of();
     }
-    Map<String, String> query = new TreeMap<>();
-    region.ifPresent(id -> query.put("region", id));
-    if (kind != Kind.KEY && kind != Kind.OPERATION) {
-      query.put("search", given);
-    }
-    return list(kind, query, object -> object.path(kind.idField).asText().startsWith(given));
+    ListFilter all = in(region);
+    ListFilter search = all.search(given);
+    Stream<FoundObject> found =
+        switch (kind) {
+          case IMAGE ->
+              client.call(ImageApi.LIST_IMAGES, search).images().stream().map(FoundObject::of);
+          case SNAPSHOT ->
+              client.call(ImageApi.LIST_SNAPSHOTS, search).snapshots().stream()
+                  .map(FoundObject::of);
+          case KEY -> client.call(KeyApi.LIST_KEYS, all).keys().stream().map(FoundObject::of);
+          case JOB -> client.call(JobApi.LIST_JOBS, search).jobs().stream().map(FoundObject::of);
+          case OPERATION ->
+              client.call(JobApi.LIST_OPERATIONS, all).operations().stream().map(FoundObject::of);
+        };
+    return found.filter(each -> each.id().startsWith(given)).toList();
   }
 
-  private List<JsonNode> list(Kind kind, Map<String, String> query, Predicate<JsonNode> wanted)
-      throws IOException, InterruptedException {
-    return client
-        .get(kind.path(), query)
-        .path(kind.collection)
-        .valueStream()
-        .filter(wanted)
-        .toList();
+  private static ListFilter in(Optional<String> region) {
+    return region.map(ListFilter.NONE::region).orElse(ListFilter.NONE);
   }
 
-  private static String candidates(Kind kind, String given, List<JsonNode> found) {
+  private static String candidates(Kind kind, String given, List<FoundObject> found) {
     Instant now = Instant.now();
-    StringBuilder text =
-        new StringBuilder(
-            "\"%s\" means %d %ss; use one of these ids:"
-                .formatted(given, found.size(), kind.noun()));
-    for (JsonNode object : found) {
-      text.append("\n  ").append(object.path(kind.idField).asText());
-      for (String field : List.of("region", "name")) {
-        text.append(object.has(field) ? "  " + object.path(field).asText() : "");
-      }
-      if (object.has("createdAt")) {
-        text.append("  ")
-            .append(Amounts.age(Instant.parse(object.path("createdAt").asText()), now));
-      }
-    }
-    return text.toString();
+    return "\"%s\" means %d %ss; use one of these ids:".formatted(given, found.size(), kind.noun)
+        + found.stream().map(each -> "\n  " + each.line(now)).collect(Collectors.joining());
   }
 }

@@ -2,13 +2,16 @@ package io.sealift.cli.argument;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.Reason;
+import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
 import io.sealift.client.RestFailure;
 import io.sealift.client.remote.RemoteImages;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ShellWord;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 
 /** Finds the image for a VM or a URL. Its copy may still run. */
@@ -16,11 +19,11 @@ public final class ReadableImage {
   private ReadableImage() {}
 
   /** Returns the image's description. Refuses an image that no read would succeed on. */
-  public static JsonNode find(ApiClient client, String name, Optional<String> region)
+  public static ImageFound image(ApiClient client, String name, Optional<String> region)
       throws IOException, InterruptedException, CommandFailure {
-    JsonNode image;
+    ImageFound image;
     try {
-      image = new ObjectFinder(client).find(ObjectFinder.Kind.IMAGE, name, region);
+      image = new ObjectFinder(client).image(name, region);
     } catch (RestFailure e) {
       if (e.is(Reason.NOT_IN_REGION) && region.isPresent()) {
         throw new CommandFailure(
@@ -31,7 +34,17 @@ public final class ReadableImage {
       }
       throw e;
     }
-    RemoteImages.requireReadable(client, image);
+    RemoteImages.requireReadable(client, ApiJson.tree(image.image()));
     return image;
+  }
+
+  // Until the last caller takes records.
+  public static JsonNode find(ApiClient client, String name, Optional<String> region)
+      throws IOException, InterruptedException, CommandFailure {
+    return json(image(client, name, region));
+  }
+
+  public static JsonNode json(ImageFound found) {
+    return ApiJson.merged(found.image(), Map.of("notice", found.notice()));
   }
 }

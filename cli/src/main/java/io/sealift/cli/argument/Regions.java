@@ -1,27 +1,23 @@
 package io.sealift.cli.argument;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.AccountApi;
+import io.sealift.api.RegionApi;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.copy.RegionId;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** The regions of the cluster, which options choose from. */
 public final class Regions {
   private Regions() {}
 
-  /** All regions. */
   public static List<String> all(ApiClient client) throws IOException, InterruptedException {
-    List<String> all = new ArrayList<>();
-    client
-        .get("/v1/regions", Map.of())
-        .path("regions")
-        .forEach(region -> all.add(region.path("region").asText()));
-    return all;
+    return client.call(RegionApi.LIST_REGIONS).regions().stream()
+        .map(each -> each.region().value())
+        .toList();
   }
 
   /**
@@ -70,11 +66,18 @@ public final class Regions {
 
   /** Empty for all regions. */
   private static List<String> scope(ApiClient client) throws IOException, InterruptedException {
-    return client
-        .get("/v1/sessions/current", Map.of())
-        .at("/scope/regions")
-        .valueStream()
-        .map(JsonNode::asText)
+    return client.call(AccountApi.GET_SESSION).scope().stream()
+        .flatMap(scope -> scope.regions().stream())
+        .map(RegionId::value)
         .toList();
+  }
+
+  /** Refuses a malformed name as the coordinator would, because a request cannot hold it. */
+  public static RegionId id(String option, String name) throws CommandFailure {
+    try {
+      return new RegionId(name);
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(ExitCode.REFUSED, "%s: %s".formatted(option, e.getMessage()), e);
+    }
   }
 }

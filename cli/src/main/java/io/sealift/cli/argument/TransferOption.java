@@ -24,6 +24,11 @@ public final class TransferOption {
               + " those of an older version.")
   private @Nullable Transfer transfer;
 
+  /** The user's choice, as the API names it. */
+  public Optional<String> word() {
+    return Optional.ofNullable(transfer).map(Transfer::word);
+  }
+
   /** Adds the user's choice, if there is one. */
   public void addTo(ObjectNode request) {
     if (transfer != null) {

@@ -1,39 +1,42 @@
 package io.sealift.cli.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.JobApi;
+import io.sealift.api.JobApi.AcceptedJob;
+import io.sealift.api.JobApi.AcceptedTarget;
+import io.sealift.api.JobJson;
 import io.sealift.api.Reason;
+import io.sealift.api.TargetJson;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
-import io.sealift.protocol.StrictJson;
+import io.sealift.copy.CopyJobId;
+import io.sealift.protocol.CopyRequest;
+import io.sealift.protocol.CopyTargetRequest;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A copy request that was accepted. A repeated command finds the jobs that already make its copies,
  * and joins them.
  *
- * @param accepted the answer of the coordinator, with the targets of joined jobs
- * @param jobs the regions that each job makes for this command
+ * @param accepted has no targets if running jobs make all copies
+ * @param joined the targets that running jobs make, each with its job
  */
-public record StartedCopy(ObjectNode accepted, Map<String, Set<String>> jobs) {
-
+public record StartedCopy(AcceptedJob accepted, Map<AcceptedTarget, CopyJobId> joined) {
   private static final Pattern TARGET = Pattern.compile("targets\\[([0-9]+)]\\.region");
 
   /** Sends a request that must stay as it is. */
-  public static StartedCopy exactly(ApiClient client, ObjectNode request)
+  public static StartedCopy exactly(ApiClient client, CopyRequest request)
       throws IOException, InterruptedException {
-    ObjectNode accepted = (ObjectNode) client.postRepeatable("/v1/jobs", request);
-    Map<String, Set<String>> jobs = new LinkedHashMap<>();
-    jobs.put(
-        accepted.path("jobId").asText(),
-        Set.copyOf(request.path("targets").findValuesAsText("region")));
-    return new StartedCopy(accepted, jobs);
+    return new StartedCopy(client.call(JobApi.CREATE_JOB, request), Map.of());
   }
 
   /**
@@ -41,7 +44,7 @@ public record StartedCopy(ObjectNode accepted, Map<String, Set<String>> jobs) {
    *
    * @param name the name of the copies
    */
-  public static StartedCopy joining(ApiClient client, ObjectNode request, String name)
+  public static StartedCopy joining(ApiClient client, CopyRequest request, String name)
       throws IOException, InterruptedException {
     try {
       return exactly(client, request);
@@ -50,51 +53,50 @@ public record StartedCopy(ObjectNode accepted, Map<String, Set<String>> jobs) {
       if (!e.is(Reason.COPY_RUNNING) || !target.matches()) {
         throw e;
       }
-      String jobId = e.jobId();
-      ObjectNode rest = request.deepCopy();
-      String region =
-          rest.withArrayProperty("targets")
-              .remove(Integer.parseInt(target.group(1)))
-              .path("region")
-              .asText();
-      JsonNode job = client.get("/v1/jobs/" + jobId, Map.of());
-      if (!job.path("name").asText().equals(name)) {
+      JobJson job = client.call(JobApi.GET_JOB.of(e.jobId()));
+      if (!job.name().equals(Optional.of(name))) {
         throw e;
       }
-      StartedCopy started =
-          rest.path("targets").isEmpty()
-              ? new StartedCopy(
-                  StrictJson.mapper().createObjectNode().put("jobId", jobId), new LinkedHashMap<>())
-              : joining(client, rest, name);
-      started.join(job, region);
-      return started;
+      List<CopyTargetRequest> rest = new ArrayList<>(request.targets());
+      String region = rest.remove(Integer.parseInt(target.group(1))).region();
+      StartedCopy others =
+          rest.isEmpty()
+              ? new StartedCopy(new AcceptedJob(job.jobId(), List.of()), Map.of())
+              : joining(client, request.withTargets(rest), name);
+      return others.join(job, region);
     }
   }
 
-  private void join(JsonNode job, String region) {
-    String jobId = job.path("jobId").asText();
-    jobs.computeIfAbsent(jobId, id -> new TreeSet<>()).add(region);
-    for (JsonNode target : job.path("targets")) {
-      if (target.path("region").asText().equals(region)) {
-        accepted
-            .withArrayProperty("targets")
-            .add(
-                target
-                    .<ObjectNode>deepCopy()
-                    .retain("region", "imageId", "snapshotIds")
-                    .put("version", job.path("version").asInt())
-                    .put("present", false)
-                    .put("jobId", jobId));
+  private StartedCopy join(JobJson job, String region) {
+    Map<AcceptedTarget, CopyJobId> more = new LinkedHashMap<>(joined);
+    for (TargetJson target : job.targets()) {
+      if (target.region().value().equals(region)) {
+        more.put(
+            new AcceptedTarget(
+                target.region(), target.imageId(), target.snapshotIds(), job.version(), false),
+            job.jobId());
       }
     }
+    return new StartedCopy(accepted, more);
+  }
+
+  /** The new targets, and then the joined ones. */
+  public List<AcceptedTarget> targets() {
+    return Stream.concat(accepted.targets().stream(), joined.keySet().stream()).toList();
+  }
+
+  /** The regions that each job makes for this command, by the job's id. */
+  public Map<String, Set<String>> jobs() {
+    Map<String, Set<String>> jobs = new LinkedHashMap<>();
+    for (AcceptedTarget target : targets()) {
+      String jobId = joined.getOrDefault(target, accepted.jobId()).value();
+      jobs.computeIfAbsent(jobId, id -> new TreeSet<>()).add(target.region().value());
+    }
+    return jobs;
   }
 
   /** Whether all regions had the image. */
   public boolean changesNothing() {
-    return !accepted.path("targets").isEmpty()
-        && accepted
-            .path("targets")
-            .valueStream()
-            .allMatch(target -> target.path("present").asBoolean());
+    return targets().stream().allMatch(AcceptedTarget::present);
   }
 }

@@ -1,127 +1,226 @@
 package io.sealift.cli.terminal;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageJson;
+import io.sealift.api.ImageJson.ImageDisk;
+import io.sealift.api.ImageJson.ImageHold;
+import io.sealift.api.ImportedFrom;
+import io.sealift.api.JobJson;
+import io.sealift.api.KeyJson;
+import io.sealift.api.Open;
+import io.sealift.api.SnapshotJson;
+import io.sealift.api.TargetJson;
+import io.sealift.api.TargetJson.FailureJson;
+import io.sealift.api.TargetJson.TargetDisk;
+import io.sealift.api.TargetStateName;
+import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.client.report.Amounts;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-/**
- * One object of the API as lines for people: the name first, sizes with units, times as ages.
- *
- * @param now times are shown relative to it
- */
-public record Details(Instant now) {
-  private static final String NAME = "name";
-  private static final String KEY_NAME = "keyName";
-  private static final Set<String> CONSTANTS =
-      Set.of("status", "state", "mode", "kind", "origin", "role", "keyRing");
-  private static final Set<String> REASONS = Set.of("failure", "waitingReason");
+/** One object of the API as lines for people: the name first, sizes with units, times as ages. */
+public final class Details {
   private static final DateTimeFormatter DATE =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm 'UTC'").withZone(ZoneOffset.UTC);
 
-  /** The lines of an object. */
-  public List<String> of(JsonNode object) {
-    Map<String, String> values = new LinkedHashMap<>();
-    Map<String, JsonNode> lists = new LinkedHashMap<>();
-    if (object.hasNonNull(NAME)) {
-      values.put(Wording.label(NAME), object.get(NAME).asText());
+  private final Map<String, Object> values = new LinkedHashMap<>();
+  private final Map<String, List<Details>> lists = new LinkedHashMap<>();
+
+  private Details() {}
+
+  public static Details of(ImageFound found) {
+    ImageJson image = found.image();
+    return new Details()
+        .add("Name", image.name())
+        .add("Image id", image.imageId())
+        .add("Region", image.region())
+        .add("Owner", image.owner())
+        .add("Shared with", Wording.list(image.sharedWith()))
+        .add("Family", image.family().equals(image.name()) ? "" : image.family())
+        .add("Version", image.version())
+        .add("Label", image.label())
+        .add("Address", image.importedFrom().flatMap(ImportedFrom::address))
+        .add("Checksum", image.importedFrom().flatMap(ImportedFrom::checksum))
+        .add("Read as", image.importedFrom().flatMap(ImportedFrom::readAs))
+        .add("Boot mode", image.bootMode())
+        .add("Architecture", image.architecture())
+        .add("Platform", image.platform())
+        .add("Description", image.description())
+        .add("Status", Wording.constant(image.status()))
+        .add("Status reason", image.statusReason())
+        .add("Withdrawn", image.withdrawn())
+        .add("Progress", image.progress() + "%")
+        .addKey(image.keyName().orElse(""), image.keyId())
+        .add("Tags", Wording.list(image.tags().entrySet()))
+        .add("Resource group", image.resourceGroup())
+        .add("Created", image.createdAt())
+        .add("Source region", image.sourceRegion())
+        .add("Source image id", image.sourceImageId())
+        .add("Origin", image.origin().map(Wording::constant))
+        .add("Job id", image.jobId())
+        .add("Notice", found.notice())
+        .addList("Disks", image.disks().stream().map(Details::of))
+        .addList("Holds", image.holds().orElse(List.of()).stream().map(Details::of));
+  }
+
+  private static Details of(ImageDisk disk) {
+    return new Details()
+        .add("Snapshot id", disk.snapshotId())
+        .add("Disk size", Amounts.bytes(disk.sizeBytes()))
+        .add("Stored", Amounts.bytes(disk.storedBytes()));
+  }
+
+  private static Details of(ImageHold hold) {
+    return new Details()
+        .add("Hold id", hold.holdId())
+        .add("Disk id", hold.diskId())
+        .add("Host", hold.host())
+        .add("Path", hold.path())
+        .add("Created", hold.createdAt());
+  }
+
+  public static Details of(SnapshotJson snapshot) {
+    return new Details()
+        .add("Name", snapshot.name())
+        .add("Snapshot id", snapshot.snapshotId())
+        .add("Region", snapshot.region())
+        .add("Status", Wording.constant(snapshot.status()))
+        .add("Status reason", snapshot.statusReason())
+        .add("Disk size", Amounts.bytes(snapshot.sizeBytes()))
+        .add("Stored", Amounts.bytes(snapshot.storedBytes()))
+        .addKey(snapshot.keyName(), snapshot.keyId())
+        .add("Source region", snapshot.sourceRegion())
+        .add("Source snapshot id", snapshot.sourceSnapshotId())
+        .add("Description", snapshot.description())
+        .add("Retention days", snapshot.retentionDays())
+        .add("Image ids", Wording.list(snapshot.imageIds()))
+        .add("Job id", snapshot.jobId())
+        .add("Created", snapshot.createdAt());
+  }
+
+  public static Details of(KeyJson key) {
+    return new Details()
+        .add("Name", key.name())
+        .add("Key id", key.keyId())
+        .add("Region", key.region())
+        .add("State", Wording.constant(key.state()))
+        .add("Version", key.version())
+        .add("Missing versions", key.missingVersions().map(Wording::list))
+        .add("Aliases", Wording.list(key.aliases()))
+        .add("Description", key.description())
+        .add("Created", key.createdAt())
+        .add("Deletion", key.deletionAt())
+        .add("Rotation", key.rotationSeconds().map(Amounts::duration))
+        .add("Next rotation", key.nextRotationAt())
+        .add("Owner", key.owner());
+  }
+
+  public static Details of(JobJson job) {
+    return new Details()
+        .add("Name", job.name())
+        .add("Job id", job.jobId())
+        .add("Account", job.account())
+        .add("Kind", Wording.constant(job.kind()))
+        .add("State", Wording.state(job))
+        .add("Restartable", job.restartable())
+        .add("Version", job.version())
+        .add("Source region", job.sourceRegion())
+        .add("Source image id", job.sourceImageId())
+        .add("Priority", job.priority())
+        .add("Rate limit", job.maxBytesPerSecond().map(Amounts::perSecond))
+        .add("Created", job.createdAt())
+        .add("Finished", job.finishedAt())
+        .add("Archived", job.archived())
+        .addList("Targets", job.targets().stream().map(Details::of));
+  }
+
+  private static Details of(TargetJson target) {
+    // The sent bytes count only finished segments, and would contradict the progress.
+    boolean isCopying = target.state().is(TargetStateName.CREATING);
+    return new Details()
+        .add("Region", target.region())
+        .add("Via", target.via())
+        .add("Image id", target.imageId())
+        .add("Snapshot ids", Wording.list(target.snapshotIds()))
+        .add("Mode", Wording.constant(target.mode()))
+        .add("Key", target.keyName())
+        .add("State", Wording.constant(target.state()))
+        .add("Progress", target.progress() + "%")
+        .add("Size", Amounts.bytes(target.bytesTotal()))
+        .add("Copied", Amounts.bytes(target.bytesDone()))
+        .add("Sent", isCopying ? "" : target.bytesTransferred().map(Amounts::bytes))
+        .add("Rate", target.bytesPerSecond().map(Amounts::perSecond))
+        .add("Time left", target.etaSeconds().map(Amounts::duration))
+        .add("Queue place", target.queuePlace())
+        .add("Attempts", target.attempts())
+        .add("Waits for", target.waitingReason().map(Details::reason))
+        .add("Failure", target.failure().map(Details::reason))
+        .addList("Disks", target.disks().stream().map(Details::of));
+  }
+
+  private static Details of(TargetDisk disk) {
+    return new Details()
+        .add("Snapshot id", disk.snapshotId())
+        .add("Size", Amounts.bytes(disk.bytesTotal()))
+        .add("Copied", Amounts.bytes(disk.bytesDone()));
+  }
+
+  private static String reason(FailureJson reason) {
+    return "%s (%s). %s".formatted(reason.message(), reason.code(), reason.advice()).strip();
+  }
+
+  /** An empty text or an empty {@link Optional} gets no line. */
+  private Details add(String label, Object value) {
+    if (value instanceof Optional<?> optional) {
+      optional.ifPresent(present -> add(label, present));
+    } else if (!value.equals("")) {
+      values.put(label, value);
     }
-    object
-        .properties()
-        .forEach(
-            field -> {
-              JsonNode value = field.getValue();
-              if (field.getKey().equals(KEY_NAME)) {
-                values.put("Key", value.asText());
-              } else if (field.getKey().equals("importedFrom")) {
-                value.forEachEntry((part, text) -> values.put(Wording.label(part), text.asText()));
-              } else if (value.isArray() && value.path(0).isObject()) {
-                lists.put(Wording.label(field.getKey()), value);
-              } else if (!isRepeated(object, field.getKey())) {
-                values.putIfAbsent(Wording.label(field.getKey()), text(field.getKey(), value));
-              }
-            });
-    values.values().removeIf(String::isEmpty);
+    return this;
+  }
+
+  private Details addKey(String name, Optional<? extends Open<?>> id) {
+    return add("Key", name).add("Key id", id.filter(key -> !key.text().equals(name)));
+  }
+
+  private Details addList(String label, Stream<Details> items) {
+    List<Details> all = items.toList();
+    if (!all.isEmpty()) {
+      lists.put(label, all);
+    }
+    return this;
+  }
+
+  /** Returns the aligned values, and then the lists. */
+  public List<String> lines(Instant now) {
     int width = values.keySet().stream().mapToInt(String::length).max().orElse(0);
     List<String> lines = new ArrayList<>();
     values.forEach(
         (label, value) ->
-            lines.add("%s%s  %s".formatted(label, " ".repeat(width - label.length()), value)));
+            lines.add(label + " ".repeat(width - label.length() + 2) + text(value, now)));
     lists.forEach(
-        (label, elements) -> {
+        (label, items) -> {
           lines.add(label);
-          elements.forEach(element -> addElement(element, lines));
+          for (Details item : items) {
+            String start = "  - ";
+            for (String line : item.lines(now)) {
+              lines.add(start + line);
+              start = "    ";
+            }
+          }
         });
     return lines;
   }
 
-  private static boolean isRepeated(JsonNode object, String field) {
-    return (field.equals("keyId") && object.path(field).equals(object.path(KEY_NAME)))
-        || (field.equals("family") && object.path(field).equals(object.path(NAME)));
-  }
-
-  private void addElement(JsonNode element, List<String> lines) {
-    String start = "  - ";
-    for (String line : of(element)) {
-      lines.add(start + line);
-      start = "    ";
-    }
-  }
-
-  private String text(String field, JsonNode value) {
-    if (REASONS.contains(field) && value.isObject()) {
-      return "%s (%s). %s"
-          .formatted(
-              value.path("message").asText(),
-              value.path("code").asText(),
-              value.path("advice").asText())
-          .strip();
-    }
-    if (value.isObject()) {
-      List<String> parts = new ArrayList<>();
-      value.properties().forEach(part -> parts.add(part.getKey() + "=" + part.getValue().asText()));
-      return String.join(", ", parts);
-    }
-    if (value.isArray()) {
-      List<String> elements = new ArrayList<>();
-      value.forEach(element -> elements.add(element.asText()));
-      return String.join(", ", elements);
-    }
-    if (CONSTANTS.contains(field)) {
-      return Wording.constant(value.asText());
-    }
-    if (field.equals("progress")) {
-      return value.asText() + "%";
-    }
-    return value.isNumber() ? amount(field, value.asLong()) : time(field, value.asText());
-  }
-
-  private static String amount(String field, long value) {
-    if (field.endsWith("ytesPerSecond")) {
-      return Amounts.bytes(value) + "/s";
-    }
-    if (field.startsWith("bytes") || field.endsWith("Bytes")) {
-      return Amounts.bytes(value);
-    }
-    return field.endsWith("Seconds") ? Amounts.duration(value) : Long.toString(value);
-  }
-
-  private String time(String field, String text) {
-    if (!field.endsWith("At")) {
-      return text;
-    }
-    try {
-      Instant time = Instant.parse(text);
-      return "%s (%s)".formatted(Amounts.age(time, now), DATE.format(time));
-    } catch (DateTimeParseException e) {
-      return text;
-    }
+  private static String text(Object value, Instant now) {
+    return value instanceof Instant time
+        ? "%s (%s)".formatted(Amounts.age(time, now), DATE.format(time))
+        : value.toString();
   }
 }

@@ -2,7 +2,6 @@ package io.sealift.cli.terminal;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.client.ApiJson;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.StrictJson;
@@ -47,11 +46,7 @@ public final class Printout {
    */
   public void result(Object... parts) {
     if (asJson) {
-      ObjectNode all = StrictJson.mapper().createObjectNode();
-      for (Object part : parts) {
-        all.setAll((ObjectNode) ApiJson.tree(part));
-      }
-      print(ForeignText.escapedJson(text(all)));
+      print(ForeignText.escapedJson(text(ApiJson.merged(parts))));
     }
   }
 

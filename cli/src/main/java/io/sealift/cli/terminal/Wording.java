@@ -1,27 +1,23 @@
 package io.sealift.cli.terminal;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.AccessScopeJson;
+import io.sealift.api.JobJson;
+import io.sealift.api.Open;
+import io.sealift.api.VersionJson.VersionCopy;
+import io.sealift.client.ApiJson;
 import io.sealift.client.report.Amounts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The words for people in place of the API's names of fields and states. */
+/** The words for people in place of the API's constants. */
 public final class Wording {
-  private static final Map<String, String> LABELS =
-      Map.of(
-          "bytesTotal", "Size",
-          "bytesDone", "Copied",
-          "bytesTransferred", "Sent",
-          "bytesPerSecond", "Rate",
-          "maxBytesPerSecond", "Rate limit",
-          "etaSeconds", "Time left",
-          "waitingReason", "Waits for",
-          "sizeBytes", "Disk size",
-          "storedBytes", "Stored");
-
   private static final Map<String, String> CONSTANTS =
       Map.of(
           "PREFLIGHT", "checking",
@@ -42,20 +38,13 @@ public final class Wording {
     return CONSTANTS.getOrDefault(constant, words) + note;
   }
 
-  /** The label of a field: {@code Created} for {@code createdAt}. */
-  static String label(String field) {
-    String known = LABELS.get(field);
-    if (known != null) {
-      return known;
-    }
-    String words =
-        field
-            .replaceAll("(At|Bytes|Seconds)$", "")
-            .replaceAll("([a-z0-9])([A-Z])", "$1 $2")
-            .toLowerCase(Locale.ROOT);
-    return words.isEmpty()
-        ? field
-        : words.substring(0, 1).toUpperCase(Locale.ROOT) + words.substring(1);
+  public static String constant(Open<?> constant) {
+    return constant(constant.text());
+  }
+
+  /** A paused job still runs for the API, but not for people. */
+  public static String state(JobJson job) {
+    return job.paused().orElse(false) ? "paused" : constant(job.state());
   }
 
   /** Says how a paused job continues. */
@@ -64,30 +53,50 @@ public final class Wording {
   }
 
   /** What a version waits for in one region, or why it cannot be used there. */
-  public static String reason(JsonNode copy) {
-    return copy.path("paused").asBoolean()
-        ? paused(copy.path("jobId").asText())
-        : copy.path("reason").asText();
+  public static String reason(VersionCopy copy) {
+    return copy.jobId()
+        .filter(job -> copy.paused().orElse(false))
+        .map(job -> paused(job.value()))
+        .or(copy::reason)
+        .orElse("");
   }
 
-  /** The scope of an access key, as {@code pull web in south}. A missing one is {@code all}. */
-  public static String scope(JsonNode scope) {
-    return scope.isMissingNode()
-        ? "all"
-        : constant(scope.path("allow").asText())
-            + joined(" ", scope.path("images"))
-            + joined(" in ", scope.path("regions"));
+  /** The scope of an access key, as {@code pull web in south}. */
+  public static String scope(AccessScopeJson scope) {
+    return constant(scope.allow())
+        + (scope.images().isEmpty() ? "" : " " + list(scope.images()))
+        + (scope.regions().isEmpty() ? "" : " in " + list(scope.regions()));
   }
 
-  private static String joined(String prefix, JsonNode words) {
-    return words.isEmpty()
-        ? ""
-        : words.valueStream().map(JsonNode::asText).collect(Collectors.joining(", ", prefix, ""));
+  /** Joins the items with commas. */
+  public static String list(Collection<?> items) {
+    return items.stream().map(Object::toString).collect(Collectors.joining(", "));
   }
 
   /** The end of an access key, as {@code in 89 d 23 h} or {@code expired}. */
-  public static String expiry(JsonNode time, Instant now) {
-    long left = Duration.between(now, Instant.parse(time.asText())).toSeconds();
+  public static String expiry(Instant time, Instant now) {
+    long left = Duration.between(now, time).toSeconds();
     return left > 0 ? "in " + Amounts.duration(left) : "expired";
+  }
+
+  // Until the last caller takes records.
+  public static String reason(JsonNode json) {
+    try {
+      return reason(ApiJson.decode(json, VersionCopy.class));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public static String scope(JsonNode json) {
+    try {
+      return scope(ApiJson.decode(json, AccessScopeJson.class));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public static String expiry(JsonNode time, Instant now) {
+    return expiry(Instant.parse(time.asText()), now);
   }
 }

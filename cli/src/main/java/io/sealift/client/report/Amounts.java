@@ -18,7 +18,11 @@ public final class Amounts {
 
   /** For example {@code 350.0 MiB/s}. */
   public static String rate(long bytes, Duration elapsed) {
-    return bytes((long) (bytes / Math.max(elapsed.toNanos() / 1e9, 1e-3))) + "/s";
+    return perSecond((long) (bytes / Math.max(elapsed.toNanos() / 1e9, 1e-3)));
+  }
+
+  public static String perSecond(long bytes) {
+    return bytes(bytes) + "/s";
   }
 
   /** For example {@code 1.5 GiB at 350.0 MiB/s}, or {@code 0 B}. */

@@ -1,12 +1,13 @@
 package io.sealift.cli.command.account;
 
+import io.sealift.api.ApiRoute;
+import io.sealift.api.Empty;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -15,14 +16,7 @@ import picocli.CommandLine.Parameters;
 /** Enables, disables or deletes an access key. */
 @Command
 public final class AccessKeyAction extends ClientCommand {
-  /** The change. */
-  public enum Action {
-    ENABLE,
-    DISABLE,
-    DELETE
-  }
-
-  private final Action action;
+  private final ApiRoute<Empty, Empty> route;
 
   @Parameters(index = "0", paramLabel = "ACCOUNT", description = "The account's id.")
   private String accountId = "";
@@ -30,27 +24,17 @@ public final class AccessKeyAction extends ClientCommand {
   @Parameters(index = "1", paramLabel = "KEY", description = "The access key's id.")
   private String accessKeyId = "";
 
-  /** Creates a command that finds its cluster in this environment. */
-  public AccessKeyAction(Map<String, String> environment, Action action) {
+  public AccessKeyAction(Map<String, String> environment, ApiRoute<Empty, Empty> route) {
     super(environment);
-    this.action = action;
+    this.route = route;
   }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    String path =
-        "/v1/accounts/%s/keys/%s"
-            .formatted(
-                PathSteps.require("ACCOUNT", accountId), PathSteps.require("KEY", accessKeyId));
-    switch (action) {
-      case ENABLE ->
-          client.postRepeatable(path + "/enable", StrictJson.mapper().createObjectNode());
-      case DISABLE ->
-          client.postRepeatable(path + "/disable", StrictJson.mapper().createObjectNode());
-      case DELETE -> client.delete(path, Map.of());
-    }
-    printout.result(StrictJson.mapper().createObjectNode().put("accessKeyId", accessKeyId));
+    client.call(
+        route.of(PathSteps.require("ACCOUNT", accountId), PathSteps.require("KEY", accessKeyId)));
+    printout.result(Map.of("accessKeyId", accessKeyId));
     printout.line(accessKeyId);
     return ExitCode.DONE;
   }

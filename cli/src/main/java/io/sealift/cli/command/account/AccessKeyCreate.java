@@ -1,14 +1,18 @@
 package io.sealift.cli.command.account;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.AccountApi;
+import io.sealift.api.AccountApi.AccessKeyRequest;
+import io.sealift.api.KeyPermission;
 import io.sealift.cli.argument.PathSteps;
+import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
+import io.sealift.copy.RegionId;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,12 +29,6 @@ import picocli.CommandLine.Parameters;
         "Create another access key, such as one for a host or a CI job. Its secret is shown only"
             + " once. Administrators only.")
 public final class AccessKeyCreate extends ClientCommand {
-  /** What a key with a scope may do. */
-  enum Allow {
-    PULL,
-    PUSH
-  }
-
   @Parameters(paramLabel = "ACCOUNT", description = "The account's id.")
   private String accountId = "";
 
@@ -40,21 +38,21 @@ public final class AccessKeyCreate extends ClientCommand {
       description =
           "pull lists, shows and reads images. push also imports new versions. By default, the key"
               + " has all rights of its account.")
-  private @Nullable Allow allow;
+  private @Nullable KeyPermission allow;
 
   @Option(
       names = {"-r", "--region"},
       paramLabel = "REGION",
       split = ",",
       description = "With --allow: only in these regions.")
-  private @Nullable List<String> regions;
+  private List<String> regions = List.of();
 
   @Option(
       names = "--image",
       paramLabel = "NAME",
       split = ",",
       description = "With --allow: only these names, as web, or OWNER/web for a shared one.")
-  private @Nullable List<String> images;
+  private List<String> images = List.of();
 
   @Mixin private ExpiryOption expiry = new ExpiryOption();
 
@@ -72,18 +70,28 @@ public final class AccessKeyCreate extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    String path = "/v1/accounts/%s/keys".formatted(PathSteps.require("ACCOUNT", accountId));
-    if (allow == null && (regions != null || images != null)) {
+    String account = PathSteps.require("ACCOUNT", accountId);
+    if (allow == null && !(regions.isEmpty() && images.isEmpty())) {
       throw new CommandFailure(
           ExitCode.USAGE, "--region and --image need --allow pull or --allow push");
     }
-    ObjectNode request = StrictJson.mapper().createObjectNode();
-    Optional.ofNullable(allow).ifPresent(level -> request.put("allow", level.name()));
-    Optional.ofNullable(regions).ifPresent(all -> all.forEach(request.putArray("regions")::add));
-    Optional.ofNullable(images).ifPresent(all -> all.forEach(request.putArray("images")::add));
-    Optional.ofNullable(description).ifPresent(text -> request.put("description", text));
-    expiry.addTo(request);
-    AccountCreate.show(client.post(path, request), printout);
+    List<RegionId> ids = new ArrayList<>();
+    for (String region : regions) {
+      ids.add(Regions.id("--region", region));
+    }
+    AccessKeyRequest request =
+        new AccessKeyRequest(
+            Optional.ofNullable(allow),
+            unlessEmpty(ids),
+            unlessEmpty(images),
+            expiry.seconds(),
+            Optional.ofNullable(description));
+    AccountCreate.show(client.call(AccountApi.CREATE_ACCESS_KEY.of(account), request), printout);
     return ExitCode.DONE;
+  }
+
+  /** The API refuses an empty list, because a missing one means no limit. */
+  static <T> Optional<List<T>> unlessEmpty(List<T> items) {
+    return items.isEmpty() ? Optional.empty() : Optional.of(items);
   }
 }

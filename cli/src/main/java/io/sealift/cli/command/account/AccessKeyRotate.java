@@ -1,13 +1,18 @@
 package io.sealift.cli.command.account;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.AccessScopeJson;
+import io.sealift.api.AccountApi;
+import io.sealift.api.AccountApi.AccessKeyJson;
+import io.sealift.api.AccountApi.AccessKeyRequest;
+import io.sealift.api.KeyPermission;
+import io.sealift.api.Open;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -41,37 +46,55 @@ public final class AccessKeyRotate extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    String keys = "/v1/accounts/%s/keys".formatted(PathSteps.require("ACCOUNT", accountId));
-    String old = keys + "/" + PathSteps.require("KEY", accessKeyId);
-    AccountCreate.show(client.post(keys, successor(client)), printout);
-    client.postRepeatable(old + "/disable", StrictJson.mapper().createObjectNode());
+    String account = PathSteps.require("ACCOUNT", accountId);
+    String old = PathSteps.require("KEY", accessKeyId);
+    AccountCreate.show(
+        client.call(AccountApi.CREATE_ACCESS_KEY.of(account), successor(client)), printout);
+    client.call(AccountApi.DISABLE_ACCESS_KEY.of(account, old));
     return ExitCode.DONE;
   }
 
   /** The request for a key with the same scope and description. */
-  private ObjectNode successor(ApiClient client)
+  private AccessKeyRequest successor(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
-    ObjectNode old =
-        AccountList.keys(AccountList.accounts(client, Optional.of(accountId))).stream()
-            .filter(key -> key.path("accessKeyId").asText().equals(accessKeyId))
+    AccessKeyJson old =
+        AccountList.accounts(client, Optional.of(accountId)).get(0).accessKeys().stream()
+            .filter(key -> key.accessKeyId().equals(accessKeyId))
             .findFirst()
             .orElseThrow(
                 () ->
                     new CommandFailure(
                         ExitCode.NOT_FOUND,
                         "the account %s has no access key %s".formatted(accountId, accessKeyId)));
-    if (!old.path("enabled").asBoolean()) {
+    if (!old.enabled()) {
       note(
           "warning: %s was already disabled; if you replaced it before, delete that key"
               .formatted(accessKeyId));
     }
-    ObjectNode request = old.deepCopy().retain("description");
-    old.path("scope").forEachEntry(request::set);
-    request.removeIf(value -> value.isArray() && value.isEmpty());
-    if (!expiry.addTo(request) && old.has("expiresAt")) {
+    if (expiry.seconds().isEmpty() && old.expiresAt().isPresent()) {
       throw new CommandFailure(
           ExitCode.USAGE, "the old key has an expiry; give one for the new key, as --expires 90d");
     }
-    return request;
+    Optional<AccessScopeJson> scope = old.scope();
+    return new AccessKeyRequest(
+        scope.isPresent() ? Optional.of(permission(scope.get())) : Optional.empty(),
+        scope.map(AccessScopeJson::regions).flatMap(AccessKeyCreate::unlessEmpty),
+        scope.map(AccessScopeJson::images).flatMap(AccessKeyCreate::unlessEmpty),
+        expiry.seconds(),
+        old.description());
+  }
+
+  /** Refuses a scope with unknown parts, because the new key would get more rights without them. */
+  private KeyPermission permission(AccessScopeJson scope) throws CommandFailure {
+    for (KeyPermission known : KeyPermission.values()) {
+      AccessScopeJson same = new AccessScopeJson(Open.of(known), scope.regions(), scope.images());
+      if (ApiJson.tree(same).equals(ApiJson.tree(scope))) {
+        return known;
+      }
+    }
+    throw new CommandFailure(
+        ExitCode.REFUSED,
+        "the scope of %s is from a newer release; update this program to rotate the key"
+            .formatted(accessKeyId));
   }
 }

@@ -1,15 +1,17 @@
 package io.sealift.cli.command.account;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.AccountApi;
+import io.sealift.api.AccountApi.NewAccessKey;
+import io.sealift.api.AccountApi.NewAccount;
+import io.sealift.api.AccountRole;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -20,13 +22,6 @@ import picocli.CommandLine.Parameters;
     description =
         "Create an account. The secret of its access key is shown only once. Administrators only.")
 public final class AccountCreate extends ClientCommand {
-  /** The rights of an account. */
-  enum Role {
-    ADMINISTRATOR,
-    OPERATOR,
-    VIEWER
-  }
-
   @Parameters(paramLabel = "ACCOUNT", description = "The account's id.")
   private String accountId = "";
 
@@ -36,7 +31,7 @@ public final class AccountCreate extends ClientCommand {
       paramLabel = "ROLE",
       description =
           "administrator, operator or viewer (may not change anything); operator by default.")
-  private Role role = Role.OPERATOR;
+  private AccountRole role = AccountRole.OPERATOR;
 
   /** Creates a command that finds its cluster in this environment. */
   public AccountCreate(Map<String, String> environment) {
@@ -46,16 +41,16 @@ public final class AccountCreate extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException {
-    ObjectNode body =
-        StrictJson.mapper().createObjectNode().put("accountId", accountId).put("role", role.name());
-    show(client.post("/v1/accounts", body), printout);
+    show(
+        client.call(AccountApi.CREATE_ACCOUNT, new NewAccount(accountId, Optional.of(role))),
+        printout);
     return ExitCode.DONE;
   }
 
   /** Prints a new access key as environment variables. */
-  static void show(JsonNode made, Printout printout) {
+  static void show(NewAccessKey made, Printout printout) {
     printout.result(made);
-    printout.line(ClientSettings.ACCESS_KEY_ID + "=" + made.path("accessKeyId").asText());
-    printout.line(ClientSettings.ACCESS_KEY_SECRET + "=" + made.path("accessKeySecret").asText());
+    printout.line(ClientSettings.ACCESS_KEY_ID + "=" + made.accessKeyId());
+    printout.line(ClientSettings.ACCESS_KEY_SECRET + "=" + made.accessKeySecret());
   }
 }

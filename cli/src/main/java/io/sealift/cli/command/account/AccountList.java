@@ -1,7 +1,8 @@
 package io.sealift.cli.command.account;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.AccountApi;
+import io.sealift.api.AccountApi.AccessKeyJson;
+import io.sealift.api.AccountApi.AccountJson;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
@@ -9,10 +10,10 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,43 +40,32 @@ public final class AccountList extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    List<JsonNode> accounts = accounts(client, Optional.ofNullable(accountId));
-    ObjectNode result = StrictJson.mapper().createObjectNode();
-    result.putArray("accounts").addAll(accounts);
-    printout.result(result);
+    List<AccountJson> accounts = accounts(client, Optional.ofNullable(accountId));
     Instant now = Instant.now();
-    printout.table(
-        List.of("ACCOUNT", "ROLE", "CREATED"),
-        accounts.stream()
-            .map(
-                account ->
-                    List.of(
-                        account.path("accountId").asText(),
-                        Wording.constant(account.path("role").asText()),
-                        Amounts.age(Instant.parse(account.path("createdAt").asText()), now)))
-            .toList());
+    List<List<String>> accountRows = new ArrayList<>();
+    List<List<String>> keyRows = new ArrayList<>();
+    for (AccountJson account : accounts) {
+      String id = account.accountId().value();
+      accountRows.add(
+          List.of(id, Wording.constant(account.role()), Amounts.age(account.createdAt(), now)));
+      account.accessKeys().forEach(key -> keyRows.add(row(id, key, now)));
+    }
+    printout.result(Map.of("accounts", accounts));
+    printout.table(List.of("ACCOUNT", "ROLE", "CREATED"), accountRows);
     printout.line("");
-    print(keys(accounts), now, printout);
+    printout.table(
+        List.of("ACCOUNT", "ACCESS KEY", "SCOPE", "EXPIRES", "LAST USE", "DESCRIPTION"), keyRows);
     return ExitCode.DONE;
   }
 
-  private static void print(List<ObjectNode> keys, Instant now, Printout printout) {
-    printout.table(
-        List.of("ACCOUNT", "ACCESS KEY", "SCOPE", "EXPIRES", "LAST USE", "DESCRIPTION"),
-        keys.stream()
-            .map(
-                key ->
-                    List.of(
-                        key.path("accountId").asText(),
-                        key.path("accessKeyId").asText(),
-                        Wording.scope(key.path("scope"))
-                            + (key.path("enabled").asBoolean() ? "" : " (disabled)"),
-                        key.has("expiresAt") ? Wording.expiry(key.get("expiresAt"), now) : "never",
-                        key.has("lastUsedAt")
-                            ? lastUse(Instant.parse(key.get("lastUsedAt").asText()), now)
-                            : "never",
-                        key.path("description").asText("-")))
-            .toList());
+  private static List<String> row(String account, AccessKeyJson key, Instant now) {
+    return List.of(
+        account,
+        key.accessKeyId(),
+        key.scope().map(Wording::scope).orElse("all") + (key.enabled() ? "" : " (disabled)"),
+        key.expiresAt().map(at -> Wording.expiry(at, now)).orElse("never"),
+        key.lastUsedAt().map(at -> lastUse(at, now)).orElse("never"),
+        key.description().orElse("-"));
   }
 
   /** The cluster records one use in an hour. */
@@ -83,15 +73,11 @@ public final class AccountList extends ClientCommand {
     return Duration.between(at, now).toHours() < 1 ? "last hour" : Amounts.age(at, now);
   }
 
-  static List<JsonNode> accounts(ApiClient client, Optional<String> accountId)
+  static List<AccountJson> accounts(ApiClient client, Optional<String> accountId)
       throws IOException, InterruptedException, CommandFailure {
-    List<JsonNode> accounts =
-        client
-            .get("/v1/accounts", Map.of())
-            .path("accounts")
-            .valueStream()
-            .filter(
-                account -> accountId.map(account.path("accountId").asText()::equals).orElse(true))
+    List<AccountJson> accounts =
+        client.call(AccountApi.LIST_ACCOUNTS).accounts().stream()
+            .filter(account -> accountId.map(account.accountId().value()::equals).orElse(true))
             .toList();
     if (accounts.isEmpty() && accountId.isPresent()) {
       throw new CommandFailure(
@@ -99,20 +85,5 @@ public final class AccountList extends ClientCommand {
           "no account \"%s\"; to see all, run sealift account list".formatted(accountId.get()));
     }
     return accounts;
-  }
-
-  /** Each key gets its account's id. */
-  static List<ObjectNode> keys(List<JsonNode> accounts) {
-    return accounts.stream()
-        .flatMap(
-            account ->
-                account
-                    .path("accessKeys")
-                    .valueStream()
-                    .map(
-                        key ->
-                            key.<ObjectNode>deepCopy()
-                                .put("accountId", account.path("accountId").asText())))
-        .toList();
   }
 }

@@ -1,6 +1,8 @@
 package io.sealift.cli.command.account;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.AccountApi;
+import io.sealift.api.AccountApi.QuotaRequest;
+import io.sealift.api.AccountApi.StorageUsage;
 import io.sealift.cli.argument.ByteCount;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
@@ -9,7 +11,6 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -49,22 +50,18 @@ public final class AccountQuota extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    String path =
-        "/v1/accounts/%s/quotas/%s"
-            .formatted(
-                PathSteps.require("ACCOUNT", accountId), PathSteps.require("--region", region));
+    PathSteps.require("ACCOUNT", accountId);
+    PathSteps.require("--region", region);
     if (size.equals("none")) {
-      client.delete(path, Map.of());
-      printout.result(
-          StrictJson.mapper().createObjectNode().put("accountId", accountId).put("region", region));
+      client.call(AccountApi.REMOVE_QUOTA.of(accountId, region));
+      printout.result(Map.of("accountId", accountId), Map.of("region", region));
       printout.line("account %s has no quota in region %s".formatted(accountId, region));
       return ExitCode.DONE;
     }
     long bytes = bytes();
-    JsonNode usage =
-        client.postRepeatable(
-            path, StrictJson.mapper().createObjectNode().put("quotaBytes", bytes));
-    long stored = usage.path("storedBytes").asLong();
+    StorageUsage usage =
+        client.call(AccountApi.SET_QUOTA.of(accountId, region), new QuotaRequest(bytes));
+    long stored = usage.storedBytes();
     printout.result(usage);
     printout.line(
         "account %s uses %s of %s in region %s%s"

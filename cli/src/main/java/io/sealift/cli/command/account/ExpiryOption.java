@@ -1,8 +1,8 @@
 package io.sealift.cli.command.account;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.argument.TimeArgument;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -23,11 +23,7 @@ final class ExpiryOption {
     }
   }
 
-  /** Returns whether the option was given. */
-  boolean addTo(ObjectNode request) {
-    if (lifetime != null) {
-      request.put("expiresInSeconds", lifetime.toSeconds());
-    }
-    return lifetime != null;
+  Optional<Integer> seconds() {
+    return Optional.ofNullable(lifetime).map(time -> Math.toIntExact(time.toSeconds()));
   }
 }

@@ -1,5 +1,6 @@
 package io.sealift.cli.command.account;
 
+import io.sealift.api.AccountApi;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
@@ -25,8 +26,8 @@ public final class ResourceGroupDelete extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    String path = "/v1/resource-groups/" + PathSteps.require("GROUP", groupId);
-    printout.result(client.delete(path, Map.of()));
+    String id = PathSteps.require("GROUP", groupId);
+    printout.result(client.call(AccountApi.DELETE_RESOURCE_GROUP.of(id)));
     printout.line("deleted " + groupId);
     return ExitCode.DONE;
   }

@@ -1,8 +1,9 @@
 package io.sealift.cli.command.catalog;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.JobApi;
+import io.sealift.api.JobApi.JobsJson;
+import io.sealift.api.JobJson;
+import io.sealift.api.ListFilter;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.JobWatcher;
@@ -24,14 +25,15 @@ public final class ListCommand extends ClientCommand {
   private static final String REGION = "region";
   private static final String STATE = "state";
   private static final String LIMIT = "limit";
+  private static final String ALL_ACCOUNTS = "--all-accounts";
 
   /** The records in a page of the archive. */
   private static final int ARCHIVE_PAGE = 100;
 
-  private final Listing listing;
+  private final Listing<?, ?> listing;
 
   /** Creates a command that prints this listing. */
-  public ListCommand(Map<String, String> environment, Listing listing) {
+  public ListCommand(Map<String, String> environment, Listing<?, ?> listing) {
     super(environment);
     this.listing = listing;
   }
@@ -47,53 +49,59 @@ public final class ListCommand extends ClientCommand {
         query.put(filter.name(), filter.name().equals(STATE) ? constant(value) : value);
       }
     }
-    List<Listing.Column> columns = listing.columns();
-    if (spec().commandLine().getParseResult().hasMatchedOption("--all-accounts")) {
-      query.put("allAccounts", "true");
-      columns = listing.columnsWithAccount();
-    }
-    JsonNode answer = client.get(listing.path(), query);
-    if ("ARCHIVED".equals(query.get(STATE))) {
+    print(listing, client, new ListFilter(query), printout);
+    return ExitCode.DONE;
+  }
+
+  private <A, T> void print(
+      Listing<A, T> shown, ApiClient client, ListFilter selected, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    boolean allAccounts = spec().commandLine().getParseResult().hasMatchedOption(ALL_ACCOUNTS);
+    ListFilter filter = allAccounts ? selected.allAccounts() : selected;
+    Map<String, String> query = filter.parameters();
+    A answer = client.call(shown.route(), filter);
+    if (answer instanceof JobsJson first && "ARCHIVED".equals(query.get(STATE))) {
       // The archive refuses pages while other users read it. The pages so far must not be lost.
-      addFurtherPages(client.withTimeout(JobWatcher.TIMEOUT), query, (ObjectNode) answer);
+      JobsJson all = withFurtherPages(client.withTimeout(JobWatcher.TIMEOUT), filter, first);
+      answer = shown.route().answer().cast(all);
     }
-    List<List<String>> rows = new ArrayList<>();
-    for (JsonNode row : answer.path(listing.field())) {
-      rows.add(columns.stream().map(column -> column.text().apply(row)).toList());
-    }
+    List<T> rows = shown.rows().apply(answer);
     if (rows.isEmpty() && query.containsKey(REGION)) {
       // An empty list would hide a mistyped region.
       Regions.requireKnown(client, query.get(REGION));
     }
+    // With this option, the first column is the account. It is needless for only one account.
+    int hidden = spec().findOption(ALL_ACCOUNTS) != null && !allAccounts ? 1 : 0;
+    List<Listing.Column<T>> columns = shown.columns().stream().skip(hidden).toList();
     printout.result(answer);
-    printout.table(columns.stream().map(Listing.Column::head).toList(), rows);
-    return ExitCode.DONE;
+    printout.table(
+        columns.stream().map(Listing.Column::head).toList(),
+        rows.stream()
+            .map(row -> columns.stream().map(column -> column.text(row)).toList())
+            .toList());
   }
 
   /** The archive answers with short pages, also if the limit is higher. */
-  private void addFurtherPages(ApiClient client, Map<String, String> query, ObjectNode answer)
+  private static JobsJson withFurtherPages(ApiClient client, ListFilter filter, JobsJson first)
       throws IOException, InterruptedException {
-    int total = answer.path("total").asInt();
+    String limit = filter.parameters().get(LIMIT);
     int wanted =
-        query.containsKey(LIMIT)
-            ? Math.min(total, Integer.parseInt(query.get(LIMIT).strip()))
-            : total;
-    ArrayNode jobs = answer.withArrayProperty(listing.field());
-    Map<String, String> next = new TreeMap<>(query);
+        limit == null ? first.total() : Math.min(first.total(), Integer.parseInt(limit.strip()));
+    List<JobJson> jobs = new ArrayList<>(first.jobs());
     // Offsets count records, also unreadable ones. Newly archived jobs move all others back.
     int passed = ARCHIVE_PAGE;
     int newer = 0;
     while (passed < wanted) {
-      next.put("offset", Integer.toString(passed + newer));
-      next.replace(LIMIT, Integer.toString(wanted - passed));
-      JsonNode page = client.get(listing.path(), next);
-      int added = page.path("total").asInt() - total;
+      ListFilter next = limit == null ? filter : filter.limit(wanted - passed);
+      JobsJson page = client.call(JobApi.LIST_JOBS, next.offset(passed + newer));
+      int added = page.total() - first.total();
       if (added == newer) {
-        page.path(listing.field()).forEach(jobs::add);
+        jobs.addAll(page.jobs());
         passed += ARCHIVE_PAGE;
       }
       newer = added;
     }
+    return wanted > ARCHIVE_PAGE ? new JobsJson(jobs, first.total()) : first;
   }
 
   private static String constant(String words) {

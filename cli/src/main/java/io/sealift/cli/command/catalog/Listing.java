@@ -1,31 +1,67 @@
 package io.sealift.cli.command.catalog;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.AccountApi;
+import io.sealift.api.AccountApi.ResourceGroupJson;
+import io.sealift.api.AccountApi.ResourceGroupsJson;
+import io.sealift.api.AccountApi.StorageUsage;
+import io.sealift.api.AccountApi.UsageListJson;
+import io.sealift.api.AgentJson;
+import io.sealift.api.ApiRoute;
+import io.sealift.api.ImageApi;
+import io.sealift.api.ImageApi.SnapshotsJson;
+import io.sealift.api.JobApi;
+import io.sealift.api.JobApi.JobsJson;
+import io.sealift.api.JobApi.OperationsJson;
+import io.sealift.api.JobJson;
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
+import io.sealift.api.KeyApi;
+import io.sealift.api.KeyApi.KeysJson;
+import io.sealift.api.KeyJson;
+import io.sealift.api.ListFilter;
+import io.sealift.api.OperationJson;
+import io.sealift.api.RegionApi;
+import io.sealift.api.RegionApi.AgentsJson;
+import io.sealift.api.RegionApi.RegionsJson;
+import io.sealift.api.RegionJson;
+import io.sealift.api.ScrubJson;
+import io.sealift.api.SnapshotJson;
+import io.sealift.api.TargetJson;
+import io.sealift.api.TargetStateName;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.region.RegionSet;
 import io.sealift.cli.command.region.StoreAndKeys;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.Amounts;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.RegionId;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * What a {@code list} command lists. Names come first, and whole ids last, so that usual rows fit
  * into 80 columns.
  *
- * @param field of the answer that holds the list
+ * @param <A> the coordinator's answer
+ * @param <T> one row
  * @param filters options that become query parameters
  */
-public record Listing(String field, List<Filter> filters, List<Column> columns) {
+public record Listing<A, T>(
+    ApiRoute<ListFilter, A> route,
+    Function<A, List<T>> rows,
+    List<Filter> filters,
+    List<Column<T>> columns) {
   /** An option that selects rows, and the API's query parameter with the same name. */
   public record Filter(String name, String label, String description) {}
 
   /** One column of the table for people. */
-  public record Column(String head, Function<JsonNode, String> text) {}
+  public record Column<T>(String head, Function<T, Object> value) {
+    String text(T row) {
+      return value.apply(row).toString();
+    }
+  }
 
   private static final int MOST_TARGETS = 3;
   private static final int SHORT_KEY = 12;
@@ -33,203 +69,173 @@ public record Listing(String field, List<Filter> filters, List<Column> columns) 
   private static final Filter REGION = new Filter("region", "REGION", "Only in this region.");
   private static final Filter LIMIT =
       new Filter("limit", "N", "At most this many; all by default.");
-  private static final Column NAME = field("NAME", "name");
-  private static final Column IN_REGION = field("REGION", "region");
-  private static final Column KEY = new Column("KEY", Listing::key);
-  private static final Column NAME_OF_KEY =
-      new Column(
-          "NAME",
-          key -> key.path("name").equals(key.path("keyId")) ? "-" : key.path("name").asText("-"));
-  private static final Column CREATED = new Column("CREATED", Listing::age);
 
-  /** Jobs. */
-  public static final Listing JOBS =
-      new Listing(
-          "jobs",
-          List.of(
-              new Filter(
-                  "state",
-                  "STATE",
-                  "Only in this state: running, paused, succeeded, partially-succeeded, failed or"
-                      + " cancelled; archived: those that ended long ago, which are not listed"
-                      + " otherwise."),
-              new Filter("region", "REGION", "Only from or to this region."),
-              new Filter("account", "ACCOUNT", "The jobs of this account. Administrators only."),
-              LIMIT),
-          List.of(
-              new Column("IMAGE", Listing::subject),
-              new Column("STATE", Listing::state),
-              new Column("TO", Listing::targets),
-              CREATED,
-              field("ID", "jobId")));
-
-  /** Running operations. */
-  public static final Listing OPERATIONS =
-      new Listing(
-          "operations",
-          List.of(LIMIT),
-          List.of(
-              constant("KIND", "kind"),
-              field("NAME", "subject"),
-              IN_REGION,
-              new Column(
-                  "STATE", operation -> operation.has("waitingReason") ? "waiting" : "running"),
-              CREATED,
-              field("ID", "operationId")));
-
-  /** Stored bytes and quotas. */
-  public static final Listing USAGE =
-      new Listing(
-          "usage",
-          List.of(new Filter("account", "ACCOUNT", "Only this account."), REGION),
-          List.of(
-              field("ACCOUNT", "accountId"),
-              IN_REGION,
-              new Column("STORED", row -> Amounts.bytes(row.path("storedBytes").asLong())),
-              new Column(
-                  "QUOTA",
-                  row ->
-                      row.has("quotaBytes")
-                          ? Amounts.bytes(row.get("quotaBytes").asLong())
-                          : "none")));
-
-  /** Snapshots. */
-  public static final Listing SNAPSHOTS =
-      new Listing(
-          "snapshots",
-          List.of(
-              REGION,
-              new Filter("search", "TEXT", "Only with this text in the name or id."),
-              LIMIT),
-          List.of(
-              NAME,
-              IN_REGION,
-              constant("STATUS", "status"),
-              new Column("SIZE", snapshot -> Amounts.bytes(snapshot.path("sizeBytes").asLong())),
-              KEY,
-              field("ID", "snapshotId")));
-
-  /** Keys. */
-  public static final Listing KEYS =
-      new Listing(
-          "keys",
-          List.of(REGION),
-          List.of(
-              NAME_OF_KEY,
-              IN_REGION,
-              new Column(
-                  "STATE",
-                  key ->
-                      Wording.constant(key.path("state").asText())
-                          + (key.has("missingVersions") ? ", versions missing" : "")),
-              field("ID", "keyId"),
-              new Column("DESCRIPTION", Listing::keyDescription)));
-
-  /** Resource groups. */
-  public static final Listing RESOURCE_GROUPS =
-      new Listing(
-          "resourceGroups", List.of(), List.of(NAME, CREATED, field("ID", "resourceGroupId")));
-
-  /** Regions. */
-  public static final Listing REGIONS =
-      new Listing(
-          "regions",
-          List.of(),
-          List.of(
-              IN_REGION,
-              field("AGENTS", "agents"),
-              field("RUNNING", "running"),
-              field("WAITING", "waiting"),
-              new Column("STORAGE", StoreAndKeys::store),
-              new Column("KEYS", StoreAndKeys::keys),
-              new Column("FREE", region -> StoreAndKeys.space(region, "storeFreeBytes")),
-              new Column("TOTAL", region -> StoreAndKeys.space(region, "storeTotalBytes")),
-              new Column("VIA", region -> region.path("via").asText("-")),
-              new Column("LIMIT", region -> RegionSet.limit(region.path("limitBytesPerSecond"))),
-              new Column("SCRUB", region -> scrub(region.path("scrub")))));
-
-  /** Agents. */
-  public static final Listing AGENTS =
-      new Listing(
-          "agents",
-          List.of(),
-          List.of(
-              field("AGENT", "agentId"),
-              IN_REGION,
-              new Column("STATE", agent -> agent.path("alive").asBoolean() ? "up" : "down"),
-              field("ADDRESS", "blockEndpoint"),
-              field("VERSION", "softwareVersion")));
-
-  private static Column field(String head, String name) {
-    return new Column(head, node -> node.path(name).asText("-"));
+  public static Listing<JobsJson, JobJson> jobs() {
+    return new Listing<>(
+        JobApi.LIST_JOBS,
+        JobsJson::jobs,
+        List.of(
+            new Filter(
+                "state",
+                "STATE",
+                "Only in this state: running, paused, succeeded, partially-succeeded, failed or"
+                    + " cancelled; archived: those that ended long ago, which are not listed"
+                    + " otherwise."),
+            new Filter("region", "REGION", "Only from or to this region."),
+            new Filter("account", "ACCOUNT", "The jobs of this account. Administrators only."),
+            LIMIT),
+        List.of(
+            new Column<>("ACCOUNT", JobJson::account),
+            new Column<>("IMAGE", Listing::subject),
+            new Column<>("STATE", Wording::state),
+            new Column<>("TO", Listing::targets),
+            created(JobJson::createdAt),
+            new Column<>("ID", JobJson::jobId)));
   }
 
-  private static Column constant(String head, String name) {
-    return new Column(head, node -> Wording.constant(node.path(name).asText("-")));
+  public static Listing<OperationsJson, OperationJson> operations() {
+    return new Listing<>(
+        JobApi.LIST_OPERATIONS,
+        OperationsJson::operations,
+        List.of(LIMIT),
+        List.of(
+            new Column<>("ACCOUNT", OperationJson::account),
+            new Column<>("KIND", work -> Wording.constant(work.kind())),
+            new Column<>("NAME", work -> work.subject().orElse("-")),
+            new Column<>("REGION", OperationJson::region),
+            new Column<>("STATE", work -> work.waitingReason().isEmpty() ? "running" : "waiting"),
+            created(OperationJson::createdAt),
+            new Column<>("ID", OperationJson::operationId)));
   }
 
-  private static String scrub(JsonNode scrub) {
-    if (scrub.path("running").asBoolean()) {
+  public static Listing<UsageListJson, StorageUsage> usage() {
+    return new Listing<>(
+        AccountApi.LIST_USAGE,
+        UsageListJson::usage,
+        List.of(new Filter("account", "ACCOUNT", "Only this account."), REGION),
+        List.of(
+            new Column<>("ACCOUNT", StorageUsage::accountId),
+            new Column<>("REGION", StorageUsage::region),
+            new Column<>("STORED", usage -> Amounts.bytes(usage.storedBytes())),
+            new Column<>("QUOTA", usage -> usage.quotaBytes().map(Amounts::bytes).orElse("none"))));
+  }
+
+  public static Listing<SnapshotsJson, SnapshotJson> snapshots() {
+    return new Listing<>(
+        ImageApi.LIST_SNAPSHOTS,
+        SnapshotsJson::snapshots,
+        List.of(
+            REGION, new Filter("search", "TEXT", "Only with this text in the name or id."), LIMIT),
+        List.of(
+            new Column<>("NAME", SnapshotJson::name),
+            new Column<>("REGION", SnapshotJson::region),
+            new Column<>("STATUS", snapshot -> Wording.constant(snapshot.status())),
+            new Column<>("SIZE", snapshot -> Amounts.bytes(snapshot.sizeBytes())),
+            new Column<>("KEY", snapshot -> shortKey(snapshot.keyName())),
+            new Column<>("ID", SnapshotJson::snapshotId)));
+  }
+
+  public static Listing<KeysJson, KeyJson> keys() {
+    return new Listing<>(
+        KeyApi.LIST_KEYS,
+        KeysJson::keys,
+        List.of(REGION),
+        List.of(
+            new Column<>("NAME", key -> key.name().equals(key.keyId().value()) ? "-" : key.name()),
+            new Column<>("REGION", KeyJson::region),
+            new Column<>("STATE", Listing::state),
+            new Column<>("ID", KeyJson::keyId),
+            new Column<>("DESCRIPTION", Listing::description)));
+  }
+
+  public static Listing<ResourceGroupsJson, ResourceGroupJson> resourceGroups() {
+    return new Listing<>(
+        AccountApi.LIST_RESOURCE_GROUPS,
+        ResourceGroupsJson::resourceGroups,
+        List.of(),
+        List.of(
+            new Column<>("NAME", ResourceGroupJson::name),
+            created(ResourceGroupJson::createdAt),
+            new Column<>("ID", ResourceGroupJson::resourceGroupId)));
+  }
+
+  public static Listing<RegionsJson, RegionJson> regions() {
+    return new Listing<>(
+        RegionApi.LIST_REGIONS,
+        RegionsJson::regions,
+        List.of(),
+        List.of(
+            new Column<>("REGION", RegionJson::region),
+            new Column<>("AGENTS", RegionJson::agents),
+            new Column<>("RUNNING", RegionJson::running),
+            new Column<>("WAITING", RegionJson::waiting),
+            new Column<>("STORAGE", StoreAndKeys::store),
+            new Column<>("KEYS", StoreAndKeys::keys),
+            new Column<>("FREE", region -> StoreAndKeys.space(region, region.storeFreeBytes())),
+            new Column<>("TOTAL", region -> StoreAndKeys.space(region, region.storeTotalBytes())),
+            new Column<>("VIA", region -> region.via().map(RegionId::value).orElse("-")),
+            new Column<>("LIMIT", region -> RegionSet.limit(region.limitBytesPerSecond())),
+            new Column<>("SCRUB", region -> scrub(region.scrub()))));
+  }
+
+  public static Listing<AgentsJson, AgentJson> agents() {
+    return new Listing<>(
+        RegionApi.LIST_AGENTS,
+        AgentsJson::agents,
+        List.of(),
+        List.of(
+            new Column<>("AGENT", AgentJson::agentId),
+            new Column<>("REGION", AgentJson::region),
+            new Column<>("STATE", agent -> agent.alive() ? "up" : "down"),
+            new Column<>("ADDRESS", AgentJson::blockEndpoint),
+            new Column<>("VERSION", AgentJson::softwareVersion)));
+  }
+
+  private static <T> Column<T> created(Function<T, Instant> time) {
+    return new Column<>("CREATED", row -> Amounts.age(time.apply(row), Instant.now()));
+  }
+
+  private static String scrub(ScrubJson scrub) {
+    if (scrub.running()) {
       return "running";
     }
-    long every = scrub.path("everySeconds").asLong();
-    return every == 0 ? "off" : "every " + Amounts.duration(every);
+    return scrub.everySeconds() == 0 ? "off" : "every " + Amounts.duration(scrub.everySeconds());
   }
 
   /** The image of a job. A repair says so, because it may have started by itself. */
-  private static String subject(JsonNode job) {
-    return ImageNames.version(job)
-        + (job.path("kind").asText().equals("REPAIR") ? " (repair)" : "");
+  private static String subject(JobJson job) {
+    return ImageNames.version(job) + (job.kind().is(JobKind.REPAIR) ? " (repair)" : "");
   }
 
-  private static String state(JsonNode job) {
-    return job.has("paused") ? "paused" : Wording.constant(job.path("state").asText());
+  private static String shortKey(String key) {
+    return key.startsWith(KeyId.PREFIX) && key.length() > SHORT_KEY
+        ? key.substring(0, SHORT_KEY)
+        : key;
   }
 
-  private static String age(JsonNode node) {
-    return node.has("createdAt")
-        ? Amounts.age(Instant.parse(node.get("createdAt").asText()), Instant.now())
-        : "-";
+  private static String state(KeyJson key) {
+    return Wording.constant(key.state())
+        + (key.missingVersions().isPresent() ? ", versions missing" : "");
   }
 
-  /** All data is encrypted: with the region's default key, or with the one named here. */
-  private static String key(JsonNode object) {
-    String key = object.path("keyName").asText("default");
-    return key.startsWith("key-") && key.length() > SHORT_KEY ? key.substring(0, SHORT_KEY) : key;
+  private static String description(KeyJson key) {
+    return key.owner().isPresent() ? key.description() : "the region's own key";
   }
 
-  private static String keyDescription(JsonNode key) {
-    return key.has("owner") ? key.path("description").asText() : "the region's own key";
-  }
-
-  private static String targets(JsonNode job) {
-    List<String> targets = new ArrayList<>();
-    for (JsonNode target : job.path("targets")) {
-      targets.add(target.path("region").asText() + progress(job, target));
-    }
+  private static String targets(JobJson job) {
+    List<String> targets =
+        job.targets().stream().map(target -> target.region() + progress(job, target)).toList();
     return targets.size() > MOST_TARGETS ? targets.size() + " regions" : String.join(", ", targets);
   }
 
   /** The target's progress where the job's state does not say it. */
-  private static String progress(JsonNode job, JsonNode target) {
-    String state = target.path("state").asText();
-    if (state.equals("CREATING")) {
-      return " " + target.path("progress").asText() + "%" + JobWatcher.waitsFor(target);
+  private static String progress(JobJson job, TargetJson target) {
+    if (target.state().is(TargetStateName.CREATING)) {
+      return " " + target.progress() + "%" + JobWatcher.waitsFor(target);
     }
     boolean isClear =
-        state.equals("AVAILABLE")
-            || state.equals("CANCELLED")
-            || "FAILED".equals(job.path("state").asText());
-    return isClear ? "" : " " + Wording.constant(state) + JobWatcher.waitsFor(target);
-  }
-
-  /** The columns for a list of several accounts. */
-  List<Column> columnsWithAccount() {
-    return Stream.concat(Stream.of(field("ACCOUNT", "account")), columns.stream()).toList();
-  }
-
-  /** The path of the API that lists it. */
-  String path() {
-    return field.equals("resourceGroups") ? "/v1/resource-groups" : "/v1/" + field;
+        target.state().isAnyOf(TargetStateName.AVAILABLE, TargetStateName.CANCELLED)
+            || job.state().is(JobState.FAILED);
+    return isClear ? "" : " " + Wording.constant(target.state()) + JobWatcher.waitsFor(target);
   }
 }

@@ -1,6 +1,8 @@
 package io.sealift.cli.command.catalog;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.KeyJson;
+import io.sealift.api.SnapshotJson;
+import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
@@ -31,9 +33,16 @@ public final class ShowCommand extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    JsonNode found = object.find(client, kind);
-    printout.result(found);
-    new Details(Instant.now()).of(found).forEach(printout::data);
+    Record found = object.find(client, kind).answer();
+    Details details;
+    if (found instanceof ImageFound image) {
+      printout.result(image.image(), Map.of("notice", image.notice()));
+      details = Details.of(image);
+    } else {
+      printout.result(found);
+      details = found instanceof KeyJson key ? Details.of(key) : Details.of((SnapshotJson) found);
+    }
+    details.lines(Instant.now()).forEach(printout::data);
     return ExitCode.DONE;
   }
 }

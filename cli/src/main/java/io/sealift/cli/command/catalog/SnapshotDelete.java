@@ -1,5 +1,6 @@
 package io.sealift.cli.command.catalog;
 
+import io.sealift.api.ImageApi;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
@@ -26,8 +27,8 @@ public final class SnapshotDelete extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    String id = object.idToDelete(client, ObjectFinder.Kind.SNAPSHOT);
-    printout.result(client.delete("/v1/snapshots/" + id, Map.of()));
+    String id = new ObjectFinder(client).idOfSnapshotToDelete(object.name(), object.region());
+    printout.result(client.call(ImageApi.DELETE_SNAPSHOT.of(id)));
     printout.line("deleted " + id);
     return ExitCode.DONE;
   }

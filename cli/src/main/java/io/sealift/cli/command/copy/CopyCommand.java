@@ -1,7 +1,15 @@
 package io.sealift.cli.command.copy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.JobApi;
+import io.sealift.api.JobApi.AcceptedTarget;
+import io.sealift.api.JobApi.KeyCheck;
+import io.sealift.api.JobApi.PlannedJob;
+import io.sealift.api.JobApi.PlannedTarget;
+import io.sealift.api.JobApi.TargetProblem;
+import io.sealift.api.JobJson;
+import io.sealift.api.JobState;
+import io.sealift.cli.argument.FoundObject;
+import io.sealift.cli.argument.KeyChoice;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.FieldNames;
@@ -9,17 +17,22 @@ import io.sealift.cli.command.FollowingCommand;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.StartedCopy;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.StoreStatus;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,6 +42,9 @@ import picocli.CommandLine.Option;
     name = "copy",
     customSynopsis = "${COMMAND-FULL-NAME} NAME --to=REGION[=KEY][,REGION...] [OPTIONS]")
 public final class CopyCommand extends FollowingCommand {
+  /** The fields that {@code --json} adds to the coordinator's answer. */
+  private record Result(List<Object> targets, Optional<Integer> version, Optional<String> notice) {}
+
   private final ObjectFinder.Kind kind;
 
   @Mixin private ObjectArgument source = new ObjectArgument();
@@ -47,133 +63,141 @@ public final class CopyCommand extends FollowingCommand {
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     ApiClient starting = wait ? client.withTimeout(JobWatcher.START_TIMEOUT) : client;
-    JsonNode original = source.find(starting, kind);
-    noteVersion(original);
-    ObjectNode request = copy.request(starting, kind, original);
+    FoundObject original = source.find(starting, kind);
+    original.notice().ifPresent(this::note);
+    CopyRequest request = copy.request(starting, kind, original);
     if (copy.dryRun()) {
-      return printPlan(
-          starting.postRepeatable("/v1/jobs", request), request.path("region").asText(), printout);
+      return printPlan(starting.call(JobApi.PLAN_JOB, request), request.region(), printout);
     }
     String name = copy.nameFor(original);
     StartedCopy started =
         copy.hasToken()
             ? StartedCopy.exactly(starting, request)
             : StartedCopy.joining(starting, request, name);
-    ObjectNode result = started.accepted();
-    for (JsonNode target : result.path("targets")) {
-      printout.line(
-          "%s%s in %s: %s%s"
-              .formatted(
-                  name,
-                  target.has("version") ? ":" + target.path("version").asText() : "",
-                  target.path("region").asText(),
-                  target.path("imageId").asText(target.path("snapshotIds").path(0).asText()),
-                  target.path("present").asBoolean() ? " (up to date)" : ""));
-      if (target.has("jobId")) {
-        note(
-            "%s: a job already runs, and keeps its own options; to change its rate: sealift job limit %s --max-rate RATE"
-                .formatted(target.path("region").asText(), target.path("jobId").asText()));
-      }
+    List<Object> targets = new ArrayList<>();
+    for (AcceptedTarget target : started.targets()) {
+      Optional<CopyJobId> joined = Optional.ofNullable(started.joined().get(target));
+      print(name, target, joined, printout);
+      targets.add(ApiJson.merged(target, Map.of("jobId", joined)));
     }
-    Optional.ofNullable(result.path("targets").path(0).get("version"))
-        .ifPresent(version -> result.set("version", version));
-    JsonNode named = original;
-    if (result.has("version") && !name.equals(original.path("family").asText())) {
+    Optional<Integer> version =
+        started.targets().stream().findFirst().flatMap(AcceptedTarget::version);
+    Optional<String> ofCopy = Optional.empty();
+    if (version.isPresent() && !name.equals(original.family())) {
       // The copy may have joined a version of that name that is withdrawn.
-      named =
+      ofCopy =
           new ObjectFinder(client)
-              .find(kind, name + ":" + result.path("version").asText(), Optional.empty());
-      noteVersion(named);
+              .find(kind, name + ":" + version.get(), Optional.empty())
+              .notice();
+      ofCopy.ifPresent(this::note);
     }
-    Stream.of(original, named)
-        .filter(image -> image.has("notice"))
-        .findFirst()
-        .ifPresent(image -> result.set("notice", image.get("notice")));
+    Result result =
+        new Result(targets, version, original.notice().isPresent() ? original.notice() : ofCopy);
     if (started.changesNothing()) {
-      printout.result(result.put("state", "SUCCEEDED"));
+      printout.result(started.accepted(), result, Map.of("state", JobState.SUCCEEDED));
       return ExitCode.DONE;
     }
     started.jobs().keySet().forEach(jobId -> printout.line("job: " + jobId));
     if (!wait) {
-      printout.result(result);
-      suggest("follow it", "job watch " + result.path("jobId").asText());
+      printout.result(started.accepted(), result);
+      suggest("follow it", "job watch " + started.accepted().jobId());
       return ExitCode.DONE;
     }
-    JsonNode job = ApiJson.tree(follow(client, started, printout));
-    printout.result(result.put("state", job.path("state").asText()));
+    JobJson job = follow(client, started, printout);
+    printout.result(started.accepted(), result, Map.of("state", job.state()));
     return JobWatcher.exitCode(job);
   }
 
-  private ExitCode printPlan(JsonNode plan, String source, Printout printout) {
+  private void print(
+      String name, AcceptedTarget target, Optional<CopyJobId> joined, Printout printout) {
+    printout.line(
+        "%s%s in %s: %s%s"
+            .formatted(
+                name,
+                target.version().map(number -> ":" + number).orElse(""),
+                target.region(),
+                target
+                    .imageId()
+                    .map(ImageId::value)
+                    .orElseGet(() -> Wording.list(target.snapshotIds())),
+                target.present() ? " (up to date)" : ""));
+    if (joined.isPresent()) {
+      note(
+          "%s: a job already runs, and keeps its own options; to change its rate: sealift job limit %s --max-rate RATE"
+              .formatted(target.region(), joined.get()));
+    }
+  }
+
+  private ExitCode printPlan(PlannedJob plan, String source, Printout printout) {
     printout.result(plan);
     boolean refused = false;
-    for (JsonNode target : plan.path("targets")) {
-      printout.line(target.path("region").asText() + ": " + planned(target));
-      if (target.has("waitingReason")) {
-        printout.line("  " + target.path("waitingReason").asText());
-      }
-      List<String> route = target.path("route").valueStream().map(JsonNode::asText).toList();
-      if (!route.isEmpty() && !route.equals(List.of(source, target.path("region").asText()))) {
+    for (PlannedTarget target : plan.targets()) {
+      printout.line(target.region() + ": " + planned(target));
+      target.waitingReason().ifPresent(reason -> printout.line("  " + reason));
+      List<String> route = target.route().stream().map(RegionId::value).toList();
+      if (!route.isEmpty() && !route.equals(List.of(source, target.region().value()))) {
         printout.line("  route: " + String.join(" -> ", route));
       }
-      refused |= target.has("problem");
+      refused |= target.problem().isPresent();
     }
     return refused ? ExitCode.REFUSED : ExitCode.DONE;
   }
 
-  private String planned(JsonNode target) {
-    JsonNode problem = target.path("problem");
-    if (problem.isObject()) {
-      String message = problem.path("message").asText();
+  private String planned(PlannedTarget target) {
+    if (target.problem().isPresent()) {
+      TargetProblem problem = target.problem().get();
       return FieldNames.of(spec().commandLine().getParseResult())
-          .translate("%s: %s".formatted(problem.path("field").asText(), message));
+          .translate("%s: %s".formatted(problem.field(), problem.message()));
     }
-    if (target.path("present").asBoolean()) {
+    if (target.present()) {
       return "up to date";
     }
-    long size = target.path("bytes").asLong();
-    long expected = target.path("estimatedTransferBytes").asLong(size);
-    return "%s (%s)%s%s%s, %s key%s"
+    String size = Amounts.bytes(target.bytes());
+    long expected = target.estimatedTransferBytes().orElse(target.bytes());
+    return "%s (%s)%s%s%s, %s key %s"
         .formatted(
-            Amounts.bytes(size),
-            expected < size
-                ? "about %s to send, at most %s"
-                    .formatted(Amounts.bytes(expected), Amounts.bytes(size))
-                : "at most %s to send".formatted(Amounts.bytes(size)),
-            room(target.path("storeFreeBytes")),
+            size,
+            expected < target.bytes()
+                ? "about %s to send, at most %s".formatted(Amounts.bytes(expected), size)
+                : "at most %s to send".formatted(size),
+            target.storeFreeBytes().map(CopyCommand::room).orElse(""),
             start(target),
             time(target),
-            target.path("keyName").asText("default"),
-            target.path("keyCheck").asText().equals("WORKS")
-                ? " works"
-                : target.has("storeFreeBytes")
-                    ? " is checked at the start"
-                    : " not checked: no agent answers there");
+            target.keyName().orElse(KeyChoice.DEFAULT),
+            keyCheck(target));
+  }
+
+  private static String keyCheck(PlannedTarget target) {
+    if (target.keyCheck().filter(check -> check.is(KeyCheck.WORKS)).isPresent()) {
+      return "works";
+    }
+    return target.storeFreeBytes().isPresent()
+        ? "is checked at the start"
+        : "not checked: no agent answers there";
   }
 
   /** A reason to wait may be long, so it gets a separate line. */
-  private static String start(JsonNode target) {
-    if (target.has("waitingReason")) {
+  private static String start(PlannedTarget target) {
+    if (target.waitingReason().isPresent()) {
       return "";
     }
-    int place = target.path("queuePlace").asInt();
-    if (place > 0) {
-      return ", waits at place " + place;
+    if (target.queuePlace() > 0) {
+      return ", waits at place " + target.queuePlace();
     }
-    return target.has("storeFreeBytes") ? ", starts now" : ", waits for an agent";
+    return target.storeFreeBytes().isPresent() ? ", starts now" : ", waits for an agent";
   }
 
-  private static String room(JsonNode free) {
-    if (free.asLong() == StoreStatus.UNLIMITED_BYTES) {
-      return ", the store has no limit";
-    }
-    return free.isNumber() ? " of %s free".formatted(Amounts.bytes(free.asLong())) : "";
+  private static String room(long free) {
+    return free == StoreStatus.UNLIMITED_BYTES
+        ? ", the store has no limit"
+        : " of %s free".formatted(Amounts.bytes(free));
   }
 
-  private static String time(JsonNode target) {
-    long expected = target.path("estimatedSeconds").asLong();
-    long full = target.path("estimatedFullSeconds").asLong();
-    return (target.has("estimatedSeconds") ? ", about " + Amounts.duration(expected) : "")
-        + (full > expected ? ", %s if all data is sent".formatted(Amounts.duration(full)) : "");
+  private static String time(PlannedTarget target) {
+    long full = target.estimatedFullSeconds().orElse(0L);
+    return target.estimatedSeconds().map(time -> ", about " + Amounts.duration(time)).orElse("")
+        + (full > target.estimatedSeconds().orElse(0L)
+            ? ", %s if all data is sent".formatted(Amounts.duration(full))
+            : "");
   }
 }

@@ -1,9 +1,7 @@
 package io.sealift.cli.command.copy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.argument.ByteCount;
+import io.sealift.cli.argument.FoundObject;
 import io.sealift.cli.argument.KeyChoice;
 import io.sealift.cli.argument.LabelOptions;
 import io.sealift.cli.argument.ObjectFinder;
@@ -13,8 +11,10 @@ import io.sealift.cli.argument.Regions;
 import io.sealift.cli.argument.TransferOption;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.CopyRequest;
+import io.sealift.protocol.CopyTargetRequest;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -85,16 +85,13 @@ public final class CopyOptions {
       description = "Check targets, keys and free space, and start nothing.")
   private boolean dryRun;
 
-  /** Whether to check the copy only. */
-  public boolean dryRun() {
+  boolean dryRun() {
     return dryRun;
   }
 
   /** The name of the copies. */
-  String nameFor(JsonNode source) {
-    return name == null || name.equals(source.path("name").asText())
-        ? source.path("family").asText(source.path("name").asText())
-        : name;
+  String nameFor(FoundObject source) {
+    return name == null || name.equals(source.name()) ? source.family() : name;
   }
 
   /** Whether the user keeps the request's token. */
@@ -102,28 +99,23 @@ public final class CopyOptions {
     return requestToken != null;
   }
 
-  /** The request to copy this image or snapshot. */
-  ObjectNode request(ApiClient client, ObjectFinder.Kind kind, JsonNode source)
+  CopyRequest request(ApiClient client, ObjectFinder.Kind kind, FoundObject source)
       throws IOException, InterruptedException, CommandFailure {
-    ObjectNode request = StrictJson.mapper().createObjectNode();
-    request.put("requestToken", requestToken == null ? "cli-" + UUID.randomUUID() : requestToken);
-    request.set("region", source.path("region"));
-    request.set(kind.idField(), source.path(kind.idField()));
-    ArrayNode list = request.putArray("targets");
-    for (String target : targets(client, source.path("region").asText())) {
+    List<CopyTargetRequest> list = new ArrayList<>();
+    for (String target : targets(client, source.region())) {
       list.add(target(client, kind, target));
     }
-    if (priority != null) {
-      request.put("priority", priority);
-    }
-    if (maxRate != null) {
-      request.put("maxBytesPerSecond", maxRate);
-    }
-    transfer.addTo(request);
-    if (dryRun) {
-      request.put("dryRun", true);
-    }
-    return request;
+    boolean isImage = kind == ObjectFinder.Kind.IMAGE;
+    return new CopyRequest(
+        requestToken == null ? "cli-" + UUID.randomUUID() : requestToken,
+        source.region(),
+        isImage ? Optional.of(source.id()) : Optional.empty(),
+        isImage ? Optional.empty() : Optional.of(source.id()),
+        list,
+        Optional.ofNullable(priority),
+        Optional.ofNullable(maxRate),
+        dryRun ? Optional.of(true) : Optional.empty(),
+        transfer.word());
   }
 
   /** The values of {@code --to}. {@code all} means every region but the source's. */
@@ -138,23 +130,24 @@ public final class CopyOptions {
             Regions.all(client).stream().filter(region -> !region.equals(source)).toList());
   }
 
-  private ObjectNode target(ApiClient client, ObjectFinder.Kind kind, String text)
+  private CopyTargetRequest target(ApiClient client, ObjectFinder.Kind kind, String text)
       throws IOException, InterruptedException, CommandFailure {
     RegionAndKey to = RegionAndKey.parse(text);
-    String region = to.region();
-    ObjectNode target = StrictJson.mapper().createObjectNode().put("region", region);
-    if (text.contains("=")) {
-      KeyChoice.addTo(target, client, region, to.key());
-    }
-    if (name != null) {
-      target.put("name", name);
-    }
-    if (base != null) {
-      new ObjectFinder(client)
-          .idOfOlderVersion(kind, base, region, requestToken != null)
-          .ifPresent(found -> target.put("baseId", found));
-    }
-    labels.addTo(target);
-    return target;
+    KeyChoice key =
+        text.contains("=") ? KeyChoice.of(client, to.region(), to.key()) : KeyChoice.NONE;
+    Optional<String> baseId =
+        base == null
+            ? Optional.empty()
+            : new ObjectFinder(client).idOfOlderVersion(kind, base, to.region(), hasToken());
+    return new CopyTargetRequest(
+        to.region(),
+        key.encrypt(),
+        key.keyId(),
+        Optional.ofNullable(name),
+        labels.description(),
+        labels.resourceGroup(),
+        labels.tags(),
+        Optional.empty(),
+        baseId);
   }
 }

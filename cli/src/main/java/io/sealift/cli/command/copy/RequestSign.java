@@ -1,6 +1,5 @@
 package io.sealift.cli.command.copy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.command.ClientOptions;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.report.CommandFailure;
@@ -20,8 +19,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,6 +41,9 @@ import picocli.CommandLine.Spec;
         "Sign a copy request for Kafka: prints 'headers TAB value' for kafka-console-producer's"
             + " parse.headers=true.")
 public final class RequestSign implements Callable<Integer> {
+  /** The fields of {@code --json}. */
+  private record Result(String topic, String key, Map<String, String> headers, String value) {}
+
   private static final int MAX_BYTES = 1 << 20;
 
   private final Map<String, String> environment;
@@ -87,27 +91,16 @@ public final class RequestSign implements Callable<Integer> {
     byte[] value = headersOnly ? given : oneLine(given);
     String date = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
     String signature = RecordSignature.sign(key.secret(), topic, key.id(), date, value);
+    Map<String, String> fields = new LinkedHashMap<>();
+    fields.put(RecordSignature.ACCESS_KEY_ID, key.id());
+    fields.put(RecordSignature.DATE, date);
+    fields.put(RecordSignature.SIGNATURE, signature);
     String headers =
-        "%s:%s,%s:%s,%s:%s"
-            .formatted(
-                RecordSignature.ACCESS_KEY_ID,
-                key.id(),
-                RecordSignature.DATE,
-                date,
-                RecordSignature.SIGNATURE,
-                signature);
+        fields.entrySet().stream()
+            .map(field -> field.getKey() + ":" + field.getValue())
+            .collect(Collectors.joining(","));
     String text = new String(value, StandardCharsets.UTF_8);
-    ObjectNode result =
-        StrictJson.mapper()
-            .createObjectNode()
-            .put("topic", topic)
-            .put("key", request.requestToken());
-    result
-        .putObject("headers")
-        .put(RecordSignature.ACCESS_KEY_ID, key.id())
-        .put(RecordSignature.DATE, date)
-        .put(RecordSignature.SIGNATURE, signature);
-    printout.result(result.put("value", text));
+    printout.result(new Result(topic, request.requestToken(), fields, text));
     if (!printout.asJson()) {
       String line =
           withKey ? headers + "\t" + request.requestToken() + "\t" + text : headers + "\t" + text;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.argument.ObjectArgument;
-import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.argument.TransferOption;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.JobWatcher;
@@ -92,7 +92,7 @@ public final class ImageExport extends ClientCommand {
       throw new CommandFailure(
           ExitCode.USAGE, "--json: not with --output -, which writes the disk to standard output");
     }
-    JsonNode found = image.find(client, ObjectFinder.Kind.IMAGE);
+    JsonNode found = ReadableImage.json(image.image(client));
     noteVersion(found);
     DiskDownload.Route route = route(client, found, isStream ? 1 : connections.count);
     List<DiskDownload> downloads = chooseDisks(route, found.path("imageId").asText(), kind);

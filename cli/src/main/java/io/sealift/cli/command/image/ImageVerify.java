@@ -1,9 +1,10 @@
 package io.sealift.cli.command.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.ImageApi;
+import io.sealift.api.OperationJson;
 import io.sealift.cli.argument.ObjectArgument;
-import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
 import io.sealift.cli.terminal.Printout;
@@ -11,9 +12,7 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,28 +32,20 @@ public final class ImageVerify extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    JsonNode found = image.find(client, ObjectFinder.Kind.IMAGE);
+    JsonNode found = ReadableImage.json(image.image(client));
     String imageId = found.path("imageId").asText();
     noteVersion(found);
     if (found.path("status").asText().equals("UNREACHABLE")) {
       note(found.path("statusReason").asText());
     }
-    JsonNode operation =
-        Operations.ended(
-            this,
-            client,
-            client.post(
-                "/v1/images/%s/verify".formatted(imageId), StrictJson.mapper().createObjectNode()),
-            printout);
+    OperationJson operation =
+        Operations.ended(this, client, client.call(ImageApi.VERIFY_IMAGE.of(imageId)), printout);
     boolean verified = Operations.succeeded(operation);
-    ObjectNode result =
-        StrictJson.mapper().createObjectNode().put("imageId", imageId).put("verified", verified);
-    for (String field : List.of("result", "failure")) {
-      if (operation.hasNonNull(field)) {
-        result.set(field, operation.get(field));
-      }
-    }
-    printout.result(result);
+    printout.result(
+        Map.of("imageId", imageId),
+        Map.of("verified", verified),
+        Map.of("result", operation.result()),
+        Map.of("failure", operation.failure()));
     if (!verified) {
       throw Operations.failure(operation);
     }

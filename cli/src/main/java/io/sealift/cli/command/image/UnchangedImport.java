@@ -5,9 +5,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.StartedCopy;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.protocol.CopyRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
@@ -42,7 +44,9 @@ record UnchangedImport(
               .retain("region", "imageId")
               .put("requestToken", "cli-" + UUID.randomUUID());
       copy.putArray("targets").add(request.deepCopy().retain("region", "encrypt", "keyId"));
-      StartedCopy started = StartedCopy.joining(client, copy, image.path("family").asText());
+      StartedCopy started =
+          StartedCopy.joining(
+              client, ApiJson.decode(copy, CopyRequest.class), image.path("family").asText());
       ExitCode end = JobWatcher.exitCode(follower.follow(started));
       if (end != ExitCode.DONE) {
         throw new CommandFailure(
@@ -50,7 +54,7 @@ record UnchangedImport(
             "%s has this content, but could not be copied from region %s"
                 .formatted(ImageNames.version(image), image.path("region").asText()));
       }
-      result.set("imageId", started.accepted().at("/targets/0/imageId"));
+      result.put("imageId", started.targets().get(0).imageId().orElseThrow().value());
       if (!started.changesNothing()) {
         notes.accept(
             "copied %s from region %s"

@@ -1,7 +1,12 @@
 package io.sealift.cli.command.job;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.ApiRoute;
+import io.sealift.api.JobApi;
+import io.sealift.api.JobApi.JobControl;
+import io.sealift.api.JobJson;
+import io.sealift.api.JobState;
+import io.sealift.api.TargetJson;
+import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.Printout;
@@ -9,9 +14,10 @@ import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
+import io.sealift.copy.RegionId;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,7 +28,7 @@ import picocli.CommandLine.Option;
  */
 @Command
 public final class JobAction extends ClientCommand {
-  private final String action;
+  private final ApiRoute<JobControl, JobJson> route;
 
   @Mixin private JobArgument job = new JobArgument();
 
@@ -32,40 +38,31 @@ public final class JobAction extends ClientCommand {
       description = "Only the target in this region; all targets by default.")
   private @Nullable String region;
 
-  /** Creates a command for an action, as the API names it. */
-  public JobAction(Map<String, String> environment, String action) {
+  public JobAction(Map<String, String> environment, ApiRoute<JobControl, JobJson> route) {
     super(environment);
-    this.action = action;
+    this.route = route;
   }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    ObjectNode body = StrictJson.mapper().createObjectNode();
-    if (region != null) {
-      body.put("region", region);
-    }
-    JsonNode before = job.find(client);
-    String id = before.path("jobId").asText();
-    // Each of the four actions can be repeated without further effect.
-    JsonNode changed = client.postRepeatable("/v1/jobs/%s/%s".formatted(id, action), body);
+    JobJson before = job.find(client);
+    Optional<RegionId> target =
+        region == null ? Optional.empty() : Optional.of(Regions.id("--region", region));
+    JobJson changed = client.call(route.of(before.jobId()), new JobControl(target));
     printout.result(changed);
-    String now = changed.path("jobId").asText(id);
-    if (!now.equals(id)) {
-      printout.line("The rule copies it in a new job: " + now);
-    } else if (action.equals("retry") && changed.path("state").asText().equals("CANCELLED")) {
+    if (!changed.jobId().equals(before.jobId())) {
+      printout.line("The rule copies it in a new job: " + changed.jobId());
+    } else if (route.equals(JobApi.RETRY_JOB) && changed.state().is(JobState.CANCELLED)) {
       printout.line("The rule copies it in a new job as soon as it can; see: sealift image list");
       return ExitCode.DONE;
-    } else if (action.equals("cancel") && JobWatcher.hasEnded(before)) {
+    } else if (route.equals(JobApi.CANCEL_JOB) && JobWatcher.hasEnded(before)) {
       printout.line("This job had already ended. For running ones, see: sealift job list");
     }
-    for (JsonNode target : changed.path("targets")) {
-      printout.line(
-          "%s: %s"
-              .formatted(
-                  target.path("region").asText(), Wording.constant(target.path("state").asText())));
+    for (TargetJson each : changed.targets()) {
+      printout.line(each.region() + ": " + Wording.constant(each.state()));
     }
-    if (action.equals("pause")) {
+    if (route.equals(JobApi.PAUSE_JOB)) {
       printout.line(
           "Unfinished segments are sent again after a resume. The progress includes them, so it"
               + " stands still at first.");

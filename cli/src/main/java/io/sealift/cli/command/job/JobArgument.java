@@ -1,6 +1,6 @@
 package io.sealift.cli.command.job;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.JobJson;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
@@ -16,12 +16,12 @@ final class JobArgument {
       description = "The job's id, or the beginning of it.")
   private String given = "";
 
-  /** Finds the job. */
-  JsonNode find(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    return new ObjectFinder(client).find(ObjectFinder.Kind.JOB, given, Optional.empty());
+  JobJson find(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+    return new ObjectFinder(client)
+        .find(ObjectFinder.Kind.JOB, given, Optional.empty())
+        .as(JobJson.class);
   }
 
-  /** Finds the job's id. */
   String id(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     return new ObjectFinder(client).id(ObjectFinder.Kind.JOB, given, Optional.empty());
   }

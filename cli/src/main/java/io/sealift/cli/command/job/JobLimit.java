@@ -1,15 +1,15 @@
 package io.sealift.cli.command.job;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.JobApi;
 import io.sealift.cli.argument.Priority;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,15 +45,10 @@ public final class JobLimit extends ClientCommand {
     if (maxRate == null && priority == null) {
       throw new CommandFailure(ExitCode.USAGE, "give --max-rate, --priority or both");
     }
-    ObjectNode body = StrictJson.mapper().createObjectNode();
-    if (maxRate != null) {
-      body.put("maxBytesPerSecond", maxRate);
-    }
-    if (priority != null) {
-      body.put("priority", priority);
-    }
     String jobId = job.id(client);
-    printout.result(client.postRepeatable("/v1/jobs/%s/limit".formatted(jobId), body));
+    JobApi.JobLimit limit =
+        new JobApi.JobLimit(Optional.ofNullable(maxRate), Optional.ofNullable(priority));
+    printout.result(client.call(JobApi.LIMIT_JOB.of(jobId), limit));
     printout.line("changed " + jobId);
     return ExitCode.DONE;
   }

@@ -1,7 +1,6 @@
 package io.sealift.cli.command.job;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.JobJson;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Details;
 import io.sealift.cli.terminal.Printout;
@@ -27,18 +26,9 @@ public final class JobShow extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    JsonNode found = job.find(client);
+    JobJson found = job.find(client);
     printout.result(found);
-    if (found.has("paused")) {
-      ((ObjectNode) found).put("state", "PAUSED").remove("paused");
-    }
-    for (JsonNode target : found.path("targets")) {
-      if (target.path("state").asText().equals("CREATING")) {
-        // It counts only finished segments, and would contradict the progress.
-        ((ObjectNode) target).remove("bytesTransferred");
-      }
-    }
-    new Details(Instant.now()).of(found).forEach(printout::line);
+    Details.of(found).lines(Instant.now()).forEach(printout::line);
     return ExitCode.DONE;
   }
 }

@@ -1,6 +1,5 @@
 package io.sealift.cli.command.job;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.JobJson;
 import io.sealift.cli.command.FollowingCommand;
 import io.sealift.cli.terminal.Printout;
@@ -26,9 +25,9 @@ public final class JobWatch extends FollowingCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    String jobId = job.find(client).path("jobId").asText();
-    JsonNode ended = ApiJson.tree(follow(client, jobId));
+    String jobId = job.find(client).jobId().value();
+    JobJson ended = follow(client, jobId);
     printout.result(ended);
-    return printEnd(ApiJson.decode(ended, JobJson.class), jobId, printout);
+    return printEnd(ended, jobId, printout);
   }
 }

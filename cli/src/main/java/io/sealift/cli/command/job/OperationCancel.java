@@ -1,13 +1,12 @@
 package io.sealift.cli.command.job;
 
+import io.sealift.api.JobApi;
 import io.sealift.cli.argument.ObjectFinder;
-import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -31,8 +30,7 @@ public final class OperationCancel extends ClientCommand {
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     String id = new ObjectFinder(client).id(ObjectFinder.Kind.OPERATION, given, Optional.empty());
-    String path = "/v1/operations/%s/cancel".formatted(PathSteps.require("operation", id));
-    printout.result(client.postRepeatable(path, StrictJson.mapper().createObjectNode()));
+    printout.result(client.call(JobApi.CANCEL_OPERATION.of(id)));
     printout.line("cancelled " + id);
     return ExitCode.DONE;
   }

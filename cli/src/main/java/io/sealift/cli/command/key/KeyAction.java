@@ -1,6 +1,9 @@
 package io.sealift.cli.command.key;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.ApiRoute;
+import io.sealift.api.KeyApi;
+import io.sealift.api.KeyApi.KeyDeletion;
+import io.sealift.api.OperationAccepted;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
@@ -9,7 +12,6 @@ import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -18,38 +20,31 @@ import picocli.CommandLine.Mixin;
 /** A change of a customer key's state. */
 @Command
 public final class KeyAction extends ClientCommand {
-  private static final String DAYS = "--days";
+  /** The fields of {@code --json}. */
+  private record Result(String keyId, String action, String result) {}
 
-  private final String action;
+  private final ApiRoute<?, OperationAccepted> route;
 
   @Mixin private ObjectArgument key = new ObjectArgument();
 
-  /** Creates a command for an action, as the API names it. */
-  public KeyAction(Map<String, String> environment, String action) {
+  public KeyAction(Map<String, String> environment, ApiRoute<?, OperationAccepted> route) {
     super(environment);
-    this.action = action;
+    this.route = route;
   }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    ObjectNode body = StrictJson.mapper().createObjectNode();
-    boolean deletes = spec().optionsMap().containsKey(DAYS);
-    if (deletes) {
-      body.put("days", spec().findOption(DAYS).<Integer>getValue());
-    }
     String keyId = key.id(client, ObjectFinder.Kind.KEY);
-    String path = "/v1/keys/%s/%s".formatted(keyId, action);
-    String result =
-        Operations.await(this, client, client.postRepeatable(path, body), printout)
-            .path("result")
-            .asText();
-    printout.result(
-        StrictJson.mapper()
-            .createObjectNode()
-            .put("keyId", keyId)
-            .put("action", action)
-            .put("result", result));
+    boolean deletes = route.equals(KeyApi.SCHEDULE_KEY_DELETION);
+    OperationAccepted accepted =
+        deletes
+            ? client.call(
+                KeyApi.SCHEDULE_KEY_DELETION.of(keyId),
+                new KeyDeletion(spec().findOption("--days").<Integer>getValue()))
+            : client.call(route.of(keyId));
+    String result = Operations.await(this, client, accepted, printout).result().orElse("");
+    printout.result(new Result(keyId, spec().name(), result));
     printout.line(result);
     if (deletes) {
       note(

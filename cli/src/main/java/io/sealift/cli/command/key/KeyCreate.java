@@ -1,7 +1,10 @@
 package io.sealift.cli.command.key;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.KeyApi;
+import io.sealift.api.KeyApi.NewKey;
+import io.sealift.api.KeyJson;
+import io.sealift.api.ListFilter;
+import io.sealift.api.OperationAccepted;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
@@ -9,7 +12,8 @@ import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
+import io.sealift.copy.KeyId;
+import io.sealift.protocol.KeyState;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +25,9 @@ import picocli.CommandLine.Parameters;
 /** {@code key create}: a customer key in a region's key service. */
 @Command(name = "create", description = "Create a key of your own in a region.")
 public final class KeyCreate extends ClientCommand {
+  /** The fields of {@code --json}. */
+  private record Result(KeyId keyId, String name, String region, boolean created) {}
+
   @Parameters(
       arity = "0..1",
       paramLabel = "NAME",
@@ -50,50 +57,33 @@ public final class KeyCreate extends ClientCommand {
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     String chosen = Regions.choose(client, Optional.ofNullable(region));
-    ObjectNode body = StrictJson.mapper().createObjectNode().put("region", chosen);
-    if (!description.isEmpty()) {
-      body.put("description", description);
-    }
-    Optional<String> known = known(client, chosen);
-    String keyId =
-        known.isPresent()
-            ? known.get()
-            : create(client, name == null ? body : body.put("name", name), printout);
+    Optional<KeyId> known = known(client, chosen);
+    KeyId keyId = known.isPresent() ? known.get() : create(client, chosen, printout);
     known.ifPresent(id -> note("region %s has your key %s already".formatted(chosen, name)));
     printout.result(
-        StrictJson.mapper()
-            .createObjectNode()
-            .put("keyId", keyId)
-            .put("name", name == null ? keyId : name)
-            .put("region", chosen)
-            .put("created", known.isEmpty()));
-    printout.line(keyId);
+        new Result(keyId, name == null ? keyId.value() : name, chosen, known.isEmpty()));
+    printout.line(keyId.value());
     return ExitCode.DONE;
   }
 
-  /** The user's key of this name. One that cannot be used is not what the user asks for. */
-  private Optional<String> known(ApiClient client, String chosen)
+  /** The user's key of this name. A disabled key does not count, because it cannot be used. */
+  private Optional<KeyId> known(ApiClient client, String chosen)
       throws IOException, InterruptedException {
-    return name == null
-        ? Optional.empty()
-        : client
-            .get("/v1/keys", Map.of("region", chosen))
-            .path("keys")
-            .valueStream()
-            .filter(
-                key ->
-                    key.path("state").asText().equals("ENABLED")
-                        && key.path("aliases")
-                            .valueStream()
-                            .anyMatch(alias -> alias.asText().equals("alias/" + name)))
-            .map(key -> key.path("keyId").asText())
-            .findFirst();
+    if (name == null) {
+      return Optional.empty();
+    }
+    return client.call(KeyApi.LIST_KEYS, ListFilter.NONE.region(chosen)).keys().stream()
+        .filter(key -> key.state().is(KeyState.ENABLED) && key.aliases().contains("alias/" + name))
+        .map(KeyJson::keyId)
+        .findFirst();
   }
 
-  private String create(ApiClient client, ObjectNode body, Printout printout)
+  private KeyId create(ApiClient client, String chosen, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    JsonNode accepted = client.post("/v1/keys", body);
+    Optional<String> text = description.isEmpty() ? Optional.empty() : Optional.of(description);
+    NewKey key = new NewKey(chosen, Optional.ofNullable(name), text, Optional.empty());
+    OperationAccepted accepted = client.call(KeyApi.CREATE_KEY, key);
     Operations.await(this, client, accepted, printout);
-    return accepted.path("keyId").asText();
+    return accepted.keyId().orElseThrow();
   }
 }

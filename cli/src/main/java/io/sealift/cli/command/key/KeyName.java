@@ -1,13 +1,13 @@
 package io.sealift.cli.command.key;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.KeyApi;
+import io.sealift.api.KeyJson;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -38,13 +38,9 @@ public final class KeyName extends ClientCommand {
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     String keyId = new ObjectFinder(client).id(ObjectFinder.Kind.KEY, key, Optional.empty());
-    JsonNode named =
-        client.postRepeatable(
-            "/v1/keys/%s/name".formatted(keyId),
-            StrictJson.mapper().createObjectNode().put("name", name));
+    KeyJson named = client.call(KeyApi.NAME_KEY.of(keyId), new KeyApi.KeyName(name));
     printout.result(named);
-    printout.line(
-        "key %s is %s in region %s".formatted(keyId, name, named.path("region").asText()));
+    printout.line("key %s is %s in region %s".formatted(keyId, name, named.region()));
     return ExitCode.DONE;
   }
 }

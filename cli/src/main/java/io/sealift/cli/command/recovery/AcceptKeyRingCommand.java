@@ -1,6 +1,8 @@
 package io.sealift.cli.command.recovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.OperationAccepted;
+import io.sealift.api.RecoveryApi;
+import io.sealift.api.RecoveryApi.AcceptKeyRing;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
@@ -8,7 +10,6 @@ import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -40,10 +41,10 @@ public final class AcceptKeyRingCommand extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    JsonNode begun =
-        client.post(
-            "/v1/regions/%s/accept-key-ring".formatted(PathSteps.require("REGION", region)),
-            StrictJson.mapper().createObjectNode().put("dryRun", !yes));
+    OperationAccepted begun =
+        client.call(
+            RecoveryApi.ACCEPT_KEY_RING.of(PathSteps.require("REGION", region)),
+            new AcceptKeyRing(!yes));
     AcceptStoreCommand.print(Operations.ended(this, client, begun, printout), printout);
     if (!yes) {
       throw new CommandFailure(

@@ -1,6 +1,8 @@
 package io.sealift.cli.command.recovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.OperationAccepted;
+import io.sealift.api.OperationJson;
+import io.sealift.api.RecoveryApi;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
@@ -8,8 +10,8 @@ import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -34,10 +36,8 @@ public final class AcceptStoreCommand extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    JsonNode begun =
-        client.post(
-            "/v1/regions/%s/accept-store".formatted(PathSteps.require("REGION", region)),
-            StrictJson.mapper().createObjectNode());
+    OperationAccepted begun =
+        client.call(RecoveryApi.ACCEPT_STORE.of(PathSteps.require("REGION", region)));
     print(Operations.ended(this, client, begun, printout), printout);
     printout.line(
         "Start the region's agents again. Then: %s image repair NAME --region %s"
@@ -46,9 +46,9 @@ public final class AcceptStoreCommand extends ClientCommand {
   }
 
   /** Prints the losses that an operation lists, and its result. */
-  static void print(JsonNode operation, Printout printout) throws IOException {
-    operation.path("lines").forEach(line -> printout.line(line.asText()));
-    printout.line(operation.path("result").asText());
+  static void print(OperationJson operation, Printout printout) {
+    operation.lines().orElse(List.of()).forEach(printout::line);
+    printout.line(operation.result().orElse(""));
     printout.result(operation);
   }
 }

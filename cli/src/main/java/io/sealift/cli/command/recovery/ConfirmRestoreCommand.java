@@ -1,14 +1,21 @@
 package io.sealift.cli.command.recovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.OperationJson;
+import io.sealift.api.OperationState;
+import io.sealift.api.RecoveryApi;
+import io.sealift.api.RecoveryApi.Confirmation;
+import io.sealift.api.RestoreJson;
+import io.sealift.api.RestoreJson.HeldRule;
+import io.sealift.api.RestoreJson.RegionComparison;
+import io.sealift.api.RestoreJson.SuspendedAccessKey;
+import io.sealift.api.RestoreJson.SuspendedShare;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
+import io.sealift.copy.RegionId;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import java.io.IOException;
@@ -17,8 +24,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -57,26 +64,25 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    ObjectNode restore = compared(client);
-    if (!restore.has("restoredAt") && !restore.path("regions").isEmpty()) {
+    RestoreJson restore = compared(client);
+    if (restore.restoredAt().isEmpty() && !restore.regions().isEmpty()) {
       printout.line("The report of the last restore; sealift status shows the present state:");
     }
-    restore.path("regions").forEach(region -> print(region, printout));
-    for (JsonNode change : restore.path("keyChanges")) {
+    restore.regions().forEach(region -> print(region, printout));
+    for (OperationJson change : restore.keyChanges()) {
       printout.line(
           "%s: \"%s %s\" of account %s was unfinished; check the key, and repeat the change"
               .formatted(
-                  change.path("region").asText(),
-                  Wording.constant(change.path("kind").asText()),
-                  change.path("subject").asText(),
-                  change.path("account").asText()));
+                  change.region(),
+                  Wording.constant(change.kind()),
+                  change.subject().orElse(""),
+                  change.account()));
     }
-    ObjectNode body = StrictJson.mapper().createObjectNode();
-    except.forEach(body.putArray("except")::add);
-    if (restore.path("confirmed").asBoolean() && (yes || except.isEmpty())) {
+    Confirmation confirmation = new Confirmation(Optional.of(except));
+    if (restore.confirmed() && (yes || except.isEmpty())) {
       if (!except.isEmpty()) {
         // Refused if one of them works.
-        client.post("/v1/restore/confirm", body);
+        client.call(RecoveryApi.CONFIRM_RESTORE, confirmation);
       }
       printout.line("No restore waits for a confirmation.");
       printout.result(restore);
@@ -88,7 +94,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
       printout.table(List.of("SUSPENDED", "NAME", "ACCOUNT", "GIVES"), rights);
       printout.line("");
     }
-    printRules(restore.path("rules"), printout);
+    printRules(restore.rules(), printout);
     if (!yes) {
       printout.result(restore);
       throw new CommandFailure(
@@ -97,49 +103,51 @@ public final class ConfirmRestoreCommand extends ClientCommand {
               + " that was withdrawn after the backup");
     }
 
-    client.post("/v1/restore/confirm", body);
+    client.call(RecoveryApi.CONFIRM_RESTORE, confirmation);
     int withdrawn = Set.copyOf(except).size();
     printout.line(
         "The restore is confirmed. Rights that work again: %d. Withdrawn: %d."
             .formatted(rights.size() - withdrawn, withdrawn));
-    printout.result(restore.put("confirmed", true).setAll(body));
+    printout.result(restore, Map.of("confirmed", true), confirmation);
     return ExitCode.DONE;
   }
 
   /** Waits a while for running comparisons, so that their results are listed. */
-  private static ObjectNode compared(ApiClient client) throws IOException, InterruptedException {
+  private static RestoreJson compared(ApiClient client) throws IOException, InterruptedException {
     Retries retries = new Retries(Backoff.POLL, TIMEOUT);
     while (true) {
-      JsonNode restore = client.get("/v1/restore", Map.of());
+      RestoreJson restore = client.call(RecoveryApi.GET_RESTORE);
       boolean runs =
-          restore
-              .path("regions")
-              .valueStream()
-              .anyMatch(region -> region.at("/operation/state").asText().equals("RUNNING"));
+          restore.regions().stream()
+              .flatMap(region -> region.operation().stream())
+              .anyMatch(operation -> operation.state().is(OperationState.RUNNING));
       if (!runs || retries.isOver()) {
-        return (ObjectNode) restore;
+        return restore;
       }
       retries.pause();
     }
   }
 
-  private static void print(JsonNode region, Printout printout) {
-    String name = region.path("region").asText() + ": ";
-    JsonNode operation = region.path("operation");
-    operation.path("lines").forEach(line -> printout.line(name + line.asText()));
+  private static void print(RegionComparison region, Printout printout) {
+    String name = region.region() + ": ";
+    Optional<OperationJson> operation = region.operation();
+    operation
+        .flatMap(OperationJson::lines)
+        .orElse(List.of())
+        .forEach(line -> printout.line(name + line));
     String unfinished =
-        operation.isMissingNode()
+        operation.isEmpty()
             ? "not compared with its storage yet: start its agent, and confirm if the region is"
                 + " suspended"
             : "is being compared with its storage: run this command again later";
     printout.line(
         name
-            + (region.path("compared").asBoolean()
-                ? operation.path("result").asText("compared with its storage")
-                : operation.path("failure").asText(unfinished)));
+            + (region.compared()
+                ? operation.flatMap(OperationJson::result).orElse("compared with its storage")
+                : operation.flatMap(OperationJson::failure).orElse(unfinished)));
   }
 
-  private static void printRules(JsonNode rules, Printout printout) {
+  private static void printRules(List<HeldRule> rules, Printout printout) {
     printout.line(
         "If the journal was lost, so are recent pins, rollbacks and changes of rules: repeat them"
             + " first.");
@@ -149,69 +157,43 @@ public final class ConfirmRestoreCommand extends ClientCommand {
       printout.line("");
       printout.table(
           List.of("RULE OF", "LATEST", "WAITING", "KEEP", "WILL DELETE"),
-          rules
-              .valueStream()
-              .map(
-                  rule ->
-                      List.of(
-                          rule.path("owner").asText() + "/" + rule.path("name").asText(),
-                          rule.path("latest").asText("-"),
-                          numbers(rule.path("waiting")),
-                          rule.path("keep").asText("all"),
-                          numbers(rule.path("expiring"))))
-              .toList());
+          rules.stream().map(ConfirmRestoreCommand::row).toList());
     }
     printout.line("");
   }
 
-  private static String numbers(JsonNode versions) {
-    return versions.isEmpty()
-        ? "-"
-        : versions.valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
+  private static List<String> row(HeldRule rule) {
+    return List.of(
+        rule.owner() + "/" + rule.name(),
+        rule.latest().map(String::valueOf).orElse("-"),
+        numbers(rule.waiting()),
+        rule.keep().map(String::valueOf).orElse("all"),
+        numbers(rule.expiring()));
   }
 
-  private static String gives(JsonNode key) {
-    return (key.has("scope")
-            ? Wording.scope(key.get("scope"))
-            : "role " + Wording.constant(key.path("role").asText()))
-        + (key.has("expiresAt")
-            ? ", expiry: " + Wording.expiry(key.get("expiresAt"), Instant.now())
-            : "")
-        + (key.has("description") ? " (%s)".formatted(key.get("description").asText()) : "");
+  private static String numbers(List<Integer> versions) {
+    return versions.isEmpty() ? "-" : Wording.list(versions);
   }
 
-  private static List<List<String>> rights(JsonNode restore) {
+  private static String gives(SuspendedAccessKey key) {
+    return key.scope().map(Wording::scope).orElse("role " + Wording.constant(key.role()))
+        + key.expiresAt().map(at -> ", expiry: " + Wording.expiry(at, Instant.now())).orElse("")
+        + key.description().map(text -> " (" + text + ")").orElse("");
+  }
+
+  private static List<List<String>> rights(RestoreJson restore) {
     List<List<String>> rows = new ArrayList<>();
-    for (JsonNode key : restore.path("accessKeys")) {
-      rows.add(
-          List.of(
-              "access key",
-              key.path("accessKeyId").asText(),
-              key.path("accountId").asText(),
-              gives(key)));
+    for (SuspendedAccessKey key : restore.accessKeys()) {
+      rows.add(List.of("access key", key.accessKeyId(), key.accountId().value(), gives(key)));
     }
-    for (JsonNode share : restore.path("shares")) {
-      rows.add(
-          List.of(
-              "share",
-              share.path("share").asText(),
-              share.path("sharedWith").asText(),
-              "image %s of %s in %s"
-                  .formatted(
-                      share.path("name").asText(),
-                      share.path("owner").asText(),
-                      share.path("region").asText("all regions"))));
+    for (SuspendedShare share : restore.shares()) {
+      String where = share.region().map(RegionId::value).orElse("all regions");
+      String image = "image %s of %s in %s".formatted(share.name(), share.owner(), where);
+      rows.add(List.of("share", share.share(), share.sharedWith().value(), image));
     }
-    restore
-        .path("suspendedRegions")
-        .forEach(
-            region ->
-                rows.add(
-                    List.of(
-                        "region",
-                        "region:" + region.asText(),
-                        "-",
-                        "its site's access to the cluster")));
+    for (RegionId region : restore.suspendedRegions()) {
+      rows.add(List.of("region", "region:" + region, "-", "its site's access to the cluster"));
+    }
     return rows;
   }
 }

@@ -1,23 +1,25 @@
 package io.sealift.cli.command.recovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.ImageApi;
+import io.sealift.api.ImageApi.RepairAccepted;
+import io.sealift.api.ImageJson;
 import io.sealift.api.JobJson;
+import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.argument.ObjectArgument;
-import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.FollowingCommand;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.ImageId;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,6 +35,9 @@ import picocli.CommandLine.Option;
       "The image keeps its id, name, tags, shares and key."
     })
 public final class ImageRepair extends FollowingCommand {
+  /** The fields of {@code --json}. */
+  private record Result(ImageId imageId, List<JobJson> jobs, boolean repaired) {}
+
   @Mixin private ObjectArgument image = new ObjectArgument();
 
   @Option(
@@ -49,32 +54,28 @@ public final class ImageRepair extends FollowingCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    JsonNode found = broken(client, image.find(client, ObjectFinder.Kind.IMAGE));
-    String imageId = found.path("imageId").asText();
-    ObjectNode body = StrictJson.mapper().createObjectNode();
-    if (from != null) {
-      body.put("from", from);
-    }
-
-    ObjectNode result = StrictJson.mapper().createObjectNode().put("imageId", imageId);
-    ArrayNode jobs = result.putArray("jobs");
-    if (found.path("status").asText().equals("AVAILABLE")) {
+    ImageJson found = broken(image.image(client));
+    ImageId imageId = found.imageId();
+    if (found.status().is(ImageJson.Status.AVAILABLE)) {
       // The region's own repair may have been faster.
-      printout.result(result.put("repaired", false));
+      printout.result(new Result(imageId, List.of(), false));
       printout.line(
           "%s has no known damage, or is already repaired; image verify checks it"
               .formatted(imageId));
       return ExitCode.DONE;
     }
-    JsonNode accepted = client.post("/v1/images/%s/repair".formatted(imageId), body);
+    RepairAccepted accepted =
+        client.call(
+            ImageApi.REPAIR_IMAGE.of(imageId), new ImageApi.ImageRepair(Optional.ofNullable(from)));
+    List<JobJson> jobs = new ArrayList<>();
     ExitCode code = ExitCode.DONE;
-    for (JsonNode jobId : accepted.path("jobIds")) {
-      JsonNode ended = ApiJson.tree(follow(client, jobId.asText()));
+    for (CopyJobId jobId : accepted.jobIds()) {
+      JobJson ended = follow(client, jobId.value());
       jobs.add(ended);
-      ExitCode own = printEnd(ApiJson.decode(ended, JobJson.class), jobId.asText(), printout);
+      ExitCode own = printEnd(ended, jobId.value(), printout);
       code = own == ExitCode.DONE ? code : own;
     }
-    printout.result(result.put("repaired", code == ExitCode.DONE));
+    printout.result(new Result(imageId, jobs, code == ExitCode.DONE));
     if (code == ExitCode.DONE) {
       printout.line("OK: %s is repaired".formatted(imageId));
     }
@@ -82,24 +83,20 @@ public final class ImageRepair extends FollowingCommand {
   }
 
   /** A name without a region means the version's only broken image. */
-  private JsonNode broken(ApiClient client, JsonNode found)
-      throws IOException, InterruptedException, CommandFailure {
-    if (image.region().isPresent() || found.path("imageId").asText().startsWith(image.name())) {
-      return found;
+  private ImageJson broken(ImageFound found) throws CommandFailure {
+    if (image.region().isPresent()) {
+      return found.image();
     }
-    List<JsonNode> broken =
-        new ObjectFinder(client)
-            .copiesOf(found).stream()
-                .filter(copy -> Set.of("DAMAGED", "LOST").contains(copy.path("status").asText()))
-                .toList();
+    List<ImageJson> broken =
+        found.copies().stream()
+            .filter(copy -> copy.status().isAnyOf(ImageJson.Status.DAMAGED, ImageJson.Status.LOST))
+            .toList();
     if (broken.size() > 1) {
       throw new CommandFailure(
           ExitCode.USAGE,
           "--region: name one of: "
-              + broken.stream()
-                  .map(copy -> copy.path("region").asText())
-                  .collect(Collectors.joining(", ")));
+              + Wording.list(broken.stream().map(ImageJson::region).toList()));
     }
-    return broken.isEmpty() ? found : broken.get(0);
+    return broken.isEmpty() ? found.image() : broken.get(0);
   }
 }

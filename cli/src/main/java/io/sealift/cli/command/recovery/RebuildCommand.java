@@ -1,8 +1,11 @@
 package io.sealift.cli.command.recovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.Open;
+import io.sealift.api.OperationAccepted;
+import io.sealift.api.OperationJson;
+import io.sealift.api.OperationState;
+import io.sealift.api.RecoveryApi;
+import io.sealift.api.RecoveryApi.Rebuild;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
@@ -12,13 +15,15 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.RegionId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,6 +37,20 @@ import picocli.CommandLine.Option;
       "Administrators only."
     })
 public final class RebuildCommand extends ClientCommand {
+  /** One region in {@code --json}. */
+  private record Report(
+      RegionId region,
+      CopyJobId operationId,
+      Open<OperationState> state,
+      Optional<String> result,
+      Optional<String> failure,
+      Optional<List<String>> lines) {
+    static Report of(OperationJson op) {
+      return new Report(
+          op.region(), op.operationId(), op.state(), op.result(), op.failure(), op.lines());
+    }
+  }
+
   private static final int CONFLICT = 409;
 
   @Option(
@@ -51,13 +70,14 @@ public final class RebuildCommand extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    Map<String, JsonNode> begun = new LinkedHashMap<>();
+    Map<String, OperationAccepted> begun = new LinkedHashMap<>();
     Map<String, CommandFailure> failed = new LinkedHashMap<>();
     for (String region : wanted(client)) {
-      ObjectNode body = StrictJson.mapper().createObjectNode().put("dryRun", dryRun);
-      String path = "/v1/regions/%s/rebuild".formatted(PathSteps.require("REGION", region));
+      PathSteps.require("REGION", region);
       try {
-        begun.put(region, client.post(path, body));
+        begun.put(
+            region,
+            client.call(RecoveryApi.REBUILD_REGION.of(region), new Rebuild(Optional.of(dryRun))));
       } catch (RestFailure e) {
         // Other regions may have begun, and their reports must not be lost.
         if (!e.refused() || (begun.isEmpty() && e.status() != CONFLICT)) {
@@ -66,26 +86,26 @@ public final class RebuildCommand extends ClientCommand {
         failed.put(region, new CommandFailure(ExitCode.REFUSED, e.reason(), e));
       }
     }
-    ObjectNode result = StrictJson.mapper().createObjectNode();
-    ArrayNode reports = result.putArray("regions");
+    List<OperationJson> reports = new ArrayList<>();
     for (String region : waitingLast(client, begun)) {
-      JsonNode operation =
+      OperationJson operation =
           Operations.ended(this, client, Objects.requireNonNull(begun.get(region)), printout);
-      reports.add(report(region, operation, printout));
+      reports.add(operation);
+      print(operation, printout);
       if (!Operations.succeeded(operation)) {
         failed.put(region, Operations.failure(operation));
       }
     }
-    if (!dryRun) {
-      boolean waits = !client.get("/v1/restore", Map.of()).path("confirmed").asBoolean();
-      result.put("needsConfirmation", waits);
-      if (waits) {
-        printout.line(
-            "Replication rules release and delete nothing until you run: %s confirm-restore"
-                .formatted(spec().root().name()));
-      }
+    Optional<Boolean> waits =
+        dryRun ? Optional.empty() : Optional.of(!client.call(RecoveryApi.GET_RESTORE).confirmed());
+    if (waits.orElse(false)) {
+      printout.line(
+          "Replication rules release and delete nothing until you run: %s confirm-restore"
+              .formatted(spec().root().name()));
     }
-    printout.result(result);
+    printout.result(
+        Map.of("regions", reports.stream().map(Report::of).toList()),
+        Map.of("needsConfirmation", waits));
     if (!failed.isEmpty()) {
       throw together(failed);
     }
@@ -93,12 +113,12 @@ public final class RebuildCommand extends ClientCommand {
   }
 
   /** A region without an agent must not hide the reports of the others. */
-  private List<String> waitingLast(ApiClient client, Map<String, JsonNode> begun)
-      throws IOException, InterruptedException, CommandFailure {
+  private List<String> waitingLast(ApiClient client, Map<String, OperationAccepted> begun)
+      throws IOException, InterruptedException {
     List<String> first = new ArrayList<>();
     List<String> last = new ArrayList<>();
-    for (Map.Entry<String, JsonNode> each : begun.entrySet()) {
-      boolean waits = Operations.current(this, client, each.getValue()).has("waitingReason");
+    for (Map.Entry<String, OperationAccepted> each : begun.entrySet()) {
+      boolean waits = Operations.current(this, client, each.getValue()).waitingReason().isPresent();
       (waits ? last : first).add(each.getKey());
     }
     first.addAll(last);
@@ -123,19 +143,10 @@ public final class RebuildCommand extends ClientCommand {
     return Regions.all(client);
   }
 
-  private ObjectNode report(String region, JsonNode operation, Printout printout) {
-    ObjectNode report = StrictJson.mapper().createObjectNode().put("region", region);
-    for (String field : List.of("operationId", "state", "result", "failure", "lines")) {
-      if (operation.hasNonNull(field)) {
-        report.set(field, operation.get(field));
-      }
+  private void print(OperationJson operation, Printout printout) {
+    for (String line : operation.lines().orElse(List.of())) {
+      printout.line(operation.region() + (dryRun ? " (dry run): " : ": ") + line);
     }
-    operation
-        .path("lines")
-        .forEach(line -> printout.line(region + (dryRun ? " (dry run): " : ": ") + line.asText()));
-    if (operation.hasNonNull("result")) {
-      printout.line(region + ": " + operation.path("result").asText());
-    }
-    return report;
+    operation.result().ifPresent(result -> printout.line(operation.region() + ": " + result));
   }
 }

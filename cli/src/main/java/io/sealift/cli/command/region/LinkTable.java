@@ -1,8 +1,14 @@
 package io.sealift.cli.command.region;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.LinkJson;
+import io.sealift.api.Open;
+import io.sealift.api.RegionApi.LinksJson;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.client.ApiJson;
 import io.sealift.client.report.Amounts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -22,16 +28,14 @@ public final class LinkTable {
    * One row for each link. If there are many, the unused links of a source share a row for each
    * state.
    */
-  public static void print(JsonNode links, Printout printout) {
-    Map<List<String>, List<JsonNode>> groups = new LinkedHashMap<>();
-    for (JsonNode link : links) {
+  public static void print(List<LinkJson> links, Printout printout) {
+    Map<List<Object>, List<LinkJson>> groups = new LinkedHashMap<>();
+    for (LinkJson link : links) {
+      boolean shares =
+          link.problem().isPresent() || (links.size() > FEW && link.bytesPerSecond().isEmpty());
       groups
           .computeIfAbsent(
-              List.of(
-                  link.path("source").asText(),
-                  link.has("problem") || (links.size() > FEW && !link.has("bytesPerSecond"))
-                      ? state(link)
-                      : link.path("target").asText()),
+              List.of(link.source(), shares ? state(link) : link.target()),
               key -> new ArrayList<>())
           .add(link);
     }
@@ -43,34 +47,37 @@ public final class LinkTable {
     }
   }
 
-  private static List<String> row(List<JsonNode> group) {
-    JsonNode link =
-        Collections.max(
-            group, Comparator.comparingLong(each -> each.path("roundTripMicros").asLong()));
+  private static List<String> row(List<LinkJson> group) {
+    LinkJson link =
+        Collections.max(group, Comparator.comparingLong(each -> each.roundTripMicros().orElse(0L)));
+    String roundTrip = group.size() > 1 ? "up to %.1f ms" : "%.1f ms";
     return List.of(
-        link.path("source").asText(),
+        link.source().value(),
         group.size() > 3
             ? group.size() + " regions"
-            : group.stream()
-                .map(each -> each.path("target").asText())
-                .collect(Collectors.joining(",")),
-        link.has("roundTripMicros")
-            ? String.format(
-                Locale.ROOT,
-                group.size() > 1 ? "up to %.1f ms" : "%.1f ms",
-                link.get("roundTripMicros").asLong() / 1000.0)
-            : "-",
-        link.has("bytesPerSecond")
-            ? Amounts.bytes(link.get("bytesPerSecond").asLong()) + "/s"
-            : "-",
+            : group.stream().map(each -> each.target().value()).collect(Collectors.joining(",")),
+        link.roundTripMicros()
+            .map(micros -> String.format(Locale.ROOT, roundTrip, micros / 1000.0))
+            .orElse("-"),
+        link.bytesPerSecond().map(Amounts::perSecond).orElse("-"),
         state(link));
   }
 
-  private static String state(JsonNode link) {
-    if (link.has("problem")) {
+  private static String state(LinkJson link) {
+    if (link.problem().isPresent()) {
       return "closed: %s (%s)"
-          .formatted(link.path("address").asText(), link.get("problem").asText());
+          .formatted(link.address().map(Open::text).orElse(""), link.problem().get());
     }
-    return link.has("roundTripMicros") ? "open" : "not probed yet";
+    return link.roundTripMicros().isPresent() ? "open" : "not probed yet";
+  }
+
+  // Until the last caller takes records.
+  public static void print(JsonNode links, Printout printout) {
+    try {
+      print(
+          ApiJson.decode(ApiJson.tree(Map.of("links", links)), LinksJson.class).links(), printout);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -1,6 +1,10 @@
 package io.sealift.cli.command.region;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.RegionApi;
+import io.sealift.api.RegionApi.AddedRegion;
+import io.sealift.api.RegionApi.NewRegion;
+import io.sealift.api.SiteApi;
+import io.sealift.api.SiteApi.JoinTokenJson;
 import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
@@ -10,7 +14,6 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Principals;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -39,16 +42,14 @@ public final class RegionAdd extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     RegionId id = RegionOption.parse("REGION", region);
     boolean exists = Regions.all(client).contains(id.value());
-    JsonNode added =
-        client.postRepeatable(
-            "/v1/regions", StrictJson.mapper().createObjectNode().put("region", region));
+    AddedRegion added = client.call(RegionApi.ADD_REGION, new NewRegion(id));
     String done = exists ? "Region %s exists.".formatted(id) : "Added region %s.".formatted(id);
-    if (!client.get("/v1/certificates", Map.of()).path("hasAuthority").asBoolean()) {
+    if (!client.call(SiteApi.LIST_CERTIFICATES).hasAuthority()) {
       printout.result(added);
       printout.line(
           "%s This cluster signs no certificates, so there is no join token. With 'sealift up', restart it with all regions in --regions. Otherwise, start an agent with agent.region = %s, as the Kafka user %s (docs/sites.md)."
-              .formatted(done, id, added.path("principal").asText()));
-      String user = added.path("principal").asText();
+              .formatted(done, id, added.principal()));
+      String user = added.principal();
       if (!user.equals(Principals.agent(id))) {
         note(
             "If Kafka has access rules, first run 'sealift init kafka' with --regions %s --user %s. That also ends the access of the region's earlier users."
@@ -56,12 +57,10 @@ public final class RegionAdd extends ClientCommand {
       }
       return ExitCode.DONE;
     }
-    JsonNode token =
-        client.postRepeatable(
-            "/v1/regions/%s/join-tokens".formatted(id), StrictJson.mapper().createObjectNode());
+    JoinTokenJson token = client.call(SiteApi.CREATE_JOIN_TOKEN.of(id));
     note(done + " Run this as root on its machine. It works once, within an hour:");
     printout.result(token);
-    printout.line(token.path("command").asText());
+    printout.line(token.command());
     return ExitCode.DONE;
   }
 }

@@ -1,16 +1,20 @@
 package io.sealift.cli.command.region;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.RegionApi;
+import io.sealift.api.RegionApi.RegionRemovalJson;
+import io.sealift.api.RegionApi.RemovalQuery;
+import io.sealift.api.RegionApi.RemovedRegion;
 import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.copy.RegionId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -44,40 +48,39 @@ public final class RegionRemove extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    String path = "/v1/regions/" + RegionOption.parse("REGION", region);
-    ObjectNode losses = (ObjectNode) client.get(path + "/removal", Map.of());
+    RegionId id = RegionOption.parse("REGION", region);
+    RegionRemovalJson losses = client.call(RegionApi.GET_REGION_REMOVAL.of(id));
     print(losses, printout);
     if (dryRun) {
-      if (!losses.path("hubOf").isEmpty()) {
+      if (!losses.hubOf().isEmpty()) {
         printout.line("A hub cannot be removed while regions fetch from it.");
-      } else if (!force
-          && (!losses.path("onlyCopies").isEmpty() || losses.path("holds").asLong() > 0)) {
+      } else if (!force && (!losses.onlyCopies().isEmpty() || losses.holds() > 0)) {
         printout.line("The removal needs --force.");
       }
       printout.result(losses);
       return ExitCode.DONE;
     }
-    JsonNode removed = client.delete(path, Map.of("force", Boolean.toString(force)));
-    printout.result(losses.setAll((ObjectNode) removed));
+    RemovedRegion removed =
+        client.call(RegionApi.REMOVE_REGION.of(id), new RemovalQuery(Optional.of(force)));
+    printout.result(losses, removed);
     printout.line(
         "Removed region %s. Stop its agents, and make a backup of the server.".formatted(region));
-    if (removed.has("remaining")) {
-      note("warning: the site can use Kafka until you run: " + removed.get("remaining").asText());
+    if (removed.remaining().isPresent()) {
+      note("warning: the site can use Kafka until you run: " + removed.remaining().get());
     }
     return ExitCode.DONE;
   }
 
-  private void print(JsonNode losses, Printout printout) {
+  private void print(RegionRemovalJson losses, Printout printout) {
     printout.table(
         List.of("REGION", "IMAGES", "KEYS", "LINKED DISKS", "RUNNING COPIES"),
         List.of(
-            Stream.of("region", "images", "keys", "holds", "jobs")
-                .map(field -> losses.path(field).asText())
+            Stream.of(
+                    losses.region(), losses.images(), losses.keys(), losses.holds(), losses.jobs())
+                .map(Object::toString)
                 .toList()));
-    losses.path("onlyCopies").forEach(image -> printout.line("only copy: " + image.asText()));
-    losses
-        .path("rules")
-        .forEach(name -> printout.line("named in the replication rule of " + name.asText()));
-    losses.path("hubOf").forEach(other -> printout.line("hub of " + other.asText()));
+    losses.onlyCopies().forEach(image -> printout.line("only copy: " + image));
+    losses.rules().forEach(name -> printout.line("named in the replication rule of " + name));
+    losses.hubOf().forEach(other -> printout.line("hub of " + other));
   }
 }

@@ -1,7 +1,12 @@
 package io.sealift.cli.command.region;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.BandwidthCalendar;
+import io.sealift.api.BandwidthCalendar.RateWindow;
+import io.sealift.api.RegionApi;
+import io.sealift.api.RegionApi.RegionsChange;
+import io.sealift.api.RegionChange;
+import io.sealift.api.RegionJson;
+import io.sealift.api.ScrubJson;
 import io.sealift.api.WeeklyHours;
 import io.sealift.cli.argument.ByteCount;
 import io.sealift.cli.argument.Regions;
@@ -9,13 +14,16 @@ import io.sealift.cli.argument.TimeArgument;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
+import io.sealift.copy.RegionId;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -105,66 +113,57 @@ public final class RegionSet extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    ObjectNode body = StrictJson.mapper().createObjectNode();
-    regions.forEach(body.putArray("regions")::add);
-    body.set("change", change());
-    boolean onlyShows = body.path("change").isEmpty();
+    RegionChange change = change();
+    boolean onlyShows = ApiJson.tree(change).isEmpty();
     if (onlyShows) {
       for (String region : regions) {
         Regions.requireKnown(client, region);
       }
     } else {
-      client.postRepeatable("/v1/region-settings", body);
+      client.call(RegionApi.CHANGE_REGIONS, new RegionsChange(regions, change));
     }
-    ObjectNode result = StrictJson.mapper().createObjectNode();
-    for (JsonNode changed : client.get("/v1/regions", Map.of()).path("regions")) {
-      if (regions.contains(changed.path("region").asText())) {
-        result.withArray("regions").add(changed);
-        print(changed, onlyShows, printout);
-      }
-    }
+    List<RegionJson> changed =
+        client.call(RegionApi.LIST_REGIONS).regions().stream()
+            .filter(each -> regions.contains(each.region().value()))
+            .toList();
+    changed.forEach(region -> print(region, onlyShows, printout));
     if (via != null && !via.equals(NONE)) {
       note(
           "Replication rules that name these regions must also name %s, or their releases wait."
               .formatted(via));
     }
-    printout.result(result);
+    printout.result(Map.of("regions", changed));
     return ExitCode.DONE;
   }
 
-  private ObjectNode change() throws CommandFailure {
-    ObjectNode change = StrictJson.mapper().createObjectNode();
-    change
-        .put("via", via)
-        .put("zone", zone)
-        .put("scrubEverySeconds", everySeconds)
-        .put("scrubBytesPerSecond", bytesPerSecond)
-        .removeNulls();
-    if (NONE.equals(maxRate)) {
-      change.put("unlimited", true);
-    } else if (maxRate != null) {
-      change.put("maxBytesPerSecond", rate("--max-rate", maxRate));
-    }
-    if (windows.equals(List.of(NONE))) {
-      change.putArray("windows");
-    } else {
+  private RegionChange change() throws CommandFailure {
+    boolean unlimited = NONE.equals(maxRate);
+    Optional<Long> rate =
+        maxRate == null || unlimited ? Optional.empty() : Optional.of(rate("--max-rate", maxRate));
+    List<RateWindow> parsed = new ArrayList<>();
+    if (!windows.equals(List.of(NONE))) {
       for (String window : windows) {
-        addWindow(change.withArray("windows").addObject(), window);
+        parsed.add(window(window));
       }
     }
-    return change;
+    return new RegionChange(
+        Optional.ofNullable(via),
+        rate,
+        unlimited ? Optional.of(true) : Optional.empty(),
+        windows.isEmpty() ? Optional.empty() : Optional.of(parsed),
+        Optional.ofNullable(zone),
+        Optional.ofNullable(everySeconds),
+        Optional.ofNullable(bytesPerSecond));
   }
 
-  private static void addWindow(ObjectNode window, String text) throws CommandFailure {
+  private static RateWindow window(String text) throws CommandFailure {
     String[] parts = text.split("=", 2);
     if (parts.length < 2) {
       throw new CommandFailure(
           ExitCode.USAGE, "--during: must be HOURS=RATE, as 'mon-fri 08:00-18:00=2MiB'");
     }
     try {
-      window
-          .put("hours", WeeklyHours.parse(parts[0]).text())
-          .put("bytesPerSecond", rate("--during", parts[1].strip()));
+      return new RateWindow(WeeklyHours.parse(parts[0]), rate("--during", parts[1].strip()));
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(
           ExitCode.USAGE, "--during: '%s' %s".formatted(parts[0], e.getMessage()), e);
@@ -180,53 +179,44 @@ public final class RegionSet extends ClientCommand {
     }
   }
 
-  private void print(JsonNode region, boolean all, Printout printout) {
-    String name = region.path("region").asText();
+  private void print(RegionJson region, boolean all, Printout printout) {
+    RegionId name = region.region();
     if (all || via != null) {
       printout.line(
-          "%s fetches %s"
-              .formatted(
-                  name,
-                  region.has("via") ? "from its hub " + region.get("via").asText() : "directly"));
+          name + " fetches " + region.via().map(hub -> "from its hub " + hub).orElse("directly"));
     }
     if (all || maxRate != null || zone != null || !windows.isEmpty()) {
-      JsonNode calendar = region.path("calendar");
+      BandwidthCalendar calendar = region.calendar();
       printout.line(
-          "bandwidth of region %s now: %s"
-              .formatted(name, limit(region.path("limitBytesPerSecond"))));
-      calendar
-          .path("windows")
-          .forEach(
-              window ->
-                  printout.line(
-                      "  %s %s: %s"
-                          .formatted(
-                              window.path("hours").asText(),
-                              calendar.path("zone").asText(),
-                              limit(window.path("bytesPerSecond")))));
-      if (!calendar.path("windows").isEmpty()) {
-        printout.line("  at other times: " + limit(calendar.path("maxBytesPerSecond")));
+          "bandwidth of region %s now: %s".formatted(name, limit(region.limitBytesPerSecond())));
+      for (RateWindow window : calendar.windows()) {
+        printout.line(
+            "  %s %s: %s"
+                .formatted(
+                    window.hours().text(),
+                    calendar.zone(),
+                    limit(Optional.of(window.bytesPerSecond()))));
+      }
+      if (!calendar.windows().isEmpty()) {
+        printout.line("  at other times: " + limit(calendar.maxBytesPerSecond()));
       }
     }
     if (all || everySeconds != null || bytesPerSecond != null) {
-      printout.line("scrub of region %s: %s".formatted(name, settings(region.path("scrub"))));
+      printout.line("scrub of region %s: %s".formatted(name, settings(region.scrub())));
     }
   }
 
   /** Returns a rate of a calendar in words. */
-  public static String limit(JsonNode rate) {
-    if (rate.isMissingNode()) {
-      return "no limit";
-    }
-    return rate.asLong() == 0 ? "no copies" : Amounts.bytes(rate.asLong()) + "/s";
+  public static String limit(Optional<Long> rate) {
+    return rate.map(bytes -> bytes == 0 ? "no copies" : Amounts.perSecond(bytes))
+        .orElse("no limit");
   }
 
-  private static String settings(JsonNode scrub) {
-    long every = scrub.path("everySeconds").asLong();
-    return every == 0
+  private static String settings(ScrubJson scrub) {
+    return scrub.everySeconds() == 0
         ? "off"
-        : "every %s, at %s/s"
+        : "every %s, at %s"
             .formatted(
-                Amounts.duration(every), Amounts.bytes(scrub.path("bytesPerSecond").asLong()));
+                Amounts.duration(scrub.everySeconds()), Amounts.perSecond(scrub.bytesPerSecond()));
   }
 }

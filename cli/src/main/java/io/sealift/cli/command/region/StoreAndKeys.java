@@ -1,50 +1,53 @@
 package io.sealift.cli.command.region;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.KeyRingCondition;
+import io.sealift.api.Open;
+import io.sealift.api.RegionJson;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
+import io.sealift.client.ApiJson;
 import io.sealift.client.report.Amounts;
 import io.sealift.copy.Counted;
 import io.sealift.protocol.StoreStatus;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Optional;
 
 /** Words for the store and the key protection of a region, as the REST API shows it. */
 public final class StoreAndKeys {
   private StoreAndKeys() {}
 
   /** Returns the kind and the health, as in {@code S3, ok}. */
-  public static String store(JsonNode region) {
-    return region.path("storeMissing").asBoolean()
+  public static String store(RegionJson region) {
+    return region.storeMissing()
         ? "missing"
-        : kindAndHealth(region.path("store"));
+        : region.store().map(store -> kindAndHealth(store.kind(), store.problem())).orElse("-");
   }
 
   /** Returns the kind and the health, as in {@code Vault, unavailable}. */
-  public static String keys(JsonNode region) {
-    String ring = region.path("keyRing").asText("IN_ORDER");
-    return ring.equals("IN_ORDER")
-        ? kindAndHealth(region.path("keyProtection"))
-        : Wording.constant(ring);
+  public static String keys(RegionJson region) {
+    return region.keyRing().is(KeyRingCondition.IN_ORDER)
+        ? region.keyProtection().map(keys -> kindAndHealth(keys.kind(), keys.problem())).orElse("-")
+        : Wording.constant(region.keyRing());
   }
 
-  private static String kindAndHealth(JsonNode part) {
-    String health = part.has("problem") ? ", unavailable" : ", ok";
-    return switch (part.path("kind").asText()) {
-      case "" -> "-";
-      case "S3" -> "S3" + health;
-      case "VAULT" -> "Vault" + health;
-      default -> Wording.constant(part.path("kind").asText()) + health;
-    };
+  private static String kindAndHealth(Open<?> kind, Optional<String> problem) {
+    String name =
+        switch (kind.text()) {
+          case "S3" -> "S3";
+          case "VAULT" -> "Vault";
+          default -> Wording.constant(kind);
+        };
+    return name + (problem.isPresent() ? ", unavailable" : ", ok");
   }
 
   /** Returns the free or total bytes of a store. Only a running agent knows them. */
-  public static String space(JsonNode region, String field) {
-    if (region.path("agents").asInt() == 0) {
+  public static String space(RegionJson region, long bytes) {
+    if (region.agents() == 0) {
       return "-";
     }
-    JsonNode bytes = region.path(field);
-    return bytes.asLong() == StoreStatus.UNLIMITED_BYTES
-        ? "no limit"
-        : Amounts.bytes(bytes.asLong());
+    return bytes == StoreStatus.UNLIMITED_BYTES ? "no limit" : Amounts.bytes(bytes);
   }
 
   /** Prints each problem with advice, and the images that Vault does not protect yet. */
@@ -88,6 +91,31 @@ public final class StoreAndKeys {
                   image.path("name").asText(),
                   image.path("imageId").asText(),
                   image.path("owner").asText()));
+    }
+  }
+
+  // Until the last caller takes records.
+  public static String store(JsonNode json) {
+    try {
+      return store(ApiJson.decode(json, RegionJson.class));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public static String keys(JsonNode json) {
+    try {
+      return keys(ApiJson.decode(json, RegionJson.class));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public static String space(JsonNode json, String field) {
+    try {
+      return space(ApiJson.decode(json, RegionJson.class), json.path(field).asLong());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 }

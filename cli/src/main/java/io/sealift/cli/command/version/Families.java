@@ -1,11 +1,14 @@
 package io.sealift.cli.command.version;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.FamilyJson;
+import io.sealift.api.ListFilter;
+import io.sealift.api.VersionApi;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 
 /** Reads the families of the REST API. */
@@ -14,26 +17,32 @@ public final class Families {
   private Families() {}
 
   /**
-   * The user's family of this name; a missing node if there is none.
+   * The user's family of this name.
    *
    * @param newest how many versions it shows, besides the latest
    */
-  public static JsonNode own(ApiClient client, String name, int newest)
+  public static Optional<FamilyJson> find(ApiClient client, String name, int newest)
       throws IOException, InterruptedException {
-    return client
-        .get("/v1/families", Map.of("name", name, "versions", Integer.toString(newest)))
-        .path("families")
-        .path(0);
+    ListFilter filter = ListFilter.NONE.name(name).versions(newest);
+    return client.call(VersionApi.LIST_FAMILIES, filter).families().stream().findFirst();
   }
 
   /** The text for the API. Only the beginning of an id must be completed. */
   static String reference(ApiClient client, String given)
       throws IOException, InterruptedException, CommandFailure {
     ObjectFinder finder = new ObjectFinder(client);
-    if (ObjectFinder.Kind.IMAGE.hasIdForm(given) && own(client, given, 1).isMissingNode()) {
+    if (ObjectFinder.Kind.IMAGE.hasIdForm(given) && find(client, given, 1).isEmpty()) {
       return finder.id(ObjectFinder.Kind.IMAGE, given, Optional.empty());
     }
     finder.requireNoIdBeginsWith(ObjectFinder.Kind.IMAGE, given);
     return given;
+  }
+
+  // Until the last caller takes records.
+  public static JsonNode own(ApiClient client, String name, int newest)
+      throws IOException, InterruptedException {
+    return find(client, name, newest)
+        .map(ApiJson::tree)
+        .orElse(com.fasterxml.jackson.databind.node.MissingNode.getInstance());
   }
 }

@@ -1,6 +1,13 @@
 package io.sealift.cli.command.version;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.FamilyJson;
+import io.sealift.api.FamilyJson.RuleRegion;
+import io.sealift.api.Open;
+import io.sealift.api.ShareJson;
+import io.sealift.api.VersionJson;
+import io.sealift.api.VersionJson.CopyState;
+import io.sealift.api.VersionJson.VersionCopy;
+import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.TerminalTable;
 import io.sealift.cli.terminal.TerminalWidth;
@@ -30,9 +37,9 @@ final class FamilyTable {
   private static final int LEAST_LABEL = 9;
 
   /** One version, with its copies in the shown regions. */
-  private record Row(String name, JsonNode version, Map<String, JsonNode> copies) {}
+  private record Row(String name, VersionJson version, Map<String, VersionCopy> copies) {}
 
-  private final List<JsonNode> families;
+  private final List<FamilyJson> families;
   private final List<Row> rows = new ArrayList<>();
 
   /**
@@ -40,13 +47,13 @@ final class FamilyTable {
    *
    * @param region shows only this region, and only the versions that it has or waits for
    */
-  FamilyTable(List<JsonNode> families, Optional<String> region) {
+  FamilyTable(List<FamilyJson> families, Optional<String> region) {
     this.families = List.copyOf(families);
-    for (JsonNode family : families) {
-      String name = family.path("name").asText();
-      for (JsonNode version : family.path("versions")) {
-        Map<String, JsonNode> copies = new TreeMap<>();
-        version.path("regions").forEach(copy -> copies.put(copy.path("region").asText(), copy));
+    for (FamilyJson family : families) {
+      String name = family.name();
+      for (VersionJson version : family.versions()) {
+        Map<String, VersionCopy> copies = new TreeMap<>();
+        version.regions().forEach(copy -> copies.put(copy.region().value(), copy));
         region.ifPresent(only -> copies.keySet().retainAll(Set.of(only)));
         if (!copies.isEmpty()) {
           rows.add(new Row(name, version, copies));
@@ -71,9 +78,7 @@ final class FamilyTable {
     int spare = Math.max(0, columns - table(shown, now, leastLabel).width());
     printout.table(table(shown, now, leastLabel + Math.min(spare, longestLabel())));
     List<String> notes = new ArrayList<>();
-    families.stream()
-        .filter(family -> family.has("rule"))
-        .forEach(family -> notes.add(rule(family)));
+    families.forEach(family -> rule(family).ifPresent(notes::add));
     families.forEach(family -> addShares(family, notes));
     rows.forEach(row -> addReasons(row, notes, now));
     if (!notes.isEmpty()) {
@@ -87,7 +92,7 @@ final class FamilyTable {
   }
 
   private static String label(Row row) {
-    return row.version().path("label").asText("");
+    return row.version().label().orElse("");
   }
 
   /** Without regions, one column sums them up. */
@@ -102,8 +107,8 @@ final class FamilyTable {
               List.of(
                   row.name(),
                   version(row.version()),
-                  Amounts.age(Instant.parse(row.version().path("createdAt").asText()), now),
-                  Amounts.bytes(row.version().path("sizeBytes").asLong())));
+                  Amounts.age(row.version().createdAt(), now),
+                  Amounts.bytes(row.version().sizeBytes())));
       line.addAll(
           regions.isEmpty()
               ? List.of(summary(row))
@@ -120,30 +125,30 @@ final class FamilyTable {
     return new TerminalTable(head, lines);
   }
 
-  private static String version(JsonNode version) {
+  private static String version(VersionJson version) {
     List<String> marks = new ArrayList<>();
-    String state = version.path("state").asText();
-    if (version.path("latest").asBoolean()) {
+    Open<VersionState> state = version.state();
+    if (version.latest()) {
       marks.add("latest");
-    } else if (Set.of("READY", "SKIPPED", "WITHDRAWN").contains(state)) {
+    } else if (state.isAnyOf(VersionState.READY, VersionState.SKIPPED, VersionState.WITHDRAWN)) {
       marks.add(Wording.constant(state));
-    } else if (state.equals("WAITING")) {
+    } else if (state.is(VersionState.WAITING)) {
       marks.add("queued");
     }
-    if (version.path("pinned").asBoolean()) {
+    if (version.pinned()) {
       marks.add("pinned");
     }
-    return version.path("version").asText()
-        + (marks.isEmpty() ? "" : " (%s)".formatted(String.join(", ", marks)));
+    return version.version() + (marks.isEmpty() ? "" : " (%s)".formatted(String.join(", ", marks)));
   }
 
-  private static String cell(JsonNode copy) {
-    return switch (copy.path("state").asText()) {
-      case "AVAILABLE" -> "ok";
-      case "CREATING" -> copy.has("paused") ? "paused" : copy.path("progress").asText() + " %";
-      case "MISSING" -> "waiting";
-      default -> Wording.constant(copy.path("state").asText());
-    };
+  private static String cell(VersionCopy copy) {
+    if (copy.state().is(CopyState.AVAILABLE)) {
+      return "ok";
+    }
+    if (copy.state().is(CopyState.CREATING)) {
+      return copy.paused().orElse(false) ? "paused" : copy.progress() + " %";
+    }
+    return copy.state().is(CopyState.MISSING) ? "waiting" : Wording.constant(copy.state());
   }
 
   private static String summary(Row row) {
@@ -158,24 +163,22 @@ final class FamilyTable {
         + (others.size() > MOST_NAMED ? " and more" : "");
   }
 
-  private static void addShares(JsonNode family, List<String> notes) {
+  private static void addShares(FamilyJson family, List<String> notes) {
     Map<String, List<String>> accounts = new LinkedHashMap<>();
-    for (JsonNode share : family.path("shares")) {
+    for (ShareJson share : family.shares()) {
       String images =
-          family.path("name").asText()
-              + (share.has("version") ? ":" + share.path("version").asText() : " (all versions)")
-              + (share.has("region") ? " in " + share.path("region").asText() : "");
-      accounts
-          .computeIfAbsent(images, any -> new ArrayList<>())
-          .add(share.path("account").asText());
+          family.name()
+              + share.version().map(number -> ":" + number).orElse(" (all versions)")
+              + share.region().map(region -> " in " + region).orElse("");
+      accounts.computeIfAbsent(images, any -> new ArrayList<>()).add(share.account().value());
     }
     accounts.forEach(
         (images, names) -> notes.add(images + " is shared with " + String.join(", ", names)));
   }
 
   private static void addReasons(Row row, List<String> notes, Instant now) {
-    String name = row.name() + ":" + row.version().path("version").asText();
-    if (row.version().has("deleteAt")) {
+    String name = row.name() + ":" + row.version().version();
+    if (row.version().deleteAt().isPresent()) {
       notes.add(
           timeUntilDeletion(row.version(), now)
               .map(
@@ -188,7 +191,7 @@ final class FamilyTable {
     row.copies()
         .forEach(
             (region, copy) -> {
-              if (copy.has("reason")) {
+              if (copy.reason().isPresent()) {
                 regions
                     .computeIfAbsent(Wording.reason(copy), reason -> new ArrayList<>())
                     .add(region);
@@ -200,49 +203,40 @@ final class FamilyTable {
   }
 
   /** Returns a text such as "in 7 d" while the grace period of an expired version runs. */
-  static Optional<String> timeUntilDeletion(JsonNode version, Instant now) {
-    return Optional.ofNullable(version.get("deleteAt"))
-        .map(at -> Instant.parse(at.asText()))
-        .filter(now::isBefore)
-        .map(at -> Amounts.age(at, now));
+  static Optional<String> timeUntilDeletion(VersionJson version, Instant now) {
+    return version.deleteAt().filter(now::isBefore).map(at -> Amounts.age(at, now));
   }
 
-  /** One line about the rule of a family that has one. */
-  static String rule(JsonNode family) {
-    JsonNode rule = family.path("rule");
-    boolean isAll = rule.path("allRegions").asBoolean();
-    List<String> regions = new ArrayList<>(isAll ? List.of("all regions") : List.of());
-    for (JsonNode region : rule.path("regions")) {
-      boolean isOptional = region.path("optional").asBoolean();
-      if (!isAll || isOptional || region.has("keyId")) {
+  /** One line about the rule of a family, if it has one. */
+  static Optional<String> rule(FamilyJson family) {
+    return family.rule().map(rule -> family.name() + " goes to " + rule(rule));
+  }
+
+  private static String rule(FamilyJson.Rule rule) {
+    List<String> regions = new ArrayList<>(rule.allRegions() ? List.of("all regions") : List.of());
+    for (RuleRegion region : rule.regions()) {
+      if (!rule.allRegions() || region.optional() || region.keyId().isPresent()) {
         regions.add(
-            region.path("region").asText()
-                + (region.has("keyId") ? "=" + region.path("keyName").asText() : "")
-                + (isOptional ? " (optional)" : ""));
+            region.region()
+                + (region.keyId().isPresent() ? "=" + region.keyName() : "")
+                + (region.optional() ? " (optional)" : ""));
       }
     }
-    return "%s goes to %s; %s%s%s%s"
-        .formatted(
-            family.path("name").asText(),
-            regions.isEmpty() ? "no region" : String.join(", ", regions),
-            rule.has("keep")
-                ? "keeps %s, deletes older ones after %s"
-                    .formatted(
-                        rule.path("keep").asText(),
-                        Amounts.duration(rule.path("graceSeconds").asLong()))
-                : "keeps all versions",
-            rule.path("manual").asBoolean() ? "; manual release" : "",
-            rule.has("transfer") ? "; %s transfer".formatted(rule.get("transfer").asText()) : "",
-            rule.path("held").asBoolean()
-                ? "; releases and deletions wait for confirm-restore"
-                : "");
+    String grace = Amounts.duration(rule.graceSeconds());
+    return (regions.isEmpty() ? "no region" : String.join(", ", regions))
+        + rule.keep()
+            .map(count -> "; keeps %s, deletes older ones after %s".formatted(count, grace))
+            .orElse("; keeps all versions")
+        + (rule.manual() ? "; manual release" : "")
+        + rule.transfer().map(mode -> "; " + mode + " transfer").orElse("")
+        + (rule.held() ? "; releases and deletions wait for confirm-restore" : "");
   }
 
   /** One line about the latest version of a family. */
-  static String latest(JsonNode family) {
-    String name = family.path("name").asText();
-    return family.has("latest")
-        ? "latest is %s:%s".formatted(name, family.path("latest").asText())
-        : name + " has no released version";
+  static String latest(FamilyJson family) {
+    return family
+        .latest()
+        .map(number -> "latest is %s:%s".formatted(family.name(), number))
+        .orElse(family.name() + " has no released version");
   }
 }

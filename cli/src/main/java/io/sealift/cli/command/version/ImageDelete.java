@@ -1,7 +1,10 @@
 package io.sealift.cli.command.version;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.ImageApi;
+import io.sealift.api.ImageApi.ImageDeletion;
+import io.sealift.api.VersionApi;
+import io.sealift.api.VersionApi.VersionDeletion;
+import io.sealift.api.VersionApi.VersionsDeleted;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
@@ -10,10 +13,9 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.copy.Counted;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,41 +55,31 @@ public final class ImageDelete extends ClientCommand {
     if (!allVersions && ObjectFinder.Kind.IMAGE.mayBeginId(image.name())) {
       String id = image.id(client, ObjectFinder.Kind.IMAGE);
       if (id.startsWith(image.name())) {
-        printout.result(client.delete("/v1/images/" + id, query()));
+        ImageDeletion deletion = new ImageDeletion(flag(keepSnapshots), flag(force));
+        printout.result(client.call(ImageApi.DELETE_IMAGE.of(id), deletion));
         printout.line("deleted " + id);
         return ExitCode.DONE;
       }
     }
-    ObjectNode body =
-        StrictJson.mapper()
-            .createObjectNode()
-            .put("image", image.name())
-            .put("allVersions", allVersions)
-            .put("keepSnapshots", keepSnapshots);
-    if (force) {
-      body.put("force", true);
-    }
-    image.region().ifPresent(region -> body.put("region", region));
-    JsonNode deleted = client.post("/v1/versions/delete", body);
+    VersionDeletion deletion =
+        new VersionDeletion(
+            image.name(),
+            image.region(),
+            Optional.of(allVersions),
+            Optional.of(keepSnapshots),
+            flag(force));
+    VersionsDeleted deleted = client.call(VersionApi.DELETE_VERSIONS, deletion);
     printout.result(deleted);
-    int count = deleted.path("deletedImages").asInt();
     printout.line(
         "deleted %s%s: %s"
             .formatted(
                 image.name(),
                 image.region().map(region -> " in " + region).orElse(""),
-                Counted.of(count, "image")));
+                Counted.of(deleted.deletedImages(), "image")));
     return ExitCode.DONE;
   }
 
-  private Map<String, String> query() {
-    Map<String, String> query = new TreeMap<>();
-    if (keepSnapshots) {
-      query.put("keepSnapshots", "true");
-    }
-    if (force) {
-      query.put("force", "true");
-    }
-    return query;
+  private static Optional<Boolean> flag(boolean isSet) {
+    return isSet ? Optional.of(true) : Optional.empty();
   }
 }

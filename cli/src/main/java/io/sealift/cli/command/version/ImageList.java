@@ -1,22 +1,25 @@
 package io.sealift.cli.command.version;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.FamilyJson;
+import io.sealift.api.ImageApi;
+import io.sealift.api.ImageApi.ImagesJson;
+import io.sealift.api.ImageJson;
+import io.sealift.api.ListFilter;
+import io.sealift.api.VersionApi;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
+import io.sealift.copy.AccountId;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,6 +35,8 @@ import picocli.CommandLine.Parameters;
       "With --json, also each single image with its id."
     })
 public final class ImageList extends ClientCommand {
+  /** The single images in {@code --json}. */
+  private record Images(List<Object> images, int total) {}
 
   @Option(
       names = {"-r", "--region"},
@@ -68,21 +73,25 @@ public final class ImageList extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    Map<String, String> query = new TreeMap<>();
-    Optional.ofNullable(name)
-        .ifPresent(value -> query.put("name", value.substring(value.indexOf('/') + 1)));
-    Optional.ofNullable(search).ifPresent(value -> query.put("search", value));
-    Optional.ofNullable(limit).ifPresent(value -> query.put("limit", value));
     if (region != null) {
       // An empty list would hide a mistyped region.
       Regions.requireKnown(client, region);
     }
-    JsonNode families = list(client, "families", query).path("families");
+    List<Object> json = new ArrayList<>();
+    List<FamilyJson> families = new ArrayList<>();
+    for (boolean isShared : parts()) {
+      for (FamilyJson family : client.call(VersionApi.LIST_FAMILIES, filter(isShared)).families()) {
+        if (isWanted(family.owner())) {
+          String shown = prefix(isShared, family.owner()) + family.name();
+          json.add(ApiJson.merged(family, Map.of("name", shown)));
+          families.add(family.withName(shown));
+        }
+      }
+    }
     if (printout.asJson()) {
-      Optional.ofNullable(region).ifPresent(value -> query.put("region", value));
-      printout.result(list(client, "images", query).set("families", families));
+      printout.result(images(client), Map.of("families", limited(json)));
     } else {
-      new FamilyTable(families.valueStream().toList(), Optional.ofNullable(region))
+      new FamilyTable(limited(families), Optional.ofNullable(region))
           .print(printout, Instant.now());
       if (families.isEmpty() && name != null) {
         note(
@@ -95,44 +104,58 @@ public final class ImageList extends ClientCommand {
     return ExitCode.DONE;
   }
 
-  /** A shared image never has a bare name, so that no script takes it for an own one. */
-  private ObjectNode list(ApiClient client, String kind, Map<String, String> query)
-      throws IOException, InterruptedException {
-    String prefix = name == null ? "" : name.substring(0, name.indexOf('/') + 1);
-    List<String> owners = new ArrayList<>(shared ? List.of() : List.of("self"));
-    if (shared || name == null || !prefix.isEmpty()) {
-      owners.add("others");
-    }
-    List<JsonNode> found = new ArrayList<>();
+  private Images images(ApiClient client) throws IOException, InterruptedException {
+    List<Object> json = new ArrayList<>();
     int total = 0;
-    for (String owner : owners) {
-      Map<String, String> asked = new TreeMap<>(query);
-      boolean isShared = owner.equals("others");
-      if (isShared) {
-        asked.put("owner", owner);
+    for (boolean isShared : parts()) {
+      ListFilter filter = region == null ? filter(isShared) : filter(isShared).region(region);
+      ImagesJson page = client.call(ImageApi.LIST_IMAGES, filter);
+      total += page.total();
+      for (ImageJson image : page.images()) {
+        if (isWanted(image.owner())) {
+          String owner = prefix(isShared, image.owner());
+          json.add(
+              ApiJson.merged(
+                  image, Map.of("name", owner + image.name(), "family", owner + image.family())));
+        }
       }
-      JsonNode page = client.get("/v1/" + kind, asked);
-      total += page.path("total").asInt();
-      page.path(kind)
-          .valueStream()
-          .filter(each -> prefix.isEmpty() || prefix.equals(each.path("owner").asText() + "/"))
-          .forEach(each -> found.add(isShared ? withOwner((ObjectNode) each) : each));
     }
-    ObjectNode all = StrictJson.mapper().createObjectNode();
-    // The coordinator has checked the limit.
-    all.putArray(kind)
-        .addAll(
-            found.stream().limit(limit == null ? found.size() : Long.parseLong(limit)).toList());
-    return all.put("total", prefix.isEmpty() ? total : found.size());
+    return new Images(limited(json), owner().isEmpty() ? total : json.size());
   }
 
-  private static JsonNode withOwner(ObjectNode object) {
-    Stream.of("name", "family")
-        .filter(object::has)
-        .forEach(
-            field ->
-                object.put(
-                    field, object.path("owner").asText() + "/" + object.path(field).asText()));
-    return object;
+  /** The lists to read: false for the own images, true for the shared ones. */
+  private List<Boolean> parts() {
+    if (shared) {
+      return List.of(true);
+    }
+    return name == null || owner().isPresent() ? List.of(false, true) : List.of(false);
+  }
+
+  private ListFilter filter(boolean isShared) {
+    ListFilter filter = isShared ? ListFilter.NONE.shared() : ListFilter.NONE;
+    filter = name == null ? filter : filter.name(name.substring(name.indexOf('/') + 1));
+    filter = search == null ? filter : filter.search(search);
+    return limit == null ? filter : filter.limit(limit);
+  }
+
+  /** The account in {@code OWNER/NAME}. */
+  private Optional<String> owner() {
+    return name == null || !name.contains("/")
+        ? Optional.empty()
+        : Optional.of(name.substring(0, name.indexOf('/')));
+  }
+
+  private boolean isWanted(AccountId account) {
+    return owner().map(account.value()::equals).orElse(true);
+  }
+
+  /** A shared image never has a bare name, so that no script takes it for an own one. */
+  private static String prefix(boolean isShared, AccountId owner) {
+    return isShared ? owner + "/" : "";
+  }
+
+  /** The coordinator has checked the limit. */
+  private <T> List<T> limited(List<T> all) {
+    return limit == null ? all : all.stream().limit(Long.parseLong(limit)).toList();
   }
 }

@@ -1,28 +1,38 @@
 package io.sealift.cli.command.version;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.FamilyJson;
+import io.sealift.api.FamilyJson.RuleRegion;
+import io.sealift.api.VersionApi;
+import io.sealift.api.VersionApi.FamilyName;
+import io.sealift.api.VersionApi.PlannedCopy;
+import io.sealift.api.VersionApi.ReplicationPlan;
+import io.sealift.api.VersionApi.RuleChange;
+import io.sealift.api.VersionApi.RuleTarget;
+import io.sealift.api.VersionJson;
+import io.sealift.api.VersionJson.VersionCopy;
 import io.sealift.cli.argument.KeyChoice;
 import io.sealift.cli.argument.RegionAndKey;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.argument.TimeArgument;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
+import io.sealift.copy.RegionId;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -118,27 +128,31 @@ public final class ImageReplicate extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    ObjectNode changes = changes(client);
-    if (stop && (dryRun || !changes.isEmpty())) {
+    boolean changes =
+        noOptional
+            || Stream.of(targets, optional, keep, graceSeconds, manual, transfer)
+                .anyMatch(Objects::nonNull);
+    if (stop && (dryRun || changes)) {
       throw new CommandFailure(ExitCode.USAGE, "--stop: takes no other option");
     }
-    // Without an option, the command only shows the rule.
-    boolean changesNothing = dryRun || changes.isEmpty();
-    changes.put("name", Families.reference(client, name));
     if (stop) {
-      JsonNode family = client.postRepeatable("/v1/families/stop", changes);
+      FamilyJson family =
+          client.call(
+              VersionApi.STOP_REPLICATION, new FamilyName(Families.reference(client, name)));
       printout.result(family);
-      printout.line(
-          "%s has no rule now; %s"
-              .formatted(family.path("name").asText(), FamilyTable.latest(family)));
+      printout.line("%s has no rule now; %s".formatted(family.name(), FamilyTable.latest(family)));
       return ExitCode.DONE;
     }
-    List<String> before = targets == null ? List.of() : ruleRegions(Families.own(client, name, 1));
-    JsonNode plan =
-        client.postRepeatable("/v1/families/replicate", changes.put("dryRun", changesNothing));
+    // Without an option, the command only shows the rule.
+    RuleChange change = change(client, dryRun || !changes);
+    List<RegionId> before =
+        targets == null
+            ? List.of()
+            : Families.find(client, name, 1).map(ImageReplicate::ruleRegions).orElse(List.of());
+    ReplicationPlan plan = client.call(VersionApi.REPLICATE_FAMILY, change);
     printout.result(plan);
     print(plan, printout);
-    List<String> after = ruleRegions(plan.path("family"));
+    List<RegionId> after = ruleRegions(plan.family());
     before.stream()
         .filter(region -> !after.contains(region))
         .forEach(
@@ -156,44 +170,42 @@ public final class ImageReplicate extends ClientCommand {
     }
     if (dryRun) {
       printout.line("Dry run: nothing was changed.");
-    } else if (!plan.path("copies").isEmpty()) {
-      suggest("follow it", "image list " + plan.at("/family/name").asText());
+    } else if (!plan.copies().isEmpty()) {
+      suggest("follow it", "image list " + plan.family().name());
     }
     return ExitCode.DONE;
   }
 
-  private static List<String> ruleRegions(JsonNode family) {
-    return family.at("/rule/regions").findValuesAsText("region");
+  private static List<RegionId> ruleRegions(FamilyJson family) {
+    return family.rule().stream()
+        .flatMap(rule -> rule.regions().stream())
+        .map(RuleRegion::region)
+        .toList();
   }
 
-  private ObjectNode changes(ApiClient client)
+  private RuleChange change(ApiClient client, boolean changesNothing)
       throws IOException, InterruptedException, CommandFailure {
-    ObjectNode body = StrictJson.mapper().createObjectNode();
-    if (targets != null) {
-      addTargets(client, targets, body);
-    }
     if (optional != null && noOptional) {
       throw new CommandFailure(
           ExitCode.USAGE, "--optional and --no-optional: use only one of them");
     }
-    if (optional != null || noOptional) {
-      Objects.requireNonNullElse(optional, List.<String>of())
-          .forEach(body.putArray("optional")::add);
-    }
-    if (ALL.equals(keep)) {
-      body.put("keepAll", true);
-    } else if (keep != null && keep.matches("[0-9]{1,9}")) {
-      body.put("keep", Integer.parseInt(keep));
-    } else if (keep != null) {
+    if (keep != null && !keep.matches("all|[0-9]{1,9}")) {
       throw new CommandFailure(ExitCode.USAGE, "--keep: must be a number from 1, or all");
     }
-    Optional.ofNullable(graceSeconds).ifPresent(seconds -> body.put("graceSeconds", seconds));
-    Optional.ofNullable(manual).ifPresent(value -> body.put("manual", value));
-    Optional.ofNullable(transfer).ifPresent(mode -> body.put("transfer", mode.word()));
-    return body;
+    return new RuleChange(
+        Families.reference(client, name),
+        targets == null ? Optional.empty() : Optional.of(RegionAndKey.allIn(targets).isPresent()),
+        targets == null ? Optional.empty() : Optional.of(targets(client, targets)),
+        noOptional ? Optional.of(List.of()) : Optional.ofNullable(optional),
+        Optional.ofNullable(keep).filter(count -> !count.equals(ALL)).map(Integer::valueOf),
+        ALL.equals(keep) ? Optional.of(true) : Optional.empty(),
+        Optional.ofNullable(graceSeconds),
+        Optional.ofNullable(manual),
+        Optional.ofNullable(transfer).map(Transfer::word),
+        Optional.of(changesNothing));
   }
 
-  private void addTargets(ApiClient client, List<String> typed, ObjectNode body)
+  private static List<RuleTarget> targets(ApiClient client, List<String> typed)
       throws IOException, InterruptedException, CommandFailure {
     Optional<String> all = RegionAndKey.allIn(typed);
     List<String> single =
@@ -201,68 +213,51 @@ public final class ImageReplicate extends ClientCommand {
             ? typed
             : RegionAndKey.expand(
                 typed, all.get(), all.get().equals(ALL) ? List.of() : Regions.all(client));
-    ArrayNode named = body.put("allRegions", all.isPresent()).putArray("targets");
+    List<RuleTarget> named = new ArrayList<>();
     for (String text : single) {
       RegionAndKey to = RegionAndKey.parse(text);
-      ObjectNode target = named.addObject().put("region", to.region());
-      if (text.contains("=")) {
-        target.put("keyId", KeyChoice.id(client, to.region(), to.key()));
-      }
+      Optional<String> key =
+          text.contains("=")
+              ? Optional.of(KeyChoice.id(client, to.region(), to.key()))
+              : Optional.empty();
+      named.add(new RuleTarget(to.region(), key));
     }
+    return named;
   }
 
-  private void print(JsonNode plan, Printout printout) {
-    String family = plan.at("/family/name").asText();
-    printout.line(FamilyTable.rule(plan.path("family")));
-    Map<String, List<String>> regions = new LinkedHashMap<>();
-    plan.path("copies")
-        .forEach(
-            copy ->
-                regions
-                    .computeIfAbsent(copy.path("version").asText(), version -> new ArrayList<>())
-                    .add(copy.path("region").asText()));
+  private void print(ReplicationPlan plan, Printout printout) {
+    String family = plan.family().name();
+    FamilyTable.rule(plan.family()).ifPresent(printout::line);
+    String will = dryRun ? "would" : "will";
+    Map<Integer, List<RegionId>> regions = new LinkedHashMap<>();
+    for (PlannedCopy copy : plan.copies()) {
+      regions.computeIfAbsent(copy.version(), version -> new ArrayList<>()).add(copy.region());
+    }
     regions.forEach(
         (version, to) ->
             printout.line(
-                "%s %s:%s to %s"
-                    .formatted(
-                        dryRun ? "would copy" : "will copy",
-                        family,
-                        version,
-                        String.join(", ", to))));
-    for (JsonNode number : plan.path("releases")) {
-      printout.line(
-          "%s %s:%s".formatted(dryRun ? "would release" : "released", family, number.asText()));
+                "%s copy %s:%s to %s".formatted(will, family, version, Wording.list(to))));
+    for (int number : plan.releases()) {
+      printout.line("%s %s:%s".formatted(dryRun ? "would release" : "released", family, number));
     }
-    for (JsonNode version : plan.at("/family/versions")) {
-      if (plan.path("deletions").valueStream().anyMatch(version.path("version")::equals)) {
-        String stays =
-            version
-                .path("regions")
-                .valueStream()
-                .filter(copy -> copy.has("reason"))
-                .map(
-                    copy ->
-                        "; %s: %s"
-                            .formatted(copy.path("region").asText(), copy.path("reason").asText()))
-                .collect(Collectors.joining());
+    Set<Integer> deleted = new LinkedHashSet<>(plan.deletions());
+    for (VersionJson version : plan.family().versions()) {
+      if (deleted.remove(version.version())) {
         printout.line(
-            "%s %s:%s%s%s"
-                .formatted(
-                    dryRun ? "would delete" : "will delete",
-                    family,
-                    version.path("version").asText(),
-                    FamilyTable.timeUntilDeletion(version, Instant.now())
-                        .map(time -> " " + time)
-                        .orElse(""),
-                    stays));
+            "%s delete %s:%s%s".formatted(will, family, version.version(), delay(version)));
       }
     }
-    List<String> left = plan.at("/family/versions").findValuesAsText("version");
-    plan.path("deletions")
-        .valueStream()
-        .map(JsonNode::asText)
-        .filter(number -> !left.contains(number))
-        .forEach(number -> printout.line("deleted %s:%s".formatted(family, number)));
+    deleted.forEach(number -> printout.line("deleted %s:%s".formatted(family, number)));
+  }
+
+  /** When an expired version is deleted, and why some of its images stay. */
+  private static String delay(VersionJson version) {
+    StringBuilder text = new StringBuilder();
+    FamilyTable.timeUntilDeletion(version, Instant.now())
+        .ifPresent(time -> text.append(" " + time));
+    for (VersionCopy copy : version.regions()) {
+      copy.reason().ifPresent(reason -> text.append("; %s: %s".formatted(copy.region(), reason)));
+    }
+    return text.toString();
   }
 }

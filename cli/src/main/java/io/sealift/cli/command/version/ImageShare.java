@@ -1,6 +1,8 @@
 package io.sealift.cli.command.version;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.VersionApi;
+import io.sealift.api.VersionApi.ShareChange;
+import io.sealift.api.VersionApi.SharesChanged;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
@@ -9,6 +11,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -36,8 +39,10 @@ public final class ImageShare extends ClientCommand {
           ExitCode.USAGE,
           "name an account, as in: image share web partner; 'image list' shows your shares");
     }
-    JsonNode answer = share.send(client, "addAccounts");
-    String image = answer.path("image").asText();
+    ShareChange change =
+        new ShareChange(share.reference(client), Optional.of(share.accounts()), Optional.empty());
+    SharesChanged answer = client.call(VersionApi.CHANGE_SHARES, change);
+    String image = answer.image();
     String extent =
         image.matches(".*:[0-9]+") ? "in all regions" : "all versions, also future ones";
     boolean isSingle = ObjectFinder.Kind.IMAGE.isWholeId(image);

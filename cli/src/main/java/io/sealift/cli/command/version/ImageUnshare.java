@@ -1,14 +1,17 @@
 package io.sealift.cli.command.version;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.VersionApi;
+import io.sealift.api.VersionApi.ShareChange;
+import io.sealift.api.VersionApi.ShareDrop;
+import io.sealift.api.VersionApi.SharesChanged;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -33,16 +36,16 @@ public final class ImageUnshare extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     if (share.accounts().isEmpty()) {
       String image = share.reference(client);
-      printout.result(
-          client.post(
-              "/v1/shares/drop", StrictJson.mapper().createObjectNode().put("image", image)));
+      printout.result(client.call(VersionApi.DROP_SHARE, new ShareDrop(image)));
       printout.line(image + " is no longer shared with you");
     } else {
-      JsonNode answer = share.send(client, "removeAccounts");
+      ShareChange change =
+          new ShareChange(share.reference(client), Optional.empty(), Optional.of(share.accounts()));
+      SharesChanged answer = client.call(VersionApi.CHANGE_SHARES, change);
       printout.result(answer);
       printout.line(
           "%s is not shared with %s"
-              .formatted(answer.path("image").asText(), String.join(", ", share.accounts())));
+              .formatted(answer.image(), String.join(", ", share.accounts())));
     }
     return ExitCode.DONE;
   }

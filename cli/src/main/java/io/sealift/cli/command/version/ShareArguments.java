@@ -1,12 +1,9 @@
 package io.sealift.cli.command.version;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,13 +59,5 @@ final class ShareArguments {
               .formatted(name));
     }
     return new ObjectFinder(client).id(ObjectFinder.Kind.IMAGE, name, Optional.of(region));
-  }
-
-  /** Sends the accounts in this field, and returns the answer. */
-  JsonNode send(ApiClient client, String field)
-      throws IOException, InterruptedException, CommandFailure {
-    ObjectNode body = StrictJson.mapper().createObjectNode().put("image", reference(client));
-    accounts().forEach(body.putArray(field)::add);
-    return client.postRepeatable("/v1/shares", body);
   }
 }

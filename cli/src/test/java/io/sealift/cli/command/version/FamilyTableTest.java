@@ -2,14 +2,18 @@ package io.sealift.cli.command.version;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.FamilyJson;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.protocol.StrictJson;
+import io.sealift.client.ApiJson;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -24,13 +28,21 @@ class FamilyTableTest {
     @Mixin private Printout printout = new Printout();
   }
 
-  private static List<String> printed(int columns, String... regions) {
-    ObjectNode family = StrictJson.mapper().createObjectNode().put("name", "web");
-    ObjectNode version = family.putArray("versions").addObject();
-    version.put("version", 1).put("createdAt", Instant.EPOCH.toString()).put("label", COMMIT);
-    for (String region : regions) {
-      version.withArray("regions").addObject().put("region", region).put("state", "AVAILABLE");
-    }
+  private static List<String> printed(int columns, String... regions) throws IOException {
+    String copies =
+        Stream.of(regions)
+            .map(region -> "{'region':'" + region + "','state':'AVAILABLE','progress':100}")
+            .collect(Collectors.joining(","));
+    String json =
+        """
+        {'name':'web','owner':'alice','versionCount':1,'shares':[],'versions':[
+          {'version':1,'label':'%s','state':'RELEASED','latest':false,'pinned':false,
+           'createdAt':'1970-01-01T00:00:00Z','sizeBytes':0,'waitsFor':[],'needsUser':false,
+           'rollbackObstacles':[],'regions':[%s]}]}
+        """
+            .formatted(COMMIT, copies);
+    FamilyJson family =
+        ApiJson.decode(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8), FamilyJson.class);
     Listing listing = new Listing();
     StringWriter out = new StringWriter();
     new CommandLine(listing).setOut(new PrintWriter(out));
@@ -43,12 +55,12 @@ class FamilyTableTest {
   }
 
   @Test
-  void aScriptGetsTheWholeLabel() {
+  void aScriptGetsTheWholeLabel() throws IOException {
     assertThat(printed(Integer.MAX_VALUE, "north", "south").get(1)).endsWith("ok     " + COMMIT);
   }
 
   @Test
-  void aLabelIsShortenedFirst() {
+  void aLabelIsShortenedFirst() throws IOException {
     List<String> lines = printed(60, "north", "south");
 
     assertThat(lines.get(0)).contains("north  south");
@@ -56,14 +68,14 @@ class FamilyTableTest {
   }
 
   @Test
-  void regionsThatDoNotFitAreSummedUp() {
+  void regionsThatDoNotFitAreSummedUp() throws IOException {
     List<String> lines = printed(60, "eu-frankfurt", "eu-dublin", "ap-singapore");
 
     assertThat(lines.get(1)).hasSize(60).contains("3 of 3 ok");
   }
 
   @Test
-  void aSingleRegionKeepsItsColumn() {
+  void aSingleRegionKeepsItsColumn() throws IOException {
     assertThat(printed(20, "north").get(0)).contains("north");
   }
 }

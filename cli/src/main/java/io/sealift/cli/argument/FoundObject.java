@@ -1,0 +1,73 @@
+package io.sealift.cli.argument;
+
+import io.sealift.api.ImageJson;
+import io.sealift.api.JobJson;
+import io.sealift.api.KeyJson;
+import io.sealift.api.OperationJson;
+import io.sealift.api.SnapshotJson;
+import io.sealift.api.VersionApi.ImageFound;
+import io.sealift.client.report.Amounts;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * An object that {@link ObjectFinder} has found.
+ *
+ * @param answer an {@link ImageFound} for an image, and otherwise the API's record of the object
+ * @param region empty for a job
+ * @param name empty if the object has none
+ */
+public record FoundObject(Record answer, String id, String region, String name, Instant createdAt) {
+  static FoundObject of(ImageFound found) {
+    ImageJson image = found.image();
+    return new FoundObject(
+        found, image.imageId().value(), image.region().value(), image.name(), image.createdAt());
+  }
+
+  static FoundObject of(ImageJson image) {
+    return of(new ImageFound(image, List.of(), Optional.empty()));
+  }
+
+  static FoundObject of(SnapshotJson disk) {
+    return new FoundObject(
+        disk, disk.snapshotId().value(), disk.region().value(), disk.name(), disk.createdAt());
+  }
+
+  static FoundObject of(KeyJson key) {
+    return new FoundObject(
+        key, key.keyId().value(), key.region().value(), key.name(), key.createdAt());
+  }
+
+  static FoundObject of(JobJson job) {
+    return new FoundObject(job, job.jobId().value(), "", job.name().orElse(""), job.createdAt());
+  }
+
+  static FoundObject of(OperationJson work) {
+    return new FoundObject(
+        work, work.operationId().value(), work.region().value(), "", work.createdAt());
+  }
+
+  public <T extends Record> T as(Class<T> type) {
+    return type.cast(answer);
+  }
+
+  /** Present if an image's region is behind, or its version is withdrawn. */
+  public Optional<String> notice() {
+    return answer instanceof ImageFound found ? found.notice() : Optional.empty();
+  }
+
+  /** The name that all versions of an image share. For other objects, it is their name. */
+  public String family() {
+    return answer instanceof ImageFound found ? found.image().family() : name;
+  }
+
+  /** The line in a list of objects from which the user must choose. */
+  String line(Instant now) {
+    return Stream.of(id, region, name, Amounts.age(createdAt, now))
+        .filter(part -> !part.isEmpty())
+        .collect(Collectors.joining("  "));
+  }
+}
