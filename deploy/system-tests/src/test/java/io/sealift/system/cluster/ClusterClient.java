@@ -2,9 +2,10 @@ package io.sealift.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.client.ApiClient;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.ApiRoute;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.RestFailure;
 import io.sealift.protocol.StrictJson;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** What users do with a cluster: REST calls and commands. */
@@ -32,10 +34,17 @@ public final class ClusterClient {
 
   private final ClientSettings settings;
   private final ApiClient rest;
+  private final Duration timeout;
 
   public ClusterClient(ClientSettings settings) {
+    this(settings, TIMEOUT);
+  }
+
+  /** Waits this long for a job, and a quarter of it for a coordinator that is away. */
+  public ClusterClient(ClientSettings settings, Duration timeout) {
     this.settings = settings;
-    this.rest = new ApiClient(settings, Duration.ofSeconds(30));
+    this.timeout = timeout;
+    this.rest = new ApiClient(settings, timeout.dividedBy(4));
   }
 
   ApiClient rest() {
@@ -52,7 +61,7 @@ public final class ClusterClient {
   }
 
   /** Returns the access key that a command or the API has just created. */
-  static AccessKey accessKey(JsonNode created) {
+  public static AccessKey accessKey(JsonNode created) {
     return new AccessKey(
         created.required("accessKeyId").asText(), created.required("accessKeySecret").asText());
   }
@@ -132,8 +141,21 @@ public final class ClusterClient {
   }
 
   public JsonNode get(String path, Map<String, String> query) {
+    return unchecked(() -> rest.get(path, query));
+  }
+
+  /** Calls a route with the records of the API. */
+  public <Q, A> A call(ApiRoute<Q, A> route, Q request) {
+    return unchecked(() -> rest.call(route, request));
+  }
+
+  private interface ApiCall<A> {
+    A run() throws IOException, InterruptedException;
+  }
+
+  private static <A> A unchecked(ApiCall<A> call) {
     try {
-      return rest.get(path, query);
+      return call.run();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
@@ -206,6 +228,14 @@ public final class ClusterClient {
     return target(job(jobId), region);
   }
 
+  public static Stream<JsonNode> targets(JsonNode job) {
+    return job.required("targets").valueStream();
+  }
+
+  public static long bytesDone(JsonNode job) {
+    return targets(job).mapToLong(target -> target.path("bytesDone").asLong()).sum();
+  }
+
   static JsonNode target(JsonNode job, String region) {
     for (JsonNode target : job.path("targets")) {
       if (target.path("region").asText().equals(region)) {
@@ -243,7 +273,7 @@ public final class ClusterClient {
 
   public JsonNode awaitJob(String jobId, Predicate<JsonNode> wanted) {
     return Awaitility.await()
-        .atMost(TIMEOUT)
+        .atMost(timeout)
         .pollInterval(POLL)
         .pollDelay(Duration.ZERO)
         .until(() -> job(jobId), wanted);
@@ -252,6 +282,14 @@ public final class ClusterClient {
   /** Makes an account of this role and returns its first access key. */
   public AccessKey createAccount(String accountId, String role) {
     return accessKey(run("account", "create", accountId, "--role", role, "--json").json());
+  }
+
+  /** Returns a client with a new key of this account, which may only pull in one region. */
+  ClusterClient withPullKey(String account, String region) {
+    return as(
+        accessKey(
+            run("account", "key-create", account, "--allow=pull", "--region=" + region, "--json")
+                .json()));
   }
 
   /** Makes a customer key and returns its id. */
@@ -271,7 +309,7 @@ public final class ClusterClient {
   JsonNode awaitOperationEnd(JsonNode accepted) {
     String path = "/v1/operations/" + accepted.path("operationId").asText();
     return Awaitility.await()
-        .atMost(TIMEOUT)
+        .atMost(timeout)
         .pollInterval(POLL)
         .until(() -> get(path), operation -> !operation.path("state").asText().equals("RUNNING"));
   }

@@ -1,18 +1,19 @@
 package io.sealift.system.cluster;
 
 import static io.sealift.system.cluster.TestCluster.NORTH;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.protocol.StrictJson;
+import io.sealift.system.process.Shell;
 import io.sealift.system.process.Terminal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,7 +72,8 @@ class ForeignFilesIT {
   List<Path> files() throws Exception {
     List<Path> all = new ArrayList<>();
     for (String script : List.of("archives", "disk-images")) {
-      run(
+      Shell.run(
+          Map.of(),
           "bash",
           "src/test/resources/foreign-files/" + script + ".sh",
           work.resolve(script).toString());
@@ -134,18 +136,28 @@ class ForeignFilesIT {
         format.equals("raw")
             ? Files.size(source)
             : StrictJson.mapper()
-                .readTree(run("qemu-img", "info", "--output=json", "-f", format, source.toString()))
+                .readTree(
+                    Shell.run(
+                        Map.of(),
+                        "qemu-img",
+                        "info",
+                        "--output=json",
+                        "-f",
+                        format,
+                        source.toString()))
                 .path("virtual-size")
                 .asLong();
     assertThat(exported).hasSize(expected.length > 1 ? Long.parseLong(expected[1]) << 20 : size);
     // The rest of the larger disk must be zeros.
-    run("qemu-img", "compare", "-f", format, "-F", "raw", source.toString(), exported.toString());
-  }
-
-  private static String run(String... command) throws Exception {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as(said).isZero();
-    return said;
+    Shell.run(
+        Map.of(),
+        "qemu-img",
+        "compare",
+        "-f",
+        format,
+        "-F",
+        "raw",
+        source.toString(),
+        exported.toString());
   }
 }

@@ -9,9 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.client.ClientSettings;
-import io.sealift.signature.AccessKey;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Shell;
 import java.io.IOException;
@@ -55,7 +52,7 @@ class ServeIT {
     this.work = work;
     disk = DISK.write(work.resolve("disk.raw"));
     cluster = TestCluster.start(work.resolve("cluster"));
-    owner = client(cluster.client().createAccount("shop", "OPERATOR"));
+    owner = cluster.client().as(cluster.client().createAccount("shop", "OPERATOR"));
     server = serve(pullKey(SOUTH), "--socket", work.resolve("nbd").toString());
     root = server.awaitLine("http://");
   }
@@ -69,24 +66,14 @@ class ServeIT {
     }
   }
 
-  private ClusterClient client(AccessKey key) {
-    return new ClusterClient(new ClientSettings(cluster.endpoint(), key));
+  private ClusterClient pullKey(String region) {
+    return cluster.client().withPullKey("shop", region);
   }
 
-  private AccessKey pullKey(String region) throws Exception {
-    JsonNode key =
-        cluster
-            .client()
-            .post(
-                "/v1/accounts/shop/keys",
-                object().put("allow", "PULL").set("regions", object().arrayNode().add(region)));
-    return new AccessKey(key.path("accessKeyId").asText(), key.path("accessKeySecret").asText());
-  }
-
-  private SealiftProcess serve(AccessKey key, String... more) {
+  private SealiftProcess serve(ClusterClient host, String... more) {
     return SealiftProcess.start(
         work,
-        client(key).environment(),
+        host.environment(),
         Stream.concat(Stream.of("image", "serve", "--listen", "127.0.0.1:0"), Stream.of(more))
             .toList());
   }
@@ -244,7 +231,7 @@ class ServeIT {
     String share = "/v1/images/%s/share".formatted(shared);
     cluster.client().post(share, object().set("addAccounts", object().arrayNode().add("shop")));
     owner.importImage(SOUTH, "own", disk);
-    AccessKey host = pullKey(SOUTH);
+    ClusterClient host = pullKey(SOUTH);
     try (SealiftProcess other = serve(host, "own")) {
       List<String> urls = List.of(locked, shared + "/gift.raw", other.awaitLine("http://"));
       urls.forEach(url -> awaitStatus(url, 206));
@@ -254,7 +241,9 @@ class ServeIT {
       cluster
           .client()
           .post(share, object().set("removeAccounts", object().arrayNode().add("shop")));
-      cluster.client().post("/v1/accounts/shop/keys/%s/disable".formatted(host.id()));
+      cluster
+          .client()
+          .post("/v1/accounts/shop/keys/%s/disable".formatted(host.settings().accessKey().id()));
 
       urls.forEach(url -> awaitStatus(url, 403));
     }

@@ -45,11 +45,7 @@ class VmDisksIT {
             TEXT.repeat(204_800) + "\0".repeat(20 << 20) + "last".repeat(128));
     this.cluster = cluster;
     owner = cluster.client();
-    JsonNode key =
-        owner.post(
-            "/v1/accounts/%s/keys".formatted(cluster.account()),
-            object().put("allow", "PULL").set("regions", object().arrayNode().add(SOUTH)));
-    host = owner.as(ClusterClient.accessKey(key));
+    host = owner.withPullKey(cluster.account(), SOUTH);
     socket = file("nbd");
     served =
         new RemoteImages(

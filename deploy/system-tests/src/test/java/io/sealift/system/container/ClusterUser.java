@@ -1,13 +1,16 @@
 package io.sealift.system.container;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.client.ApiClient;
+import io.sealift.api.JobApi;
+import io.sealift.api.ListFilter;
+import io.sealift.api.RegionApi;
+import io.sealift.api.RegionJson;
+import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.StrictJson;
+import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.process.DiskImages;
+import io.sealift.system.process.Terminal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,11 +19,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.UUID;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.awaitility.Awaitility;
 
 /**
@@ -28,17 +28,20 @@ import org.awaitility.Awaitility;
  * agents, and REST calls at a coordinator's published port.
  */
 final class ClusterUser {
-  private static final Duration API_TIMEOUT = Duration.ofSeconds(60);
 
   private final ComposeCluster cluster;
   private final String coordinator;
-  private final ApiClient rest;
+  private final ClusterClient client;
 
   /** A user who talks to this coordinator. */
   ClusterUser(ComposeCluster cluster, String coordinator) {
     this.cluster = cluster;
     this.coordinator = coordinator;
-    this.rest = new ApiClient(cluster.settings(coordinator), API_TIMEOUT);
+    this.client = new ClusterClient(cluster.settings(coordinator), ComposeCluster.TIMEOUT);
+  }
+
+  ClusterClient client() {
+    return client;
   }
 
   /** Runs a command, which must end well, and gives the JSON that it prints. */
@@ -46,12 +49,7 @@ final class ClusterUser {
     List<String> line = new ArrayList<>(Arrays.asList(arguments));
     line.add("--json");
     Docker.Ended ended = cluster.sealift(coordinator, line.toArray(String[]::new));
-    assertThat(ended.exitCode()).as("%s: %s", line, ended.err()).isZero();
-    try {
-      return StrictJson.mapper().readTree(ended.out());
-    } catch (IOException e) {
-      throw new UncheckedIOException(ended.out(), e);
-    }
+    return new Terminal.Ended(ended.exitCode(), ended.out(), ended.err()).json();
   }
 
   /** Imports a disk of the cluster's files, and gives the image's id. */
@@ -69,81 +67,34 @@ final class ClusterUser {
    * @param targets regions, those to be encrypted as {@code region=key}
    */
   String copy(String imageId, long maxBytesPerSecond, String... targets) {
-    ObjectNode request =
-        StrictJson.mapper()
-            .createObjectNode()
-            .put("requestToken", UUID.randomUUID().toString())
-            .put("region", "north")
-            .put("imageId", imageId);
+    ObjectNode request = ClusterClient.copy(imageId, "north");
     if (maxBytesPerSecond > 0) {
       request.put("maxBytesPerSecond", maxBytesPerSecond);
     }
-    // Under its own name, a region that has the image would receive nothing.
-    String name = "copy-" + UUID.randomUUID();
-    ArrayNode list = request.putArray("targets");
     for (String target : targets) {
       String[] parts = target.split("=", 2);
-      ObjectNode one = list.addObject().put("region", parts[0]).put("name", name);
       if (parts.length > 1) {
-        one.put("encrypt", true).put("keyId", parts[1]);
+        ClusterClient.withEncrypted(request, parts[0], parts[1]);
+      } else {
+        request.withArray("targets").addObject().put("region", target);
       }
     }
-    return post("/v1/jobs", request).path("jobId").asText();
+    // Unlike ClusterClient.submit, this call is repeated while the coordinator restarts.
+    CopyRequest typed =
+        StrictJson.mapper().convertValue(ClusterClient.renamed(request), CopyRequest.class);
+    return client.call(JobApi.CREATE_JOB, typed).jobId().value();
   }
 
   /** Lets a job that had a limit go as fast as it can. */
   void unlimit(String jobId) {
-    post(
-        "/v1/jobs/" + jobId + "/limit",
-        StrictJson.mapper().createObjectNode().put("maxBytesPerSecond", 0));
-  }
-
-  JsonNode job(String jobId) {
-    return get("/v1/jobs/" + jobId);
-  }
-
-  JsonNode get(String path) {
-    return answered(() -> rest.get(path, Map.of()));
-  }
-
-  private JsonNode post(String path, JsonNode body) {
-    return answered(() -> rest.postRepeatable(path, body));
-  }
-
-  /** A call of the API. */
-  @FunctionalInterface
-  private interface Call {
-    JsonNode make() throws IOException, InterruptedException;
-  }
-
-  private static JsonNode answered(Call call) {
-    try {
-      return call.make();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", e);
-    }
-  }
-
-  static Stream<JsonNode> targets(JsonNode job) {
-    return StreamSupport.stream(job.path("targets").spliterator(), false);
-  }
-
-  /** Waits for the end of a job, which must be a good one. */
-  JsonNode awaitSuccess(String jobId) {
-    await("job " + jobId, () -> !job(jobId).path("state").asText().equals("RUNNING"));
-    JsonNode job = job(jobId);
-    assertThat(job.path("state").asText()).as(job.toString()).isEqualTo("SUCCEEDED");
-    return job;
+    client.call(JobApi.LIMIT_JOB.of(jobId), new JobApi.JobLimit(Optional.of(0L), Optional.empty()));
   }
 
   /** How many agents of a region are alive. */
   int agentsOf(String region) {
-    return StreamSupport.stream(get("/v1/regions").path("regions").spliterator(), false)
-        .filter(each -> each.path("region").asText().equals(region))
-        .mapToInt(each -> each.path("agents").asInt())
+    return client.call(RegionApi.LIST_REGIONS, ListFilter.NONE).regions().stream()
+        .filter(each -> each.region().value().equals(region))
+        .mapToInt(RegionJson::agents)
         .sum();
   }
 
@@ -158,7 +109,7 @@ final class ClusterUser {
 
   /** Exports every copy that a job has made, and compares it with the disk it came from. */
   void assertCopiesEqual(JsonNode job, Path disk) {
-    targets(job).forEach(target -> assertCopyEquals(target, disk));
+    ClusterClient.targets(job).forEach(target -> assertCopyEquals(target, disk));
   }
 
   private void assertCopyEquals(JsonNode target, Path disk) {

@@ -51,7 +51,8 @@ class ComposeCaptureIT {
 
   private static String copyAndCompare(ClusterUser user, Path disk) {
     String imageId = user.importImage("north", disk);
-    JsonNode job = user.awaitSuccess(user.copy(imageId, 0, "south=alias/acs/ecs", "west"));
+    JsonNode job =
+        user.client().awaitSucceeded(user.copy(imageId, 0, "south=alias/acs/ecs", "west"));
     user.assertCopiesEqual(job, disk);
     return imageId;
   }
@@ -67,6 +68,11 @@ class ComposeCaptureIT {
   }
 
   private static String snapshotOf(ClusterUser user, String imageId) {
-    return user.get("/v1/images/" + imageId).path("disks").path(0).path("snapshotId").asText();
+    return user.client()
+        .get("/v1/images/" + imageId)
+        .path("disks")
+        .path(0)
+        .path("snapshotId")
+        .asText();
   }
 }

@@ -3,6 +3,7 @@ package io.sealift.system.container;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.process.DiskImages;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -33,9 +34,9 @@ class ComposeCopyIT {
                 "west=" + west)
             .path("jobId")
             .asText();
-    JsonNode job = user.awaitSuccess(jobId);
+    JsonNode job = user.client().awaitSucceeded(jobId);
 
-    assertThat(ClusterUser.targets(job).map(target -> target.path("region").asText()))
+    assertThat(ClusterClient.targets(job).map(target -> target.path("region").asText()))
         .containsExactlyInAnyOrder("south", "west");
     user.assertCopiesEqual(job, disk);
   }

@@ -43,7 +43,7 @@ class ComposeDashboardsIT {
     Path disk = DiskImages.write(cluster.files().resolve("watched.raw"), MEBIBYTES, 77);
     ClusterUser user = new ClusterUser(cluster, "coordinator-1");
     String imageId = user.importImage("north", disk);
-    user.awaitSuccess(user.copy(imageId, 0, "south=alias/acs/ecs"));
+    user.client().awaitSucceeded(user.copy(imageId, 0, "south=alias/acs/ecs"));
     copyWithoutItsKey(user);
     user.json("account", "key-create", "administrator", "--allow", "pull", "--expires", "90d");
     user.json("account", "quota", "administrator", "1T", "--region", "south");
@@ -82,8 +82,8 @@ class ComposeDashboardsIT {
             .asText();
     String jobId = user.copy(imageId, RATE, "south=alias/acs/ecs");
     user.json("key", "schedule-deletion", keyId, "--days", "7");
-    user.await("the end", () -> !user.job(jobId).path("state").asText().equals("RUNNING"));
-    assertThat(user.job(jobId).path("state").asText()).isEqualTo("FAILED");
+    user.await("the end", () -> !user.client().job(jobId).path("state").asText().equals("RUNNING"));
+    assertThat(user.client().job(jobId).path("state").asText()).isEqualTo("FAILED");
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.copy.FailureCode;
+import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.process.DiskImages;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,7 +53,7 @@ class ComposeFaultsIT {
     copy.meets("an agent is killed", () -> docker.call("kill", busyAgent(copy.user())));
 
     copy.user().unlimit(copy.jobId());
-    copy.user().assertCopiesEqual(copy.user().awaitSuccess(copy.jobId()), disk);
+    copy.user().assertCopiesEqual(copy.user().client().awaitSucceeded(copy.jobId()), disk);
     // Agents that were cut off are seen by their health checks again.
     cluster.containers(SOURCE).forEach(cluster::awaitCheck);
     cluster.containers(TARGET).forEach(cluster::awaitCheck);
@@ -64,7 +65,7 @@ class ComposeFaultsIT {
     user.await(
         "an agent that works",
         () -> {
-          for (JsonNode agent : user.get("/v1/agents").path("agents")) {
+          for (JsonNode agent : user.client().get("/v1/agents").path("agents")) {
             if (agent.path("region").asText().equals("south")
                 && agent.path("alive").asBoolean()
                 && agent.path("freeSlots").asInt() < agent.path("slots").asInt()) {
@@ -96,7 +97,7 @@ class ComposeFaultsIT {
         .await(
             "a copy that waits for its source",
             () ->
-                ClusterUser.targets(copy.user().job(copy.jobId()))
+                ClusterClient.targets(copy.user().client().job(copy.jobId()))
                     .anyMatch(
                         target ->
                             target
@@ -152,11 +153,11 @@ class ComposeFaultsIT {
       long before = bytesDone();
       user.await("a copy that moves before " + what, () -> bytesDone() != before);
       event.run();
-      assertThat(user.job(jobId).path("state").asText()).as(what).isEqualTo("RUNNING");
+      assertThat(user.client().job(jobId).path("state").asText()).as(what).isEqualTo("RUNNING");
     }
 
     private long bytesDone() {
-      return ClusterUser.targets(user.job(jobId))
+      return ClusterClient.targets(user.client().job(jobId))
           .filter(target -> target.path("region").asText().equals("south"))
           .mapToLong(target -> target.path("bytesDone").asLong())
           .sum();

@@ -33,8 +33,8 @@ class ComposeReplaceIT {
     }
 
     ClusterUser again = new ClusterUser(cluster, "coordinator-1");
-    assertThat(again.job(jobId).path("state").asText()).isEqualTo("RUNNING");
+    assertThat(again.client().job(jobId).path("state").asText()).isEqualTo("RUNNING");
     again.unlimit(jobId);
-    again.assertCopiesEqual(again.awaitSuccess(jobId), disk);
+    again.assertCopiesEqual(again.client().awaitSucceeded(jobId), disk);
   }
 }

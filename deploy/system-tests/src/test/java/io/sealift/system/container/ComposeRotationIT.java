@@ -93,9 +93,9 @@ class ComposeRotationIT {
     // A coordinator's port is another one since its restart.
     cluster.up();
     ClusterUser again = new ClusterUser(cluster, "coordinator-1");
-    assertThat(again.job(jobId).path("state").asText()).isEqualTo("RUNNING");
+    assertThat(again.client().job(jobId).path("state").asText()).isEqualTo("RUNNING");
     again.unlimit(jobId);
-    again.assertCopiesEqual(again.awaitSuccess(jobId), disk);
+    again.assertCopiesEqual(again.client().awaitSucceeded(jobId), disk);
   }
 
   // One after the other: the others of its kind go on meanwhile.

@@ -140,7 +140,7 @@ class BackupPageIT {
   }
 
   private static Stream<JsonNode> images(Terminal terminal) {
-    return RunningCluster.elements(terminal.here("image", "list").path("images"));
+    return terminal.here("image", "list").path("images").valueStream();
   }
 
   private void keepOnlyStores(Path cluster) throws IOException {

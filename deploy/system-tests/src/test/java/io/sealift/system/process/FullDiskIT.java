@@ -3,6 +3,7 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.cluster.FileTree;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -33,7 +34,14 @@ class FullDiskIT {
     Path store = Files.createDirectories(cluster.resolve("regions").resolve("b").resolve("store"));
     Files.createDirectories(cluster.resolve("regions").resolve("c").resolve("store"));
     Assumptions.assumeTrue(
-        run("mount", "-t", "tmpfs", "-o", "size=" + STORE_MEBIBYTES + "m", "none", store.toString())
+        Shell.exitCode(
+                "mount",
+                "-t",
+                "tmpfs",
+                "-o",
+                "size=" + STORE_MEBIBYTES + "m",
+                "none",
+                store.toString())
             == 0,
         "a full disk needs the right to mount a file system");
     try (RunningCluster running = new RunningCluster(cluster, work, "a,b,c", "1MiB")) {
@@ -62,7 +70,7 @@ class FullDiskIT {
           .untilAsserted(() -> assertThat(segmentFiles(store)).isEmpty());
       assertThat(terminal.json("image", "list", "--region", "c").path("images")).hasSize(2);
     } finally {
-      assertThat(run("umount", "-l", store.toString())).isZero();
+      assertThat(Shell.exitCode("umount", "-l", store.toString())).isZero();
     }
   }
 
@@ -71,7 +79,7 @@ class FullDiskIT {
   void aClusterOnAFullDiskRestsGoesOnAndLosesNothing() throws Exception {
     Path disk = Files.createDirectories(work.resolve("disk"));
     Assumptions.assumeTrue(
-        run(
+        Shell.exitCode(
                 "mount",
                 "-t",
                 "tmpfs",
@@ -134,7 +142,7 @@ class FullDiskIT {
       assertThat(available(terminal)).containsExactlyInAnyOrder("kept", "copied");
       terminal.assertExportIsSame(imageId, "a", image);
     } finally {
-      assertThat(run("umount", "-l", disk.toString())).isZero();
+      assertThat(Shell.exitCode("umount", "-l", disk.toString())).isZero();
     }
   }
 
@@ -193,7 +201,7 @@ class FullDiskIT {
   }
 
   private static JsonNode target(JsonNode job, String region) {
-    return RunningCluster.targets(job)
+    return ClusterClient.targets(job)
         .filter(target -> target.path("region").asText().equals(region))
         .findFirst()
         .orElseThrow();
@@ -201,13 +209,5 @@ class FullDiskIT {
 
   private static List<Path> segmentFiles(Path store) {
     return FileTree.files(store).filter(file -> file.toString().contains(".seg")).toList();
-  }
-
-  private static int run(String... line) throws IOException, InterruptedException {
-    return new ProcessBuilder(line)
-        .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-        .start()
-        .waitFor();
   }
 }

@@ -3,6 +3,7 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.cluster.FileTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -56,13 +57,13 @@ class KillEverythingIT {
     MIDWAY {
       @Override
       boolean hasCome(JsonNode job) {
-        return RunningCluster.bytesDone(job) > (50 << 20);
+        return ClusterClient.bytesDone(job) > (50 << 20);
       }
     },
     AROUND_COMMIT {
       @Override
       boolean hasCome(JsonNode job) {
-        return RunningCluster.targets(job)
+        return ClusterClient.targets(job)
             .map(target -> target.path("state").asText())
             .anyMatch(state -> state.equals("COMMITTING") || state.equals("AVAILABLE"));
       }
@@ -117,7 +118,7 @@ class KillEverythingIT {
 
       JsonNode after = cluster.client().awaitSucceeded(jobId);
       assertThat(copy.awaitExit()).as(copy.err()).isZero();
-      List<JsonNode> targets = RunningCluster.targets(after).toList();
+      List<JsonNode> targets = ClusterClient.targets(after).toList();
       for (int target = 0; target < targets.size(); target++) {
         for (Kill kill : kills) {
           assertThat(sentAgain(targets.get(target), kill.sent().get(target)))
@@ -136,7 +137,7 @@ class KillEverythingIT {
   private Kill killAt(String jobId, Moment moment) {
     JsonNode before = cluster.client().awaitJob(jobId, moment::hasCome);
     cluster.kill();
-    List<Set<Path>> sent = RunningCluster.targets(before).map(this::segmentFiles).toList();
+    List<Set<Path>> sent = ClusterClient.targets(before).map(this::segmentFiles).toList();
     cluster.startAgain();
     long ready = System.nanoTime();
     cluster
@@ -178,7 +179,8 @@ class KillEverythingIT {
       JsonNode images = cluster.get("/v1/images").path("images");
       assertThat(images).hasSize(imagesBefore + 1);
       JsonNode image =
-          RunningCluster.elements(images)
+          images
+              .valueStream()
               .filter(one -> one.path("name").asText().equals("interrupted"))
               .findFirst()
               .orElseThrow();
@@ -195,7 +197,7 @@ class KillEverythingIT {
   }
 
   private static boolean goneOn(JsonNode job, JsonNode before) {
-    return RunningCluster.bytesDone(job) > RunningCluster.bytesDone(before);
+    return ClusterClient.bytesDone(job) > ClusterClient.bytesDone(before);
   }
 
   private Path store(String region) {

@@ -74,6 +74,6 @@ class RegionsIT {
   }
 
   private static List<String> ids(JsonNode images) {
-    return RunningCluster.elements(images).map(image -> image.path("imageId").asText()).toList();
+    return images.valueStream().map(image -> image.path("imageId").asText()).toList();
   }
 }

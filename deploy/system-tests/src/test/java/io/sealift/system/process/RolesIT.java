@@ -3,6 +3,7 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.system.cluster.ClusterClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -123,13 +124,13 @@ class RolesIT {
   }
 
   private static long bytesDone(Terminal terminal, String jobId) {
-    return RunningCluster.bytesDone(terminal.here("job", "show", jobId));
+    return ClusterClient.bytesDone(terminal.here("job", "show", jobId));
   }
 
   private static long awaitMore(Terminal terminal, String jobId, long before) {
-    JsonNode job = await(terminal, jobId, now -> RunningCluster.bytesDone(now) > before);
+    JsonNode job = await(terminal, jobId, now -> ClusterClient.bytesDone(now) > before);
     assertThat(job.path("state").asText()).as(job.toString()).isEqualTo("RUNNING");
-    return RunningCluster.bytesDone(job);
+    return ClusterClient.bytesDone(job);
   }
 
   private static JsonNode await(Terminal terminal, String jobId, Predicate<JsonNode> condition) {

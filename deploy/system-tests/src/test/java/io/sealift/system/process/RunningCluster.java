@@ -13,7 +13,6 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
 /**
@@ -104,19 +103,6 @@ final class RunningCluster implements AutoCloseable {
   /** A client for the present run of the cluster. */
   ClusterClient client() {
     return terminal().client();
-  }
-
-  /** The targets of a job as the API tells them. */
-  static Stream<JsonNode> targets(JsonNode job) {
-    return elements(job.path("targets"));
-  }
-
-  static Stream<JsonNode> elements(JsonNode list) {
-    return StreamSupport.stream(list.spliterator(), false);
-  }
-
-  static long bytesDone(JsonNode job) {
-    return targets(job).mapToLong(target -> target.path("bytesDone").asLong()).sum();
   }
 
   /**

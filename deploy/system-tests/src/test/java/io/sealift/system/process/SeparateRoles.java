@@ -119,7 +119,10 @@ final class SeparateRoles implements AutoCloseable {
         .atMost(TIMEOUT)
         .until(
             () ->
-                RunningCluster.elements(terminal().get("/v1/agents").path("agents"))
+                terminal()
+                        .get("/v1/agents")
+                        .path("agents")
+                        .valueStream()
                         .filter(agent -> agent.path("alive").asBoolean())
                         .count()
                     == agentCount);

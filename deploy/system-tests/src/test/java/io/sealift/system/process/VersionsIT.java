@@ -172,9 +172,11 @@ class VersionsIT {
   }
 
   private Map<String, String> states(int version) {
-    return RunningCluster.elements(family().path("versions"))
+    return family()
+        .path("versions")
+        .valueStream()
         .filter(found -> found.path("version").asInt() == version)
-        .flatMap(found -> RunningCluster.elements(found.path("regions")))
+        .flatMap(found -> found.path("regions").valueStream())
         .collect(
             Collectors.toMap(
                 copy -> copy.path("region").asText(), copy -> copy.path("state").asText()));
@@ -186,7 +188,7 @@ class VersionsIT {
         .untilAsserted(
             () -> {
               List<JsonNode> images =
-                  RunningCluster.elements(terminal.get("/v1/images").path("images")).toList();
+                  terminal.get("/v1/images").path("images").valueStream().toList();
               for (String region : REGIONS) {
                 List<JsonNode> here =
                     images.stream()
