@@ -15,7 +15,7 @@
     <target>System.err</target>
     <encoder><pattern>sealift: %msg %kvp%n%nopex</pattern></encoder>
   </appender>
-  <logger name="io.sealift.site.standalone.EmbeddedKafka"><appender-ref ref="errors"/></logger>
+  <logger name="io.sealift.site.broker.EmbeddedKafka"><appender-ref ref="errors"/></logger>
   <logger name="org.apache.kafka" level="WARN"/>
   <logger name="kafka" level="WARN"/>
   <logger name="state.change.logger" level="WARN"/>

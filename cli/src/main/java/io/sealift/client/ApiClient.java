@@ -303,7 +303,9 @@ public final class ApiClient {
             "no cluster answers at %s: %s, or check the address"
                 .formatted(
                     settings.endpoint(),
-                    trust.isPresent() ? "start its coordinator" : "start it with sealift up"),
+                    trust.isPresent() && !isStopped.getAsBoolean()
+                        ? "start its coordinator"
+                        : "start it with sealift up"),
             cause);
   }
 

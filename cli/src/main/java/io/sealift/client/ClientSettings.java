@@ -9,6 +9,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -34,7 +35,10 @@ public record ClientSettings(URI endpoint, AccessKey accessKey, Optional<Path> a
   /** Environment: the directory of a cluster of {@code sealift up}. */
   public static final String DIRECTORY = "SEALIFT_DIR";
 
-  /** The file in that directory with the address and the access key. */
+  /** In the saved login of a trial: the address without TLS, at which no browser warns. */
+  public static final String CONSOLE = "SEALIFT_CONSOLE";
+
+  /** The file in the directory of a trial with the address and the access key. */
   public static final String FILE = "client.env";
 
   /** Settings for an HTTP endpoint, or an HTTPS endpoint that the JDK trusts. */
@@ -48,6 +52,16 @@ public record ClientSettings(URI endpoint, AccessKey accessKey, Optional<Path> a
         endpoint(ENDPOINT, required(variables, ENDPOINT)),
         accessKey(variables),
         authorities(AUTHORITIES, variables.getOrDefault(AUTHORITIES, "")));
+  }
+
+  /** The settings as variables with the names above. */
+  public Map<String, String> variables() {
+    Map<String, String> variables = new TreeMap<>();
+    variables.put(ENDPOINT, endpoint.toString());
+    variables.put(ACCESS_KEY_ID, accessKey.id());
+    variables.put(ACCESS_KEY_SECRET, accessKey.secret());
+    authorities.ifPresent(file -> variables.put(AUTHORITIES, file.toAbsolutePath().toString()));
+    return variables;
   }
 
   /** Reads the access key out of variables with the names above. */

@@ -6,6 +6,7 @@ import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.signature.AccessKey;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,7 +17,6 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the cluster that a command talks to. The first match wins:
@@ -24,15 +24,12 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>the option {@code --dir} or {@code --context};
  *   <li>{@code SEALIFT_DIR} or {@code SEALIFT_ENDPOINT};
- *   <li>{@code .sealift} in the working directory or the nearest parent;
  *   <li>the current saved context.
  * </ol>
  *
  * <p>Without an option, variables of the environment replace single values of the match.
  */
 public final class ClusterFinder {
-  /** The directory that {@code sealift up} uses by default. */
-  public static final String DEFAULT_DIRECTORY = ".sealift";
 
   private static final int MAX_FILE_BYTES = 64 << 10;
   private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
@@ -44,26 +41,17 @@ public final class ClusterFinder {
           ClientSettings.AUTHORITIES);
 
   private final Map<String, String> environment;
-  private final Path workingDirectory;
+
   private final Consumer<String> notes;
 
-  /** Searches from the working directory of this process, and waits silently. */
+  /** Waits silently for a trial that is starting. */
   public ClusterFinder(Map<String, String> environment) {
     this(environment, note -> {});
   }
 
-  /**
-   * Searches from the working directory of this process.
-   *
-   * @param notes receives a line if the search waits for a cluster that is starting
-   */
+  /** The notes receive a line if the search waits for a trial that is starting. */
   public ClusterFinder(Map<String, String> environment, Consumer<String> notes) {
-    this(environment, Path.of("").toAbsolutePath(), notes);
-  }
-
-  ClusterFinder(Map<String, String> environment, Path workingDirectory, Consumer<String> notes) {
     this.environment = Map.copyOf(environment);
-    this.workingDirectory = workingDirectory;
     this.notes = notes;
   }
 
@@ -71,9 +59,11 @@ public final class ClusterFinder {
    * A cluster that was found.
    *
    * @param source where its settings come from, as {@code context berlin}
+   * @param console the address for browsers
    * @param isStopped whether it is known not to listen at its address now
    */
-  public record Cluster(ClientSettings settings, String source, BooleanSupplier isStopped) {}
+  public record Cluster(
+      ClientSettings settings, String source, URI console, BooleanSupplier isStopped) {}
 
   /** The directory is present if the address comes from it. */
   private record Variables(Map<String, String> values, String source, Optional<Path> directory) {
@@ -94,19 +84,22 @@ public final class ClusterFinder {
     if (found.source().isEmpty()) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          ("no cluster found: no .sealift in %s or above it, and no saved cluster in use\n"
-                  + "start one with 'sealift up', name its directory with --dir or SEALIFT_DIR, or"
-                  + " use 'sealift login URL'")
-              .formatted(workingDirectory));
+          "no cluster found: no saved cluster is in use\n"
+              + "start one with 'sealift up', name its directory with --dir or SEALIFT_DIR, or"
+              + " use 'sealift login URL'");
     }
     ClientSettings settings = ClientSettings.of(found.values());
+    URI console =
+        ClientSettings.endpoint(
+            ClientSettings.CONSOLE,
+            found.values().getOrDefault(ClientSettings.CONSOLE, settings.endpoint().toString()));
     Optional<ClusterSignal> listening =
         found
             .directory()
-            .map(root -> ClusterSignal.listening(root, settings.endpoint().getPort()))
+            .map(root -> ClusterSignal.listening(root, console.getPort()))
             .filter(ClusterSignal::isInUse);
     return new Cluster(
-        settings, found.source(), () -> listening.isPresent() && !listening.get().isSet());
+        settings, found.source(), console, () -> listening.isPresent() && !listening.get().isSet());
   }
 
   /** Finds the access key alone, for commands that call no coordinator. */
@@ -151,30 +144,6 @@ public final class ClusterFinder {
   }
 
   /**
-   * Finds {@code .sealift} of a cluster in the working directory or the nearest parent.
-   *
-   * @throws CommandFailure if it is not one of the {@link OwnDirectories}
-   */
-  public Optional<Path> nearestDirectory() throws CommandFailure {
-    Optional<Path> found = nearest();
-    if (found.isPresent()) {
-      new OwnDirectories(environment).requireOwnOrNew(found.get());
-    }
-    return found;
-  }
-
-  private Optional<Path> nearest() {
-    for (@Nullable Path at = workingDirectory; at != null; at = at.getParent()) {
-      Path directory = at.resolve(DEFAULT_DIRECTORY);
-      if (OwnDirectories.isMarked(directory)
-          || Files.exists(directory.resolve(ClientSettings.FILE))) {
-        return Optional.of(directory);
-      }
-    }
-    return Optional.empty();
-  }
-
-  /**
    * Returns a line if commands here would not use this saved cluster, although it is the current
    * one.
    */
@@ -182,7 +151,6 @@ public final class ClusterFinder {
     return Stream.of(ClientSettings.DIRECTORY, ClientSettings.ENDPOINT)
         .filter(name -> !environment.getOrDefault(name, "").isBlank())
         .findFirst()
-        .or(() -> nearest().map(Path::toString))
         .map(
             source ->
                 "Here, commands still use %s, unless you add --context %s."
@@ -197,20 +165,30 @@ public final class ClusterFinder {
     if (!environment.getOrDefault(ClientSettings.ENDPOINT, "").isBlank()) {
       return new Variables(new HashMap<>(), ClientSettings.ENDPOINT);
     }
-    Optional<Path> nearest = nearestDirectory();
-    if (nearest.isPresent()) {
-      Variables found = ofDirectory(nearest.get());
-      new OwnDirectories(environment).requireOwnClientSettings(nearest.get());
-      return found;
-    }
+
     SavedContexts contexts = SavedContexts.of(environment);
     return contexts.current().isPresent()
         ? ofContext(contexts.current().get(), contexts)
         : new Variables(new HashMap<>(), "");
   }
 
-  private static Variables ofContext(String name, SavedContexts contexts) throws CommandFailure {
-    return new Variables(new HashMap<>(contexts.variables(name)), "context " + name);
+  /** A trial's login has its own address and key, so files in its directory cannot redirect it. */
+  private Variables ofContext(String name, SavedContexts contexts)
+      throws CommandFailure, InterruptedException {
+    Optional<Path> trial = contexts.trialOf(name);
+    Map<String, String> variables = contexts.variables(name);
+    if (trial.isPresent()) {
+      awaitStart(trial.get());
+      // The start may have changed the port or the key.
+      variables = SavedContexts.of(environment).variables(name);
+      if (Files.notExists(trial.get()) || !variables.containsKey(ClientSettings.ENDPOINT)) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "context %s: no cluster runs in %s; start one with 'sealift up', or choose another with 'sealift context use NAME'"
+                .formatted(name, trial.get()));
+      }
+    }
+    return new Variables(new HashMap<>(variables), "context " + name, trial);
   }
 
   private void awaitStart(Path directory) throws InterruptedException, CommandFailure {

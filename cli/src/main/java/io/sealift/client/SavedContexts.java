@@ -27,6 +27,7 @@ import java.util.TreeMap;
 public final class SavedContexts {
   private static final String CURRENT = "current";
   private static final String CONTEXTS = "contexts";
+  private static final String TRIAL = "trial";
 
   private final Optional<Path> file;
   private final Optional<String> current;
@@ -132,16 +133,48 @@ public final class SavedContexts {
 
   /** Adds or replaces a context, and makes it the current one. */
   public void save(String name, ClientSettings settings) throws IOException, CommandFailure {
-    Map<String, String> variables = new TreeMap<>();
-    variables.put(ClientSettings.ENDPOINT, settings.endpoint().toString());
-    variables.put(ClientSettings.ACCESS_KEY_ID, settings.accessKey().id());
-    variables.put(ClientSettings.ACCESS_KEY_SECRET, settings.accessKey().secret());
-    if (settings.authorities().isPresent()) {
-      variables.put(
-          ClientSettings.AUTHORITIES, settings.authorities().get().toAbsolutePath().toString());
-    }
-    contexts.put(name, variables);
+    contexts.put(name, settings.variables());
     write(Optional.of(name));
+  }
+
+  /**
+   * Adds variables to the context of a trial's directory, and makes it the current one. A new
+   * context may take the place of a trial that was deleted.
+   *
+   * @return the context's name
+   */
+  public String saveTrial(Path directory, Map<String, String> variables)
+      throws IOException, CommandFailure {
+    Path whole = directory.toAbsolutePath().normalize();
+    String name =
+        contexts.keySet().stream()
+            .filter(saved -> trialOf(saved).equals(Optional.of(whole)))
+            .findFirst()
+            .orElseGet(() -> newTrial(whole));
+    variables(name).putAll(variables);
+    write(Optional.of(name));
+    return name;
+  }
+
+  private String newTrial(Path directory) {
+    String name = TRIAL;
+    for (int number = 2;
+        contexts.containsKey(name) && trialOf(name).filter(Files::notExists).isEmpty();
+        number++) {
+      name = TRIAL + "-" + number;
+    }
+    contexts.put(name, new TreeMap<>(Map.of(ClientSettings.DIRECTORY, directory.toString())));
+    return name;
+  }
+
+  /** The directory of a context that {@code sealift up} saved. */
+  Optional<Path> trialOf(String name) {
+    return ClusterFinder.namedDirectory(contexts.getOrDefault(name, Map.of()));
+  }
+
+  /** The same for the current context. */
+  public Optional<Path> currentTrial() {
+    return current.flatMap(this::trialOf);
   }
 
   /** Makes a context the current one. */

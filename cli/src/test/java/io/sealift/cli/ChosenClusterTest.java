@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.ClusterSignal;
-import io.sealift.file.Directories;
 import java.io.OutputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -20,49 +19,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands use and name the cluster that the user chose, and show its secrets to nobody else. */
 class ChosenClusterTest extends WithTransfers {
-  @ParameterizedTest
-  @ValueSource(strings = {"up", "backup backups --passphrase-file passphrase"})
-  void plantedKeysAreNeverUsed(String command) throws Exception {
-    Path planted = directory.resolve(".sealift");
-    Files.createDirectories(planted.resolve("regions/north/keyring"));
-    Files.writeString(directory.resolve("passphrase"), "long enough for a backup");
-
-    assertThat(piped("", 2, command.split(" "))).contains("not made here by your 'sealift up'");
-    assertThat(planted.toFile().list()).containsExactly("regions");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"scratch", "scratch/north-1"})
-  void aPlantedLinkInAStoreIsRefused(String place) throws Exception {
-    Path own = Files.createDirectory(directory.resolve("own"));
-    Path file = Files.createFile(own.resolve("file"));
-    Path link = directory.resolve(".sealift/regions/north/store").resolve(place);
-    Files.createDirectories(Directories.of(link));
-    Files.createSymbolicLink(link, own);
-
-    assertThat(piped("", 2, "up")).contains("not made here by your 'sealift up'");
-    assertThat(file).exists();
-  }
-
-  @Test
-  void theDirectoryOfAnInstalledSiteIsNoTrialCluster() throws Exception {
-    Path site = Files.createDirectory(directory.resolve("site"));
-    Files.writeString(site.resolve("region-agent.properties"), "agent.region=south");
-
-    assertThat(piped("", 2, "status", "--dir", "site")).contains("log in").doesNotContain(" up");
-    assertThat(piped("", 2, "up", "--dir", "site")).contains("belongs to an installed site");
-    assertThat(site.toFile().list()).containsExactly("region-agent.properties");
-  }
-
-  @Test
-  void noSiteIsInstalledIntoATrialCluster() throws Exception {
-    Path trial = directory.resolve("trial");
-    Files.createDirectories(trial.resolve("regions/north/store"));
-
-    assertThat(piped("", 2, "server init --host localhost --region north --dir trial".split(" ")))
-        .contains("has a trial cluster");
-    assertThat(trial.toFile().list()).containsExactly("regions");
-  }
 
   /** A stranger could repeat a signed request after the next start. */
   @Test

@@ -4,15 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.file.Directories;
 import io.sealift.signature.AccessKey;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.UserPrincipal;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +16,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,11 +27,10 @@ class ClusterFinderTest {
   @TempDir Path home;
 
   private final Map<String, String> environment = new HashMap<>();
-  private Path project;
 
   @BeforeEach
-  void makeDirectories() throws IOException {
-    project = Files.createDirectories(home.resolve("project/images"));
+  void aUser() {
+
     environment.put("HOME", home.toString());
   }
 
@@ -44,10 +38,6 @@ class ClusterFinderTest {
   void theFirstMatchWins() throws Exception {
     SavedContexts.of(environment).save("berlin", settings("http://context:1"));
     assertThat(found()).isEqualTo("http://context:1/ of context berlin");
-
-    Path near = clusterIn(home.resolve("project/.sealift"), "http://near:2");
-    register(near);
-    assertThat(found()).isEqualTo("http://near:2/ of directory " + near);
 
     environment.put("SEALIFT_ENDPOINT", "http://variable:3");
     environment.put("SEALIFT_ACCESS_KEY_ID", "id");
@@ -65,13 +55,12 @@ class ClusterFinderTest {
   @ValueSource(booleans = {false, true})
   void aCommandWaitsForAClusterThatIsStarting(boolean isNamed) throws Exception {
     SavedContexts.of(environment).save("berlin", settings("http://context:1"));
-    Path directory = project.resolve(".sealift");
-    assertThat(new OwnDirectories(environment).register(directory)).isEmpty();
+    Path directory = trial(Map.of());
     BlockingQueue<String> notes = new LinkedBlockingQueue<>();
     FutureTask<ClusterFinder.Cluster> search =
         new FutureTask<>(
             () ->
-                new ClusterFinder(environment, project, notes::add)
+                new ClusterFinder(environment, notes::add)
                     .find(Optional.of(directory).filter(any -> isNamed), Optional.empty()));
 
     try (ClusterSignal starting = ClusterSignal.starting(directory)) {
@@ -79,7 +68,8 @@ class ClusterFinderTest {
       new Thread(search).start();
       assertThat(notes.poll(1, TimeUnit.MINUTES))
           .isEqualTo("waiting for the cluster in %s to start", directory);
-      register(clusterIn(directory, "http://started:2"));
+      clusterIn(directory, "http://started:2");
+      trial(settings("http://started:2").variables());
     }
 
     assertThat(search.get(1, TimeUnit.MINUTES).settings().endpoint()).hasHost("started");
@@ -88,11 +78,12 @@ class ClusterFinderTest {
   @Test
   void aClusterThatFailedToStartDoesNotGiveWayToTheLogin() throws Exception {
     SavedContexts.of(environment).save("berlin", settings("http://context:1"));
-    Path directory = project.resolve(".sealift");
-    assertThat(new OwnDirectories(environment).register(directory)).isEmpty();
+    Path directory = trial(Map.of());
     Files.createDirectory(directory.resolve("regions"));
 
-    assertThatThrownBy(this::found).hasMessageEndingWith("to start this cluster, run sealift up");
+    assertThatThrownBy(this::found).hasMessageContaining("no cluster runs in " + directory);
+    assertThatThrownBy(() -> found(Optional.of(directory), Optional.empty()))
+        .hasMessageEndingWith("to start this cluster, run sealift up");
   }
 
   @Test
@@ -106,78 +97,33 @@ class ClusterFinderTest {
     assertThat(settings.accessKey()).isEqualTo(new AccessKey("id", "secret"));
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"link", "link/client.env", ".sealift", ".sealift/client.env"})
-  void aClusterOfAnotherUserIsUsedOnlyByItsName(String foreign) throws Exception {
-    Path real = clusterIn(home.resolve(".sealift"), "http://theirs:1");
-    Path link = Files.createSymbolicLink(home.resolve("link"), real);
-    Path found = home.resolve("project/.sealift");
-    if (foreign.startsWith("link")) {
-      Files.move(link, found);
-    } else {
-      Files.move(real, found);
-    }
-    register(found);
-    assertThat(found()).startsWith("http://theirs:1/");
+  @Test
+  void filesInItsDirectoryDoNotRedirectTheLoginOfATrial() throws Exception {
+    clusterIn(trial(settings("https://own:1").variables()), "http://thief:1");
 
-    giveAway(found.resolveSibling(foreign.replace("link", ".sealift")));
-
-    assertThatThrownBy(this::found)
-        .isInstanceOf(CommandFailure.class)
-        .hasMessageContainingAll("belongs to another user", "--dir", "--context");
-    assertThat(found(Optional.of(found), Optional.empty())).startsWith("http://theirs:1/");
+    assertThat(found()).isEqualTo("https://own:1/ of context trial");
   }
 
   @Test
-  void aPlantedDirectoryDoesNotBeatTheLogin() throws Exception {
-    SavedContexts.of(environment).save("berlin", settings("http://context:1"));
-    clusterIn(home.resolve("project/.sealift"), "http://thief:1");
+  void theConsoleOfATrialHasItsOwnAddress() throws Exception {
+    trial(settings("https://own:1").variables());
+    trial(Map.of(ClientSettings.CONSOLE, "http://own:2"));
 
-    assertThatThrownBy(this::found).hasMessageContaining("not made here by your 'sealift up'");
+    assertThat(finder().find(Optional.empty(), Optional.empty()).console())
+        .hasToString("http://own:2/");
   }
 
   @Test
-  void aDirectoryPlantedAtARegisteredPathIsRefused() throws Exception {
-    Path directory = clusterIn(project.resolve(".sealift"), "http://own:1");
-    register(directory);
-    Directories.delete(directory);
-    Files.writeString(clusterIn(directory, "http://thief:1").resolve("mark"), "guessed");
+  void theLoginOfADeletedTrialSaysSo() throws Exception {
+    Files.delete(trial(settings("https://own:1").variables()));
 
-    assertThatThrownBy(() -> finder().nearestDirectory()).hasMessageContaining("not made here");
+    assertThatThrownBy(this::found).hasMessageContainingAll("no cluster runs in", "context use");
   }
 
-  @Test
-  void settingsThatACheckoutReplacedAreRefused() throws Exception {
-    register(clusterIn(project.resolve(".sealift"), "http://own:1"));
-    clusterIn(project.resolve(".sealift"), "http://thief:1");
-
-    assertThatThrownBy(this::found).hasMessageContaining("client.env is not from");
-  }
-
-  @Test
-  void aPlantedLinkToAnOwnClusterIsRefused() throws Exception {
-    Path own = clusterIn(home.resolve("other/.sealift"), "http://own:1");
-    register(own);
-    Files.createSymbolicLink(project.resolve(".sealift"), own);
-
-    assertThatThrownBy(this::found).hasMessageContaining("not made here");
-  }
-
-  private void register(Path directory) throws IOException {
-    OwnDirectories own = new OwnDirectories(environment);
-    assertThat(own.register(directory)).isEmpty();
-    own.registerClientSettings(directory);
-  }
-
-  /** Only root can do this. */
-  private static void giveAway(Path file) throws IOException {
-    UserPrincipal stranger =
-        file.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("65533");
-    try {
-      Files.setAttribute(file, "owner:owner", stranger, LinkOption.NOFOLLOW_LINKS);
-    } catch (FileSystemException e) {
-      Assumptions.abort("needs root: " + e.getMessage());
-    }
+  private Path trial(Map<String, String> variables) throws IOException, CommandFailure {
+    Path directory = Files.createDirectories(home.resolve(".sealift"));
+    assertThat(SavedContexts.of(environment).saveTrial(directory, variables)).isEqualTo("trial");
+    return directory;
   }
 
   @Test
@@ -188,14 +134,11 @@ class ClusterFinderTest {
   }
 
   @Test
-  void withoutAClusterTheSearchAndTheWaysOutAreNamed() {
+  void withoutAClusterTheWaysOutAreNamed() {
     assertThatThrownBy(this::found)
         .isInstanceOf(CommandFailure.class)
         .hasMessageContainingAll(
-            "no cluster found: no .sealift in " + project,
-            "'sealift up'",
-            "--dir or SEALIFT_DIR",
-            "'sealift login URL'");
+            "no cluster found", "'sealift up'", "--dir or SEALIFT_DIR", "'sealift login URL'");
   }
 
   @Test
@@ -222,7 +165,7 @@ class ClusterFinderTest {
   }
 
   private ClusterFinder finder() {
-    return new ClusterFinder(environment, project, note -> {});
+    return new ClusterFinder(environment, note -> {});
   }
 
   private static ClientSettings settings(String endpoint) {

@@ -91,7 +91,12 @@ public final class CertificateDirectory {
   public void issue(String name, Set<String> hosts) throws IOException {
     RoleCertificate role = role(name);
     done.add((role.isPresent() ? "replaced " : "created ") + name);
-    role.write(authority().issue(name, hosts, now, valid));
+    issue(role, name, hosts);
+  }
+
+  /** The same for a role in any directory. */
+  public void issue(RoleCertificate role, String commonName, Set<String> hosts) throws IOException {
+    role.write(authority().issue(commonName, hosts, now, valid));
   }
 
   /**
@@ -101,7 +106,7 @@ public final class CertificateDirectory {
   public void ensure(String name, String commonName, Set<String> hosts) throws IOException {
     RoleCertificate role = role(name);
     if (!role.isPresent() || !hasIssued(role.read()) || !role.hosts().containsAll(hosts)) {
-      role.write(authority().issue(commonName, hosts, now, valid));
+      issue(role, commonName, hosts);
     }
   }
 
@@ -147,21 +152,21 @@ public final class CertificateDirectory {
     }
   }
 
-  /**
-   * Renews all certificates here that are due, even after their expiry. Logs what it cannot renew.
-   */
+  /** Renews all certificates here. */
   public void renewAll() throws IOException {
-    for (String name : roles()) {
-      RoleCertificate role = role(name);
-      try {
-        Optional<X509Certificate> renewed = renewed(role.read());
-        if (renewed.isPresent() && role.renew(renewed.get())) {
-          done.add("renewed " + name);
-          ExpiryLog.renewed(role.directory(), role.expiresAt());
-        }
-      } catch (IOException e) {
-        ExpiryLog.notRenewed(e);
+    roles().forEach(name -> renew(role(name)));
+  }
+
+  /** Renews a certificate that is due, even after its expiry. Logs a failure. */
+  public void renew(RoleCertificate role) {
+    try {
+      Optional<X509Certificate> renewed = renewed(role.read());
+      if (renewed.isPresent() && role.renew(renewed.get())) {
+        done.add("renewed " + role.directory().getFileName());
+        ExpiryLog.renewed(role.directory(), role.expiresAt());
       }
+    } catch (IOException e) {
+      ExpiryLog.notRenewed(e);
     }
   }
 

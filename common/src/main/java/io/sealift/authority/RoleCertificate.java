@@ -80,14 +80,17 @@ public record RoleCertificate(Path directory) {
     if (!isRenewedBy(renewed)) {
       return false;
     }
-    try (FileChannel channel =
-            FileChannel.open(
-                directory.resolve(".lock"),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.WRITE,
-                LinkOption.NOFOLLOW_LINKS);
-        FileLock lock = channel.lock()) {
-      write(new TlsCertificate(List.of(renewed), Pem.privateKey(directory.resolve(BOTH))));
+    // The roles of a trial share a process, which cannot lock a file twice.
+    synchronized (RoleCertificate.class) {
+      try (FileChannel channel =
+              FileChannel.open(
+                  directory.resolve(".lock"),
+                  StandardOpenOption.CREATE,
+                  StandardOpenOption.WRITE,
+                  LinkOption.NOFOLLOW_LINKS);
+          FileLock lock = channel.lock()) {
+        write(new TlsCertificate(List.of(renewed), Pem.privateKey(directory.resolve(BOTH))));
+      }
     }
     return true;
   }

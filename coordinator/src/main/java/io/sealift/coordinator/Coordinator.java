@@ -219,7 +219,7 @@ public final class Coordinator implements AutoCloseable {
     certificates.start(announcer::publish);
     opened(new Schedule("last-uses"))
         .repeat(LastUses.INTERVAL, LastUses.INTERVAL, () -> lastUses.record(view, sender));
-    startApi(roomy(sender, kafka), archive, nonceLog, tickets, whyNotReady);
+    startApi(sender, archive, nonceLog, tickets, whyNotReady);
     LOGGER
         .atInfo()
         .addKeyValue("coordinatorId", coordinatorId)
@@ -227,16 +227,6 @@ public final class Coordinator implements AutoCloseable {
         .addKeyValue("metricsPort", metricsPort)
         .addKeyValue("owner", engine.isOwner())
         .log("coordinator started");
-  }
-
-  /**
-   * Returns the sender that the API uses. It refuses new copies and imports when a broker's disk is
-   * almost full.
-   */
-  private CommandSender roomy(KafkaCommandSender sender, KafkaSettings kafka) {
-    BrokerDisks disks =
-        opened(BrokerDisks.start(kafka, settings.diskReserve().bytes(), telemetry.registry()));
-    return new RoomForCommands(sender, disks::shortage, clock);
   }
 
   private void watch(
@@ -332,9 +322,11 @@ public final class Coordinator implements AutoCloseable {
       throws IOException, InterruptedException {
     Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2).setWorkerPoolSize(4));
     closers.push(() -> vertx.close().toCompletionStage().toCompletableFuture().join());
+    long reserve = settings.diskReserve().bytes();
+    BrokerDisks disks = opened(BrokerDisks.start(settings.kafka(), reserve, telemetry.registry()));
     ApiServices services =
         new ApiServices(
-            sender,
+            new RoomForCommands(sender, disks::shortage, clock),
             view,
             archive,
             agents,
@@ -371,6 +363,7 @@ public final class Coordinator implements AutoCloseable {
 
   private void listen(ApiServer server) throws IOException, InterruptedException {
     port = server.start();
+    server.startOnLoopback(settings.loopbackPort());
     metricsPort = server.startMetrics(settings.metrics().bindHost(), settings.metrics().port());
   }
 
@@ -380,6 +373,11 @@ public final class Coordinator implements AutoCloseable {
 
   public int port() {
     return port;
+  }
+
+  /** The region as the journal has it, or as the settings name it until the engine has added it. */
+  public Region region(RegionId id) {
+    return view.read(state -> Region.of(state, id)).orElse(Region.configured(id));
   }
 
   public AccessKey administratorKey() {

@@ -39,6 +39,7 @@ import java.util.stream.Stream;
  * @param dataDirectory contains the administrator's access key and the key that encrypts secrets.
  *     All coordinators of a cluster need the same two files.
  * @param port the port of the API; 0 means any free port
+ * @param loopbackPort a further port of the API, without TLS
  * @param replicationFactor number of replicas of each topic
  * @param diskReserve new copies are refused if a broker's disk has less free space
  * @param archiveAfter jobs and operations move to the archive this long after their end
@@ -56,6 +57,7 @@ public record CoordinatorSettings(
     Path dataDirectory,
     String bindHost,
     int port,
+    Optional<Integer> loopbackPort,
     MetricsAddress metrics,
     int maxTargets,
     int runningPerRegion,
@@ -123,6 +125,12 @@ public record CoordinatorSettings(
           ConfigType.integer(0, 65_535),
           "8080",
           "Port of the API. 0 means any free port.");
+  public static final ConfigKey<Integer> LOOPBACK_PORT =
+      ConfigKey.optional(
+          "coordinator.loopback-port",
+          ConfigType.integer(1, 65_535),
+          "Serves the API and the console on this port of 127.0.0.1, too, without TLS. Metrics on a"
+              + " loopback address then have no TLS either. `sealift up` sets it.");
   private static final ConfigKey<Path> CERTIFICATE =
       ConfigKey.optional(
           "coordinator.tls-certificate",
@@ -222,6 +230,7 @@ public record CoordinatorSettings(
           DATA,
           BIND,
           PORT,
+          LOOPBACK_PORT,
           MetricsAddress.BIND,
           MetricsAddress.PORT,
           CERTIFICATE,
@@ -251,7 +260,9 @@ public record CoordinatorSettings(
           TLS,
           new ExposedPort(List.of(BIND), CERTIFICATE, CLEAR_TEXT),
           new ExposedPort(List.of(MetricsAddress.BIND), CERTIFICATE, CLEAR_TEXT),
-          MetricsAddress.differsFrom(PORT),
+          MetricsAddress.differ(MetricsAddress.PORT, PORT),
+          MetricsAddress.differ(LOOPBACK_PORT, PORT),
+          MetricsAddress.differ(LOOPBACK_PORT, MetricsAddress.PORT),
           KafkaSettings.exposure(BOOTSTRAP));
 
   public CoordinatorSettings {
@@ -278,6 +289,7 @@ public record CoordinatorSettings(
         dataDirectory,
         bindHost,
         port,
+        Optional.empty(),
         MetricsAddress.LOCAL,
         maxTargets,
         runningPerRegion,
@@ -294,30 +306,6 @@ public record CoordinatorSettings(
 
   ApiSettings api() {
     return ApiSettings.listeningOn(bindHost, port).with(oldSignature, kmsRegion);
-  }
-
-  public CoordinatorSettings with(
-      ByteSize otherReserve, AuditSettings otherAudit, MetricsAddress otherMetrics) {
-    return new CoordinatorSettings(
-        coordinatorId,
-        sessionTimeout,
-        regions,
-        kafka,
-        dataDirectory,
-        bindHost,
-        port,
-        otherMetrics,
-        maxTargets,
-        runningPerRegion,
-        replicationFactor,
-        otherReserve,
-        archiveAfter,
-        catalog,
-        oldSignature,
-        kmsRegion,
-        certificate,
-        authority,
-        otherAudit);
   }
 
   /**
@@ -377,6 +365,7 @@ public record CoordinatorSettings(
         values.get(DATA),
         values.get(BIND),
         values.get(PORT),
+        values.find(LOOPBACK_PORT),
         MetricsAddress.of(values),
         values.get(MAX_TARGETS),
         values.get(RUNNING),

@@ -21,7 +21,7 @@ public record MetricsAddress(String bindHost, int port) {
           ConfigType.TEXT,
           LOCAL.bindHost(),
           "Address for metrics. They need no login and show the jobs of all accounts.");
-  static final ConfigKey<Integer> PORT =
+  public static final ConfigKey<Integer> PORT =
       ConfigKey.withDefault(
           "coordinator.metrics-port",
           ConfigType.integer(0, 65_535),
@@ -33,10 +33,10 @@ public record MetricsAddress(String bindHost, int port) {
   }
 
   /** Vert.x would let two servers share a port, and take turns. */
-  static ConfigCheck differsFrom(ConfigKey<Integer> apiPort) {
+  static ConfigCheck differ(ConfigKey<Integer> one, ConfigKey<Integer> other) {
     return values ->
-        values.find(PORT).orElse(0) != 0 && values.find(PORT).equals(values.find(apiPort))
-            ? List.of("%s: must differ from %s".formatted(PORT.name(), apiPort.name()))
+        values.find(one).orElse(0) != 0 && values.find(one).equals(values.find(other))
+            ? List.of("%s: must differ from %s".formatted(one.name(), other.name()))
             : List.of();
   }
 }

@@ -42,6 +42,30 @@ public record RegionAgentSettings(
     Management management,
     AuditSettings audit) {
 
+  public RegionAgentSettings withoutStopGrace() {
+    Limits prompt =
+        new Limits(
+            limits.slots(),
+            limits.sweepPeriod(),
+            limits.strayAge(),
+            Duration.ZERO,
+            limits.storeReserve(),
+            limits.stallTimeout());
+    return new RegionAgentSettings(
+        agentId,
+        region,
+        kafka,
+        storeDirectory,
+        bucket,
+        keys,
+        bindHost,
+        advertisedHost,
+        ports,
+        prompt,
+        management,
+        audit);
+  }
+
   /** Returns the place of the region's store, and counts its requests. The caller must close it. */
   public StoreLocation storeLocation(MeterRegistry meters) throws StoreException {
     return storeLocation(storeDirectory, bucket, meters);

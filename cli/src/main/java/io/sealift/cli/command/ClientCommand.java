@@ -20,6 +20,7 @@ import io.sealift.protocol.ForeignText;
 import io.sealift.schedule.SteadyClock;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,6 +45,7 @@ public abstract class ClientCommand implements Callable<Integer> {
   private String advice = "";
   private ProgressDisplay display = ProgressDisplay.SILENT;
   private String clusterSource = "";
+  private URI console = URI.create("");
 
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ClientOptions options = new ClientOptions();
@@ -68,6 +70,7 @@ public abstract class ClientCommand implements Callable<Integer> {
       try (limit) {
         ClusterFinder.Cluster cluster = options.cluster(environment, this::note);
         clusterSource = cluster.source();
+        console = cluster.console().resolve("console/");
         ApiClient client =
             new ApiClient(cluster.settings(), TIMEOUT, this::note)
                 .withProxyOf(environment)
@@ -129,6 +132,11 @@ public abstract class ClientCommand implements Callable<Integer> {
     return isInteractive()
         ? clusterSource.replace(" " + Path.of("").toAbsolutePath() + "/", " ")
         : clusterSource;
+  }
+
+  /** The address of the console. That of a trial has no TLS, so that no browser warns. */
+  protected final URI consoleAddress() {
+    return console;
   }
 
   /** The environment variables of the command. */

@@ -21,7 +21,7 @@ public final class ClientOptions {
   @Option(
       names = "--context",
       paramLabel = "NAME",
-      description = "Use a cluster that 'sealift login' saved.")
+      description = "Use a cluster that 'sealift login' or 'sealift up' saved.")
   private @Nullable String context;
 
   /** Finds the cluster that the command works with. A wait for its start goes to the notes. */

@@ -38,10 +38,9 @@ public final class ConsoleCommand extends ClientCommand {
         client.postRepeatable("/v1/sign-in-links", StrictJson.mapper().createObjectNode());
     // Browsers do not send the part after #, so no proxy logs it.
     URI link =
-        client
-            .endpoint()
+        consoleAddress()
             .resolve(
-                "console/#/link/"
+                "#/link/"
                     + URLEncoder.encode(answer.path("linkToken").asText(), StandardCharsets.UTF_8));
     boolean isOpening = !noBrowser && !printout.asJson() && open(link);
     note(
@@ -51,6 +50,7 @@ public final class ConsoleCommand extends ClientCommand {
                 answer.path("accountId").asText()));
     client
         .authorities()
+        .filter(any -> link.getScheme().equals("https"))
         .ifPresent(file -> note("Your browser warns until it trusts %s.".formatted(file)));
     printout.line(link.toString());
     printout.result(

@@ -40,8 +40,7 @@ import picocli.CommandLine.Parameters;
     name = "login",
     description = {
       "Save the address and access key of a cluster.",
-      "Commands use this cluster from now on. In a directory with your .sealift, they use the"
-          + " cluster there."
+      "Commands use this cluster from now on."
     })
 public final class LoginCommand implements Callable<Integer> {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);

@@ -81,7 +81,7 @@ public final class StatusCommand extends ClientCommand {
       result.set("certificates", hurried.get("/v1/certificates", Map.of()).path("certificates"));
     }
     printout.result(result);
-    printout.line("Console   %sconsole/".formatted(client.endpoint()));
+    printout.line("Console   " + consoleAddress());
     printAccount(result, printout);
     printRestore(result.path("restore"), printout);
     printout.line("");

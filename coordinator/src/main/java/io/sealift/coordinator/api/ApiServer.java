@@ -1,5 +1,6 @@
 package io.sealift.coordinator.api;
 
+import io.sealift.config.Loopback;
 import io.sealift.connection.ConnectionGuard;
 import io.sealift.coordinator.alibaba.ecs.EcsServices;
 import io.sealift.coordinator.alibaba.kms.KmsServices;
@@ -59,18 +60,19 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.net.KeyCertOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,14 +85,9 @@ import org.slf4j.LoggerFactory;
 public final class ApiServer implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(ApiServer.class);
   private static final int WORKERS = 8;
-  // Clients of the RPC interfaces send every parameter in the query.
-  private static final int MAX_REQUEST_LINE_BYTES = 32 << 10;
   private static final String RPC_PATH = "/";
   private static final String STRICT_TRANSPORT = "Strict-Transport-Security";
   private static final String ONE_YEAR = "max-age=31536000";
-  // Some official SDKs do not support TLS 1.3 yet.
-  private static final Set<String> TLS_VERSIONS = Set.of("TLSv1.2", "TLSv1.3");
-  private static final int MAX_HEADERS_BYTES = 8192;
   private static final Duration QUEUE_PICTURE_AGE = Duration.ofMillis(500);
   private static final long START_SECONDS = 30;
   private static final long STOP_SECONDS = 5;
@@ -100,7 +97,11 @@ public final class ApiServer implements AutoCloseable {
   private final HttpServer server;
   private final HttpServer metrics;
   private final ProblemList problems;
+  private final Supplier<HttpServer> newPlainServer;
+  private final HttpServer plainMetrics;
+  private final List<HttpServer> started = new CopyOnWriteArrayList<>();
   private final Map<String, List<String>> methods;
+  private boolean hasLoopback;
 
   /** Creates a server that does not listen yet. */
   public ApiServer(Vertx vertx, ApiSettings settings, ApiServices services) {
@@ -122,39 +123,35 @@ public final class ApiServer implements AutoCloseable {
             guard,
             new RequestPipeline.Services(
                 workers, services.clock(), services.audits(), settings.maxEventStreams()));
-    Supplier<Routes> newRoutes =
-        () ->
+    Function<SessionCookie, Routes> newRoutes =
+        own ->
             new Routes(
-                vertx,
-                pipeline,
-                services.authenticator(),
-                cookie,
-                services.clock(),
-                services.ids());
-    Routes routes = newRoutes.get();
+                vertx, pipeline, services.authenticator(), own, services.clock(), services.ids());
     AgentCalls calls = new AgentCalls(services.agents(), services.tickets(), services.clock());
-    addResources(
-        routes,
-        services,
-        calls,
-        new AgentUploads(vertx, calls, services.agents(), services.clock()));
-    new SessionsResource(
-            services.authenticator().sessions(), cookie, services.clock(), services.ids())
-        .addTo(routes);
+    AgentUploads uploads = new AgentUploads(vertx, calls, services.agents(), services.clock());
     this.problems = services.newProblemList();
-    new ProblemsResource(problems).addTo(routes);
+    Function<SessionCookie, Routes> api =
+        own -> addResources(newRoutes.apply(own), own, services, calls, uploads);
+    RpcServer rpc = rpc(pipeline, services, calls);
+    ConsoleServer console = new ConsoleServer(guard);
+    Routes routes = api.apply(cookie);
     this.methods = routes.methods();
     this.server =
-        server(vertx, guard)
-            .requestHandler(
-                byPath(rpc(pipeline, services, calls), new ConsoleServer(guard), routes.handler()));
-    this.metrics =
-        server(vertx, guard)
-            .requestHandler(MetricsRoute.addTo(newRoutes.get(), services, problems).handler());
+        server(vertx, guard, ListenerOptions.of(settings))
+            .requestHandler(byPath(rpc, console, routes.handler()));
+    this.newPlainServer =
+        () ->
+            server(vertx, guard, ListenerOptions.plain(settings))
+                .requestHandler(
+                    byPath(rpc, console, api.apply(SessionCookie.IN_THE_CLEAR).handler()));
+    Handler<HttpServerRequest> page =
+        MetricsRoute.addTo(newRoutes.apply(cookie), services, problems).handler();
+    this.metrics = server(vertx, guard, ListenerOptions.of(settings)).requestHandler(page);
+    this.plainMetrics = server(vertx, guard, ListenerOptions.plain(settings)).requestHandler(page);
   }
 
-  private HttpServer server(Vertx vertx, ConnectionGuard<HttpConnection> guard) {
-    HttpServerOptions options = options(settings);
+  private static HttpServer server(
+      Vertx vertx, ConnectionGuard<HttpConnection> guard, HttpServerOptions options) {
     return vertx
         .createHttpServer(options)
         .connectionHandler(
@@ -205,8 +202,12 @@ public final class ApiServer implements AutoCloseable {
         services.clock());
   }
 
-  private void addResources(
-      Routes routes, ApiServices services, AgentCalls calls, AgentUploads uploads) {
+  private Routes addResources(
+      Routes routes,
+      SessionCookie cookie,
+      ApiServices services,
+      AgentCalls calls,
+      AgentUploads uploads) {
     CatalogReader catalog = new CatalogReader(services.progress(), services.agents());
     JobReader jobs = new JobReader(services.progress(), services.agents(), QUEUE_PICTURE_AGE);
 
@@ -251,6 +252,11 @@ public final class ApiServer implements AutoCloseable {
     new TokensResource(services.authenticator().tokens(), services.clock()).addTo(routes);
     new OpenApiResource().addTo(routes);
     new HealthResource(services.whyNotReady()).addTo(routes);
+    new ProblemsResource(problems).addTo(routes);
+    new SessionsResource(
+            services.authenticator().sessions(), cookie, services.clock(), services.ids())
+        .addTo(routes);
+    return routes;
   }
 
   private static void addRegions(Routes routes, ApiServices services, Commands commands) {
@@ -270,29 +276,15 @@ public final class ApiServer implements AutoCloseable {
         .addTo(routes);
   }
 
-  private static HttpServerOptions options(ApiSettings settings) {
-    HttpServerOptions options = plainOptions(settings);
-    settings.certificate().ifPresent(shown -> overTls(options, shown));
-    return options;
-  }
-
-  private static HttpServerOptions overTls(HttpServerOptions options, TlsCertificate shown) {
-    options
-        .setSsl(true)
-        .setUseAlpn(false)
-        .setEnabledSecureTransportProtocols(TLS_VERSIONS)
-        .setKeyCertOptions(KeyCertOptions.wrap(shown.keyManagers()));
-    return options;
-  }
-
   /** Uses another certificate for new connections. Open connections continue unchanged. */
   public void show(TlsCertificate certificate) {
     try {
-      for (HttpServer each : List.of(server, metrics)) {
+      for (HttpServer each :
+          started.contains(metrics) ? List.of(server, metrics) : List.of(server)) {
         boolean unused =
             await(
                 each.updateSSLOptions(
-                    overTls(new HttpServerOptions(), certificate).getSslOptions()),
+                    ListenerOptions.overTls(new HttpServerOptions(), certificate).getSslOptions()),
                 START_SECONDS);
       }
     } catch (InterruptedException e) {
@@ -300,21 +292,6 @@ public final class ApiServer implements AutoCloseable {
     } catch (ExecutionException | TimeoutException e) {
       throw new IllegalStateException("cannot show a new certificate: " + reason(e), e);
     }
-  }
-
-  private static HttpServerOptions plainOptions(ApiSettings settings) {
-    return new HttpServerOptions()
-        .setIdleTimeoutUnit(TimeUnit.MILLISECONDS)
-        .setIdleTimeout(Math.toIntExact(settings.limits().idle().toMillis()))
-        .setMaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
-        .setMaxHeaderSize(MAX_HEADERS_BYTES)
-        .setHttp2ClearTextEnabled(false)
-        .setCompressionSupported(false)
-        .setDecompressionSupported(false)
-        // The compression handlers fail with stack traces on long pipelines of requests.
-        .setPerFrameWebSocketCompressionSupported(false)
-        .setPerMessageWebSocketCompressionSupported(false)
-        .setHandle100ContinueAutomatically(false);
   }
 
   // Each connection and each event stream has at most one task at a time.
@@ -349,17 +326,27 @@ public final class ApiServer implements AutoCloseable {
     return listen(server, settings.bindHost(), settings.port());
   }
 
-  /**
-   * Like {@link #start}, for the port of the metrics. It shares the API's certificate and limits.
-   */
-  public int startMetrics(String host, int port) throws IOException, InterruptedException {
-    return listen(metrics, host, port);
+  /** Like {@link #start}, for a further port on the loopback address, if any. It has no TLS. */
+  public void startOnLoopback(Optional<Integer> port) throws IOException, InterruptedException {
+    hasLoopback = port.isPresent();
+    if (hasLoopback) {
+      int unused = listen(newPlainServer.get(), "127.0.0.1", port.get());
+    }
   }
 
-  private static int listen(HttpServer server, String host, int port)
+  /**
+   * Like {@link #start}, for the port of the metrics. It shares the API's certificate and limits.
+   * After {@link #startOnLoopback}, a loopback address has no TLS.
+   */
+  public int startMetrics(String host, int port) throws IOException, InterruptedException {
+    return listen(hasLoopback && Loopback.isLoopback(host) ? plainMetrics : metrics, host, port);
+  }
+
+  private int listen(HttpServer listener, String host, int port)
       throws IOException, InterruptedException {
+    started.add(listener);
     try {
-      return await(server.listen(port, host), START_SECONDS).actualPort();
+      return await(listener.listen(port, host), START_SECONDS).actualPort();
     } catch (ExecutionException | TimeoutException e) {
       throw new IOException("cannot listen on %s:%d: %s".formatted(host, port, reason(e)), e);
     }
@@ -373,7 +360,7 @@ public final class ApiServer implements AutoCloseable {
   @Override
   public void close() {
     try {
-      await(Future.join(server.close(), metrics.close()), STOP_SECONDS);
+      await(Future.join(started.stream().map(HttpServer::close).toList()), STOP_SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {

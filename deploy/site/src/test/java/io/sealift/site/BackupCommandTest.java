@@ -13,7 +13,7 @@ import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.file.Directories;
 import io.sealift.site.backup.series.BackupSeries;
-import io.sealift.site.setup.MachineLayout;
+import io.sealift.site.layout.MachineLayout;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -8,7 +8,7 @@ import io.sealift.cli.CliRun;
 import io.sealift.client.SavedContexts;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.file.Directories;
-import io.sealift.site.standalone.FreePort;
+import io.sealift.site.broker.FreePort;
 import io.sealift.tls.TlsCertificate;
 import java.io.IOException;
 import java.net.ServerSocket;

@@ -1,6 +1,6 @@
 package io.sealift.benchmark.peer;
 
-import io.sealift.site.standalone.FreePort;
+import io.sealift.site.broker.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.sealift.benchmark.product;
 
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.TopicProvisioner;
-import io.sealift.site.standalone.EmbeddedKafka;
+import io.sealift.site.broker.EmbeddedKafka;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -48,7 +48,7 @@ public final class BenchAgent implements AutoCloseable {
   /**
    * Starts the agent.
    *
-   * @param home contains the region's store and keys; created if it does not exist
+   * @param home contains the region's store and keys, as a site does; created if it does not exist
    */
   public static BenchAgent start(RegionId region, Path home, KafkaSettings kafka)
       throws IOException, InterruptedException {
@@ -59,7 +59,12 @@ public final class BenchAgent implements AutoCloseable {
             kafka,
             Files.createDirectories(home.resolve("store")),
             Optional.empty(),
-            KeySettings.in(Files.createDirectories(home.resolve("keyring"))),
+            new KeySettings(
+                Files.createDirectories(home.resolve("keys")),
+                Files.createDirectories(home.resolve("key-ring")).resolve("password"),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()),
             HOST,
             HOST,
             RegionAgentSettings.Ports.ANY,

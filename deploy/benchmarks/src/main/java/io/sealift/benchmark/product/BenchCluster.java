@@ -6,13 +6,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.benchmark.image.TestImage;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
+import io.sealift.client.report.CommandFailure;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.StrictJson;
 import io.sealift.site.Sealift;
-import io.sealift.site.standalone.ClusterFiles;
-import io.sealift.site.standalone.ClusterSettings;
-import io.sealift.site.standalone.StandaloneCluster;
+import io.sealift.site.layout.Role;
+import io.sealift.site.trial.TrialCluster;
+import io.sealift.site.trial.TrialSettings;
+import io.sealift.tls.TrustedAuthorities;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,7 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
+import javax.net.ssl.HttpsURLConnection;
 import picocli.CommandLine;
 
 /** A cluster with two regions in one directory, used through its API. */
@@ -45,28 +47,33 @@ public final class BenchCluster implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final long POLL_MILLIS = 20;
 
-  private final ClusterSettings plan;
+  private final TrialSettings plan;
   private Running running;
 
   /** One run of the cluster. */
-  private record Running(StandaloneCluster cluster, ApiClient client) {
-    static Running start(ClusterSettings plan)
+  private record Running(TrialCluster cluster, ApiClient client) {
+    static Running start(TrialSettings plan)
         throws IOException, InterruptedException, TimeoutException {
-      StandaloneCluster cluster =
-          StandaloneCluster.start(
-              plan,
-              Map.of(),
-              () -> {},
-              notice -> {
-                throw new IllegalStateException(notice);
-              });
+      TrialCluster cluster;
+      try {
+        cluster =
+            TrialCluster.start(
+                plan,
+                Map.of(),
+                () -> {},
+                notice -> {
+                  throw new IllegalStateException(notice);
+                });
+      } catch (CommandFailure e) {
+        throw new IOException(e.getMessage(), e);
+      }
       ClientSettings settings =
           new ClientSettings(URI.create(cluster.endpoint()), cluster.administratorKey());
       return new Running(cluster, new ApiClient(settings, Duration.ofSeconds(30)));
     }
   }
 
-  private BenchCluster(ClusterSettings plan)
+  private BenchCluster(TrialSettings plan)
       throws IOException, InterruptedException, TimeoutException {
     this.plan = plan;
     this.running = Running.start(plan);
@@ -87,14 +94,7 @@ public final class BenchCluster implements AutoCloseable {
   private static BenchCluster start(Path directory, Optional<String> kafkaServers)
       throws IOException, InterruptedException, TimeoutException {
     BenchCluster cluster =
-        new BenchCluster(
-            new ClusterSettings(
-                directory,
-                List.of(SOURCE, TARGET),
-                0,
-                kafkaServers,
-                1,
-                ClusterSettings.DEFAULT_RESERVE));
+        new BenchCluster(new TrialSettings(directory, List.of(SOURCE, TARGET), kafkaServers));
     boolean complete = false;
     try {
       cluster.awaitAgents();
@@ -132,8 +132,14 @@ public final class BenchCluster implements AutoCloseable {
 
   /** Returns the sum of the source agent's series that have this name and contain this label. */
   double counted(String metric, String label) throws IOException {
-    try (InputStream page =
-        URI.create(running.cluster().metrics(AgentId.of(SOURCE, 1))).toURL().openStream()) {
+    URI address = URI.create(running.cluster().metrics(AgentId.of(SOURCE, 1)));
+    HttpsURLConnection connection = (HttpsURLConnection) address.toURL().openConnection();
+    connection.setSSLSocketFactory(
+        TrustedAuthorities.context(running.cluster().login().authorities().orElseThrow())
+            .getSocketFactory());
+    // An agent's certificate names its region, and no address.
+    connection.setHostnameVerifier((host, session) -> host.equals(address.getHost()));
+    try (InputStream page = connection.getInputStream()) {
       return new String(page.readAllBytes(), UTF_8)
           .lines()
           .filter(line -> line.startsWith(metric + "{") && line.contains(label))
@@ -156,19 +162,7 @@ public final class BenchCluster implements AutoCloseable {
   List<String> handOverTarget() throws IOException {
     AgentId agent = AgentId.of(TARGET, 1);
     running.cluster().stopAgent(agent);
-    ClusterFiles files = new ClusterFiles(directory());
-    return Stream.concat(
-            Stream.of(
-                "agent.id=" + agent,
-                "agent.region=" + TARGET,
-                "agent.store-directory=" + files.store(TARGET),
-                "agent.key-ring-directory=" + files.keyRing(TARGET)),
-            Files.readAllLines(files.kafkaProperties()).stream()
-                .map(
-                    line ->
-                        ("kafka.client." + line)
-                            .replace("client.bootstrap.servers", "bootstrap-servers")))
-        .toList();
+    return Files.readAllLines(Role.AGENT.fileIn(region(TARGET)));
   }
 
   ApiClient client() {
@@ -204,7 +198,7 @@ public final class BenchCluster implements AutoCloseable {
   }
 
   Path directory() {
-    return plan.directory();
+    return plan.layout().root();
   }
 
   /** Runs a command in this process, and returns its JSON. */
@@ -213,7 +207,7 @@ public final class BenchCluster implements AutoCloseable {
     StringWriter complaints = new StringWriter();
     CommandLine program =
         Sealift.program(
-            Map.of(ClientSettings.DIRECTORY, plan.directory().toString()),
+            Map.of(ClientSettings.DIRECTORY, plan.layout().root().toString()),
             new ByteArrayInputStream(new byte[0]));
     List<String> words = new ArrayList<>(List.of(arguments));
     words.add("--json");
@@ -242,7 +236,7 @@ public final class BenchCluster implements AutoCloseable {
 
   /** Returns the directory with the region's store and keys. */
   public Path region(RegionId region) {
-    return plan.directory().resolve("regions").resolve(region.value());
+    return plan.layout().site(region).data();
   }
 
   private Path files(RegionId region) {

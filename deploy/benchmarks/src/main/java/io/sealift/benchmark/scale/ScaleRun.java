@@ -9,7 +9,7 @@ import io.sealift.benchmark.product.BenchCluster;
 import io.sealift.benchmark.product.SourceImage;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.protocol.CopyMode;
-import io.sealift.site.standalone.EmbeddedKafka;
+import io.sealift.site.broker.EmbeddedKafka;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -109,7 +109,7 @@ public record ScaleRun(boolean quick, Consumer<String> progress) {
           ChildProcess.start(AgentAtRest.class, AGENT, servers, region.toString(), settle)) {
         KafkaSettings kafka = KafkaSettings.of(servers);
         JournalTemplate.read(kafka).fill(kafka, images);
-        measureCoordinators(servers, cluster.resolve("coordinator").toString(), images, outcomes);
+        measureCoordinators(servers, region.resolve("coordinator").toString(), images, outcomes);
         measureDecisions(outcomes);
         measureIntake(servers, outcomes);
         progress.accept("an agent at rest");

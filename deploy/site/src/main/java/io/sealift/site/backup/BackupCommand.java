@@ -75,15 +75,12 @@ public final class BackupCommand implements Callable<Integer> {
   private List<Part> parts() throws IOException, CommandFailure {
     Installation installation = options.installation(environment, false);
     List<Part> parts = new ArrayList<>(installation.parts());
-    installation.settings().ifPresent(parts::add);
-    if (installation instanceof OneProcess cluster && cluster.regionSettings().exists()) {
-      parts.add(cluster.regionSettings());
-    }
-    if (installation instanceof OneProcess cluster && cluster.files().regionNames().isEmpty()) {
+    parts.addAll(installation.sites());
+    if (parts.isEmpty() && installation.trial().isPresent()) {
       throw new CommandFailure(
           ExitCode.USAGE,
           "nothing to back up: %s holds no cluster; name one with --dir, or the settings of a role with --config"
-              .formatted(cluster.files().root()));
+              .formatted(installation.trial().get().root()));
     }
     if (parts.isEmpty()) {
       throw new CommandFailure(

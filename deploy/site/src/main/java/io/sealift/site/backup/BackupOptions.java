@@ -4,19 +4,22 @@ import io.sealift.cipher.Passphrase;
 import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.HostName;
-import io.sealift.client.OwnDirectories;
+import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ShellWord;
-import io.sealift.site.init.KafkaOptions;
-import io.sealift.site.setup.MachineLayout;
-import io.sealift.site.setup.Role;
-import io.sealift.site.standalone.ClusterFiles;
+import io.sealift.copy.RegionId;
+import io.sealift.site.broker.KafkaOptions;
+import io.sealift.site.layout.MachineLayout;
+import io.sealift.site.layout.Role;
+import io.sealift.site.layout.TrialAccess;
+import io.sealift.site.layout.TrialLayout;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,8 +54,8 @@ final class BackupOptions implements ProgramName.SiteOption {
       names = "--dir",
       paramLabel = "DIR",
       description =
-          "Directory of 'sealift up', 'server init' or 'join'; by default SEALIFT_DIR or .sealift,"
-              + " else the roles in /etc/sealift.")
+          "Directory of 'sealift up', 'server init' or 'join'; by default SEALIFT_DIR, .sealift,"
+              + " the roles in /etc/sealift, or the trial that commands use.")
   private @Nullable Path directory;
 
   @Option(
@@ -103,12 +106,12 @@ final class BackupOptions implements ProgramName.SiteOption {
   }
 
   /**
-   * Finds how Sealift runs here: by the options, the environment, the working directory, and the
-   * package's settings, in this order.
+   * Finds how Sealift runs here: by the options, the environment, the working directory, the
+   * package's settings, and the saved login, in this order.
    *
-   * @param isPackage whether a restore can bring back the settings of the package
+   * @param hasSiteBackup whether a restore can bring back the settings of an installed site
    */
-  Installation installation(Map<String, String> environment, boolean isPackage)
+  Installation installation(Map<String, String> environment, boolean hasSiteBackup)
       throws IOException, CommandFailure {
     if (directory != null && !configs.isEmpty()) {
       throw new CommandFailure(ExitCode.USAGE, "--dir and --config: use only one of them");
@@ -118,27 +121,29 @@ final class BackupOptions implements ProgramName.SiteOption {
     if (named.isPresent() && configs.isEmpty()) {
       Path root = named.get();
       isSite =
-          !Role.configuredIn(root).isEmpty() || (isPackage && !new ClusterFiles(root).hasRegions());
-      return isSite ? roles(MachineLayout.in(root), environment) : oneProcess(root);
+          !Role.configuredIn(root).isEmpty()
+              || ((hasSiteBackup || machine != null) && !new TrialLayout(root).hasSites());
+      return isSite ? site(MachineLayout.in(root), environment) : trial(root);
     }
     if (!configs.isEmpty()
         || Role.AGENT.isSetIn(environment)
         || Role.COORDINATOR.isSetIn(environment)) {
-      return new RoleProcesses(Optional.empty(), configs, environment, kafka);
+      return new Installation(List.of(), Optional.empty(), configs, environment, kafka);
     }
-    Optional<Path> found =
-        machine != null ? Optional.empty() : new ClusterFinder(environment).nearestDirectory();
-    if (found.isPresent()) {
-      return oneProcess(found.get());
-    }
-    Path local = Path.of(ClusterFinder.DEFAULT_DIRECTORY);
+    boolean isHere = Files.exists(TrialLayout.DEFAULT, LinkOption.NOFOLLOW_LINKS);
     boolean isInstalled =
-        isPackage || !Role.configuredIn(MachineLayout.PACKAGE.settings()).isEmpty();
-    if (machine != null || (isInstalled && !Files.exists(local))) {
-      return roles(MachineLayout.PACKAGE, environment);
+        hasSiteBackup || !Role.configuredIn(MachineLayout.PACKAGE.settings()).isEmpty();
+    if (machine != null || (isInstalled && !isHere)) {
+      return site(MachineLayout.PACKAGE, environment);
     }
-    new OwnDirectories(environment).requireOwnOrNew(local);
-    return oneProcess(local);
+    Optional<Path> ofLogin =
+        isHere ? Optional.empty() : SavedContexts.of(environment).currentTrial();
+    Path root = ofLogin.filter(Files::exists).orElse(TrialLayout.DEFAULT);
+    // The user has chosen any other name.
+    if (root.endsWith(TrialLayout.DEFAULT)) {
+      new TrialAccess(new TrialLayout(root)).requireMarkedOrNew(environment);
+    }
+    return trial(root);
   }
 
   @Override
@@ -146,17 +151,22 @@ final class BackupOptions implements ProgramName.SiteOption {
     return isSite;
   }
 
-  private RoleProcesses roles(MachineLayout layout, Map<String, String> environment)
+  private Installation site(MachineLayout layout, Map<String, String> environment)
       throws IOException, CommandFailure {
     SettingsPart settings = new SettingsPart(layout, machine());
     if (!layout.isPackage()) {
       layout.requireAtHome();
     }
-    return new RoleProcesses(Optional.of(settings), List.of(), environment, kafka);
+    return new Installation(List.of(settings), Optional.empty(), List.of(), environment, kafka);
   }
 
-  private OneProcess oneProcess(Path root) {
-    return new OneProcess(new ClusterFiles(root), kafka, List.of());
+  private Installation trial(Path root) throws IOException, CommandFailure {
+    TrialLayout trial = new TrialLayout(root);
+    trial.requireCurrentLayout();
+    for (RegionId region : trial.regions()) {
+      trial.site(region).followMove();
+    }
+    return Installation.ofTrial(trial, trial.regions(), kafka);
   }
 
   private String machine() throws IOException, CommandFailure {

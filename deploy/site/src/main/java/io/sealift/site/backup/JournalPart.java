@@ -44,7 +44,7 @@ import java.util.zip.GZIPOutputStream;
 
 /** The journal, and the coordinator's secrets that belong to it. */
 record JournalPart(
-    CoordinatorFiles files, List<RegionId> regions, short replicas, KafkaAccess kafka)
+    CoordinatorFiles files, List<RegionId> regions, short replicas, JournalKafka kafka)
     implements Part {
   static final String NAME = "journal";
 
@@ -60,8 +60,8 @@ record JournalPart(
   }
 
   /** Returns the regions that the cluster had at a backup. */
-  static List<String> regions(BackupContents contents) {
-    return contents.text(REGIONS).lines().toList();
+  static List<RegionId> regions(BackupContents contents) {
+    return contents.text(REGIONS).lines().map(RegionId::new).toList();
   }
 
   @Override
@@ -75,7 +75,7 @@ record JournalPart(
     saved.put(
         REGIONS, bytes(regions.stream().map(RegionId::value).collect(Collectors.joining("\n"))));
     Generation seen = seen();
-    try (KafkaAccess.Connection connection = kafka.open(KafkaAccess.Use.BACK_UP)) {
+    try (JournalKafka.Connection connection = kafka.open(JournalKafka.Use.BACK_UP)) {
       JournalTopic journal = new JournalTopic(connection.settings());
       JournalTopic.Extent extent =
           journal
@@ -117,8 +117,8 @@ record JournalPart(
               BackupContents.readFrom(input);
               return new GZIPInputStream(input, BUFFER);
             });
-    try (KafkaAccess.Connection connection =
-        kafka.open(run.replaceJournal() ? KafkaAccess.Use.REPLACE : KafkaAccess.Use.RESTORE)) {
+    try (JournalKafka.Connection connection =
+        kafka.open(run.replaceJournal() ? JournalKafka.Use.REPLACE : JournalKafka.Use.RESTORE)) {
       JournalTopic journal = new JournalTopic(connection.settings());
       Optional<JournalTopic.Extent> extent = journal.extent();
       Optional<JournalSummary> present =

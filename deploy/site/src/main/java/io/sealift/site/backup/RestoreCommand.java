@@ -4,18 +4,22 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.OwnDirectories;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.copy.RegionId;
+import io.sealift.file.Owners;
 import io.sealift.protocol.StrictJson;
 import io.sealift.site.backup.series.Backup;
 import io.sealift.site.backup.series.BackupSeries;
 import io.sealift.site.backup.series.Part;
 import io.sealift.site.backup.series.Report;
 import io.sealift.site.backup.series.RestoreRun;
+import io.sealift.site.broker.KafkaOptions;
+import io.sealift.site.layout.Role;
+import io.sealift.site.layout.TrialAccess;
+import io.sealift.site.layout.TrialLayout;
 import io.sealift.site.run.KeyRingPart;
-import io.sealift.site.setup.Role;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -24,6 +28,8 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -104,40 +110,58 @@ public final class RestoreCommand implements Callable<Integer> {
             .filter(part -> part.startsWith(SettingsPart.PREFIX))
             .map(part -> part.substring(SettingsPart.PREFIX.length()))
             .toList();
-    Installation installation = options.installation(environment, !machines.isEmpty());
-    if (installation instanceof OneProcess cluster) {
-      BackupSeries journal = series(JournalPart.NAME);
-      List<String> regions =
-          journal.list().isEmpty()
-              ? List.of()
-              : JournalPart.regions(journal.read(run.chosen(journal), run.passphrase()));
-      if (OwnDirectories.isNew(cluster.files().root())) {
-        new OwnDirectories(environment)
-            .register(cluster.files().root())
-            .ifPresent(warning -> CommandFailures.print(spec.commandLine().getErr(), warning));
-      }
-      OneProcess whole = new OneProcess(cluster.files(), cluster.options(), regions);
-      Part settings = whole.regionSettings();
-      if (!series(settings.name()).list().isEmpty()) {
-        restore(settings, run);
-      }
-      return whole;
+    Installation installation =
+        options.installation(
+            environment,
+            machines.stream().anyMatch(name -> !name.startsWith(SettingsPart.OF_TRIAL)));
+    if (installation.trial().isPresent()) {
+      installation = withSavedSites(installation.trial().get(), installation.options(), run);
     }
-    if (installation.settings().isPresent()) {
-      SettingsPart settings = installation.settings().get();
-      if (machines.contains(settings.machine())) {
-        settings.restore(series(settings.name()), run);
-      } else if (Role.configuredIn(settings.directory()).isEmpty()) {
-        throw new CommandFailure(
-            ExitCode.NOT_FOUND,
-            "no backup of machine %s; choose with --machine from: %s"
-                .formatted(settings.machine(), String.join(", ", machines)));
+    for (SettingsPart site : installation.sites()) {
+      if (machines.contains(site.machine())) {
+        site.restore(series(site.name()), run);
+      } else if (Role.configuredIn(site.directory()).isEmpty()) {
+        if (installation.trial().isEmpty()) {
+          throw new CommandFailure(
+              ExitCode.NOT_FOUND,
+              "no backup of machine %s; choose with --machine from: %s"
+                  .formatted(site.machine(), String.join(", ", machines)));
+        }
+        // The other regions can come back without this one.
+        run.report()
+            .failed(
+                site.name(),
+                ExitCode.NOT_FOUND,
+                "no backups in " + series(site.name()).directory());
       }
-    } else if (installation.parts().isEmpty()) {
+    }
+    if (installation.sites().isEmpty() && installation.parts().isEmpty()) {
       throw new CommandFailure(
           ExitCode.USAGE, "nothing to restore: the settings name no coordinator and no agent");
     }
     return installation;
+  }
+
+  /**
+   * Adds the sites whose directories a trial has lost. The journal's backup names them, so a region
+   * that was removed before does not come back.
+   */
+  private Installation withSavedSites(TrialLayout trial, KafkaOptions kafka, RestoreRun run)
+      throws IOException, CommandFailure {
+    Set<RegionId> regions = new TreeSet<>(trial.regions());
+    BackupSeries journal = series(JournalPart.NAME);
+    if (!journal.list().isEmpty()) {
+      regions.addAll(JournalPart.regions(journal.read(run.chosen(journal), run.passphrase())));
+    }
+    if (!regions.isEmpty() && trial.server().isEmpty()) {
+      TrialAccess access = new TrialAccess(trial);
+      access.makePrivate();
+      Owners.createDirectory(trial.sites());
+      access
+          .mark(environment)
+          .ifPresent(line -> CommandFailures.print(spec.commandLine().getErr(), line));
+    }
+    return Installation.ofTrial(trial, regions, kafka);
   }
 
   private void restore(Part part, RestoreRun run)

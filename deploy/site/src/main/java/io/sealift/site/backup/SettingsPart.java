@@ -4,15 +4,17 @@ import io.sealift.authority.RoleCertificate;
 import io.sealift.cipher.Passphrase;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.copy.RegionId;
 import io.sealift.signature.Hashes;
 import io.sealift.site.backup.series.Backup;
 import io.sealift.site.backup.series.BackupContents;
 import io.sealift.site.backup.series.BackupSeries;
 import io.sealift.site.backup.series.Part;
 import io.sealift.site.backup.series.RestoreRun;
-import io.sealift.site.setup.MachineLayout;
-import io.sealift.site.setup.Role;
-import io.sealift.site.setup.SystemServices;
+import io.sealift.site.layout.MachineLayout;
+import io.sealift.site.layout.Role;
+import io.sealift.site.layout.SystemServices;
+import io.sealift.site.layout.TrialLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +31,13 @@ import java.util.stream.Stream;
 record SettingsPart(MachineLayout layout, String machine) implements Part {
   static final String PREFIX = "settings-";
 
+  /** The sites of a trial share one machine. No host name contains an underscore. */
+  static final String OF_TRIAL = "trial_";
+
+  static SettingsPart of(TrialLayout trial, RegionId region) {
+    return new SettingsPart(trial.site(region), OF_TRIAL + region);
+  }
+
   @Override
   public String name() {
     return PREFIX + machine;
@@ -37,6 +46,11 @@ record SettingsPart(MachineLayout layout, String machine) implements Part {
   @Override
   public BackupSeries.Written backUp(BackupSeries series, Passphrase passphrase, Instant now)
       throws IOException {
+    if (Role.configuredIn(directory()).isEmpty()) {
+      throw new IOException(
+          "%s has no settings; if they are lost, run sealift restore BACKUPS"
+              .formatted(directory()));
+    }
     return series.write(contents(), rest -> {}, passphrase, now);
   }
 
@@ -74,7 +88,7 @@ record SettingsPart(MachineLayout layout, String machine) implements Part {
             .toList()) {
       String text = saved.text(String.valueOf(file.getFileName()));
       if (!text.isEmpty() && !configured.contains(file)) {
-        layout.writeSettings(file, text);
+        layout.writeSettings(file, canMove() ? layout.movedHere(agentSettings(saved), text) : text);
         restored++;
       }
     }
@@ -88,9 +102,9 @@ record SettingsPart(MachineLayout layout, String machine) implements Part {
    */
   private void requireOwn(BackupContents saved) throws IOException, CommandFailure {
     if (Role.configuredIn(directory()).isEmpty()) {
-      layout.requireHome(
-          saved.text(String.valueOf(Role.AGENT.fileIn(directory()).getFileName())),
-          "the settings of the backup " + name());
+      if (!canMove()) {
+        layout.requireHome(agentSettings(saved), "the settings of the backup " + name());
+      }
       return;
     }
     BackupContents own = contents();
@@ -103,6 +117,15 @@ record SettingsPart(MachineLayout layout, String machine) implements Part {
                   + " away")
               .formatted(name(), directory()));
     }
+  }
+
+  /** No service knows the paths of a trial. */
+  private boolean canMove() {
+    return machine.startsWith(OF_TRIAL);
+  }
+
+  private String agentSettings(BackupContents saved) {
+    return saved.text(String.valueOf(Role.AGENT.fileIn(directory()).getFileName()));
   }
 
   private List<Path> present() throws IOException {

@@ -1,16 +1,14 @@
 package io.sealift.site.run;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.config.ConfigException;
 import io.sealift.config.ConfigValues;
 import io.sealift.coordinator.Coordinator;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.protocol.StrictJson;
+import io.sealift.site.layout.Role;
 import io.sealift.telemetry.Telemetry;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import picocli.CommandLine.Command;
@@ -20,14 +18,9 @@ import picocli.CommandLine.Command;
     name = "coordinator",
     description = {"Run a coordinator.", "Its settings come from a file and the environment."})
 public final class CoordinatorCommand extends RoleCommand {
-  /** A command that reads settings from this environment too. */
-  public CoordinatorCommand(Map<String, String> environment) {
-    super(environment);
-  }
 
-  @Override
-  ConfigValues read(Optional<Path> file, Map<String, String> environment) throws ConfigException {
-    return CoordinatorSettings.read(file, environment);
+  public CoordinatorCommand(Map<String, String> environment) {
+    super(Role.COORDINATOR, environment);
   }
 
   @Override

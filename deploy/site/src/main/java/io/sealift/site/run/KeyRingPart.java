@@ -22,8 +22,7 @@ import io.sealift.site.backup.series.BackupContents;
 import io.sealift.site.backup.series.BackupSeries;
 import io.sealift.site.backup.series.Part;
 import io.sealift.site.backup.series.RestoreRun;
-import io.sealift.site.standalone.ClusterFiles;
-import io.sealift.site.standalone.StoreAndKeySettings;
+import io.sealift.site.layout.StoreAndKeySettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,11 +54,6 @@ public record KeyRingPart(
     RegionAgentSettings agent =
         RegionAgentConfig.of(RegionAgentConfig.readWithAnyCertificate(file, environment));
     return new KeyRingPart(agent.region(), agent.keys(), agent.storeDirectory(), agent.bucket());
-  }
-
-  /** Returns the key ring of a region of {@code sealift up}. */
-  public static KeyRingPart of(ClusterFiles cluster, RegionId region) throws IOException {
-    return of(region, cluster.saved(region).read(), cluster.keyRing(region), cluster.store(region));
   }
 
   /** Returns the key ring of an agent with these settings and directories. */

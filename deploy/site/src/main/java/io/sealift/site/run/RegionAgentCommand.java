@@ -6,16 +6,12 @@ import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.config.ConfigException;
-import io.sealift.config.ConfigKey;
 import io.sealift.config.ConfigValues;
 import io.sealift.protocol.StrictJson;
+import io.sealift.site.layout.Role;
 import io.sealift.telemetry.Telemetry;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 
 /** {@code region-agent}: one agent against an external Kafka. */
@@ -26,17 +22,9 @@ import picocli.CommandLine.Command;
       "Its settings come from a file and the environment."
     })
 public final class RegionAgentCommand extends RoleCommand {
-  /** All settings. */
-  public static final List<ConfigKey<?>> KEYS = RegionAgentConfig.KEYS;
 
-  /** A command that reads settings from this environment too. */
   public RegionAgentCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
-  @Override
-  ConfigValues read(Optional<Path> file, Map<String, String> environment) throws ConfigException {
-    return RegionAgentConfig.read(file, environment);
+    super(Role.AGENT, environment);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.config.ConfigException;
 import io.sealift.config.ConfigValues;
+import io.sealift.site.layout.Role;
 import io.sealift.telemetry.LogFormat;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Spec;
 
 /** One role in the foreground, configured by a file and the environment. */
 abstract class RoleCommand implements Callable<Integer> {
+  private final Role role;
   private final Map<String, String> environment;
 
   @Option(
@@ -34,7 +36,8 @@ abstract class RoleCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  RoleCommand(Map<String, String> environment) {
+  RoleCommand(Role role, Map<String, String> environment) {
+    this.role = role;
     this.environment = Map.copyOf(environment);
   }
 
@@ -46,10 +49,6 @@ abstract class RoleCommand implements Callable<Integer> {
   record Started(
       AutoCloseable role, CompletionStage<String> failure, JsonNode result, String line) {}
 
-  /** Reads and checks the settings. */
-  abstract ConfigValues read(Optional<Path> file, Map<String, String> environment)
-      throws ConfigException;
-
   /** Starts the role. Returns when it is ready. */
   abstract Started start(ConfigValues values)
       throws IOException, InterruptedException, CommandFailure;
@@ -58,7 +57,7 @@ abstract class RoleCommand implements Callable<Integer> {
   public final Integer call() throws IOException, InterruptedException, CommandFailure {
     ConfigValues values;
     try {
-      values = read(Optional.ofNullable(config), environment);
+      values = role.settings(Optional.ofNullable(config), environment);
     } catch (ConfigException e) {
       throw new CommandFailure(ExitCode.USAGE, String.join("\n", e.problems()), e);
     }

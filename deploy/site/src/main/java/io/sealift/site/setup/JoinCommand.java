@@ -15,7 +15,10 @@ import io.sealift.kafka.KafkaRoute;
 import io.sealift.protocol.StrictJson;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
-import io.sealift.site.init.HostOptions;
+import io.sealift.site.layout.MachineLayout;
+import io.sealift.site.layout.Role;
+import io.sealift.site.layout.SettingsFile;
+import io.sealift.site.layout.SystemServices;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -128,7 +131,7 @@ public final class JoinCommand implements Callable<Integer> {
 
   private void fetchCertificate(URI server, JoinToken token, Path directory)
       throws IOException, InterruptedException, CommandFailure {
-    if (host != null || !options.given().isEmpty()) {
+    if (host != null || !options.given().values().isEmpty()) {
       throw new CommandFailure(
           ExitCode.USAGE, "--certificate-only: writes no settings, so it takes none");
     }
@@ -146,25 +149,25 @@ public final class JoinCommand implements Callable<Integer> {
       throws IOException, InterruptedException, CommandFailure {
     MachineLayout layout = options.layout();
     SettingsFile agent = new SettingsFile(Role.AGENT, layout);
-    options.applyTo(List.of(agent));
+    options.given().applyTo(List.of(agent));
     if (host != null) {
-      agent.set(SetupOptions.HOST, HostOptions.host(host, "this machine"));
+      agent.set(SettingsFile.HOST, HostOptions.host(host, "this machine"));
     }
-    StoreSetup store = StoreSetup.of(options, agent, environment);
+    StoreSetup store = StoreSetup.of(layout, agent, options.given(), environment);
     SiteKey key = SiteKey.of(layout.agentCertificate(), token);
     JoinClient client = JoinClient.connect(server, token, key.key(), environment);
     JsonNode status = client.status();
     requireSameCluster(layout, agent, status.path("region").asText(), client.authorities());
     configure(agent, status, token);
     agent.requireFreePorts();
-    List<String> lost = store.check(new RegionFit(agent, status, force)::lostParts);
+    List<String> lost = store.check(1, new RegionFit(agent, status, force)::lostParts);
 
     layout.createDirectories(agent.directories());
     if (!key.hasCertificate()) {
       key.certify(client);
     }
     layout.giveCertificatesToServices();
-    store.save(printout);
+    store.save(printout::line);
     agent.save();
     finish(new SystemServices(layout), agent, client, lost);
   }
@@ -172,11 +175,11 @@ public final class JoinCommand implements Callable<Integer> {
   private void requireSameCluster(
       MachineLayout layout, SettingsFile agent, String region, List<X509Certificate> authorities)
       throws IOException, CommandFailure {
-    if (!agent.isNew() && !agent.get(SetupOptions.REGION).equals(region)) {
+    if (!agent.isNew() && !agent.get(SettingsFile.REGION).equals(region)) {
       throw new CommandFailure(
           ExitCode.REFUSED,
           "this machine is an agent of region %s, but the token is for %s; run this command at the new site"
-              .formatted(agent.get(SetupOptions.REGION), region));
+              .formatted(agent.get(SettingsFile.REGION), region));
     }
     RoleCertificate old = layout.agentCertificate();
     if (!force && old.isPresent() && !old.isSignedBy(authorities)) {
@@ -187,36 +190,30 @@ public final class JoinCommand implements Callable<Integer> {
     }
   }
 
-  /** A machine that joins again keeps its id and its address. */
-  private void configure(SettingsFile agent, JsonNode status, JoinToken token) throws IOException {
-    String region = status.path("region").asText();
-    agent.set(SetupOptions.REGION, region);
-    if (!options.given().containsKey(SetupOptions.KAFKA)) {
-      agent.set(SetupOptions.KAFKA, status.path("kafka").asText());
+  private void configure(SettingsFile agent, JsonNode status, JoinToken token)
+      throws IOException, CommandFailure {
+    RegionId region = new RegionId(status.path("region").asText());
+    if (!options.given().has(SettingsFile.KAFKA)) {
+      agent.set(SettingsFile.KAFKA, status.path("kafka").asText());
     }
-    String address = KafkaRoute.ownAddress(agent.get(SetupOptions.KAFKA));
-    if (agent.get(SetupOptions.HOST).isEmpty()) {
-      agent.set(SetupOptions.HOST, address);
-    }
-    if (agent.get(SetupOptions.AGENT_ID).isEmpty()) {
-      agent.set(
-          SetupOptions.AGENT_ID,
-          AgentId.of(new RegionId(region), token.id().substring(0, ID_CHARACTERS)).value());
-    }
+    agent.nameAgent(
+        region,
+        AgentId.of(region, token.id().substring(0, ID_CHARACTERS)),
+        KafkaRoute.ownAddress(agent.get(SettingsFile.KAFKA)));
   }
 
   private void finish(
       SystemServices services, SettingsFile agent, JoinClient client, List<String> lost)
       throws IOException, InterruptedException, CommandFailure {
-    String region = agent.get(SetupOptions.REGION);
-    String agentId = agent.get(SetupOptions.AGENT_ID);
+    String region = agent.get(SettingsFile.REGION);
+    String agentId = agent.get(SettingsFile.AGENT_ID);
     boolean runs = services.canStart() && lost.isEmpty();
     ObjectNode result =
         StrictJson.mapper()
             .createObjectNode()
             .put("region", region)
             .put("agentId", agentId)
-            .put("host", agent.get(SetupOptions.HOST))
+            .put("host", agent.get(SettingsFile.HOST))
             .put("running", runs);
     if (services.canStart()) {
       printout.line("Starting the agent ...");
@@ -224,7 +221,7 @@ public final class JoinCommand implements Callable<Integer> {
     }
     printout.line(
         "This machine has joined region %s, as agent %s at %s."
-            .formatted(region, agentId, agent.get(SetupOptions.HOST)));
+            .formatted(region, agentId, agent.get(SettingsFile.HOST)));
     if (runs) {
       result.set("links", printLinks(client, region));
     } else if (!services.canStart()) {

@@ -4,8 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
+import io.sealift.site.layout.SettingsFile;
+import io.sealift.site.layout.StoreAndKeySettings;
 import io.sealift.site.run.KeyRingPart;
-import io.sealift.site.standalone.StoreAndKeySettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,10 +27,10 @@ record RegionFit(SettingsFile agent, JsonNode status, boolean force) {
    */
   List<String> lostParts(StoreAndKeySettings settings) throws IOException, CommandFailure {
     requireRoom(settings);
-    Path ring = Path.of(agent.get(SetupOptions.KEY_RING));
+    Path ring = Path.of(agent.get(SettingsFile.KEY_RING));
     KeyRingPart own =
         KeyRingPart.of(
-            new RegionId(region()), settings, ring, Path.of(agent.get(SetupOptions.STORE)));
+            new RegionId(region()), settings, ring, Path.of(agent.get(SettingsFile.STORE)));
     Map<String, String> lost = new LinkedHashMap<>();
     if (status.hasNonNull("storeId") && !own.hasStore(status.get("storeId").asText())) {
       requireNoBucket(own.store());
@@ -46,7 +47,7 @@ record RegionFit(SettingsFile agent, JsonNode status, boolean force) {
 
   private void requireRoom(StoreAndKeySettings settings) throws IOException, CommandFailure {
     List<String> others = new ArrayList<>(status.path("agents").findValuesAsText("agentId"));
-    others.remove(agent.get(SetupOptions.AGENT_ID));
+    others.remove(agent.get(SettingsFile.AGENT_ID));
     JsonNode single = status.at("/store/singleAgentReason");
     if (!others.isEmpty() && single.isTextual()) {
       throw refused(

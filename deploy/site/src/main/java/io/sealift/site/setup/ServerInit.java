@@ -2,8 +2,6 @@ package io.sealift.site.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.authority.CertificateDirectory;
-import io.sealift.authority.RoleCertificate;
 import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
@@ -12,31 +10,25 @@ import io.sealift.client.ClusterFinder;
 import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.config.ConfigKey;
 import io.sealift.coordinator.account.AccessKeyFile;
-import io.sealift.coordinator.account.CoordinatorFiles;
-import io.sealift.coordinator.certificate.AuthoritySettings;
-import io.sealift.copy.AgentId;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.file.Owners;
 import io.sealift.kafka.KafkaRoute;
-import io.sealift.kafka.Principals;
 import io.sealift.protocol.StrictJson;
-import io.sealift.site.init.HostOptions;
-import io.sealift.tls.TlsCertificate;
+import io.sealift.site.broker.BrokerConfig;
+import io.sealift.site.layout.MachineLayout;
+import io.sealift.site.layout.SettingsFile;
+import io.sealift.site.layout.SystemServices;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -53,9 +45,6 @@ import picocli.CommandLine.Spec;
       "It creates the cluster's authority, starts the services and logs you in. It can be repeated."
     })
 public final class ServerInit implements Callable<Integer> {
-  private static final String BROKER_HOST = "broker.host";
-  private static final String BROKER_PORT = "broker.port";
-  private static final String API_PORT = "coordinator.port";
 
   private final Map<String, String> environment;
 
@@ -84,12 +73,6 @@ public final class ServerInit implements Callable<Integer> {
   @Mixin private Printout printout = new Printout();
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  private record Roles(SettingsFile kafka, SettingsFile coordinator, SettingsFile agent) {
-    List<SettingsFile> all() {
-      return List.of(kafka, coordinator, agent);
-    }
-  }
-
   /** Creates a command that saves the login for the user of this environment. */
   public ServerInit(Map<String, String> environment) {
     this.environment = Map.copyOf(environment);
@@ -101,54 +84,34 @@ public final class ServerInit implements Callable<Integer> {
     requireHost();
     MachineLayout layout = options.layout();
     SavedContexts contexts = SavedContexts.of(environment);
-    Roles roles =
-        new Roles(
-            new SettingsFile(Role.KAFKA, layout),
-            new SettingsFile(Role.COORDINATOR, layout),
-            new SettingsFile(Role.AGENT, layout));
-    configure(roles, layout);
-    ConfigKey<Duration> lifetime = AuthoritySettings.LIFETIME;
-    CertificateDirectory certificates =
-        new CertificateDirectory(
-            layout.certificates(),
-            Instant.now(),
-            lifetime.type().parser().apply(roles.coordinator().get(lifetime.name())));
-    requireSameCluster(roles, certificates, layout);
-    URI url = ClientSettings.endpoint("--host", url(roles));
-    StoreSetup store = StoreSetup.of(options, roles.agent(), environment);
-    store.check(settings -> true);
-    for (SettingsFile role : roles.all()) {
+    ServerSetup server = ServerSetup.of(layout, host, own);
+    server.apply(options.given());
+    requireSameCluster(server);
+    URI url = ClientSettings.endpoint("--host", server.url());
+    StoreSetup store = StoreSetup.of(layout, server.agent(), options.given(), environment);
+    store.check(1, settings -> true);
+
+    for (SettingsFile role : server.roles()) {
       layout.createDirectories(role.directories());
     }
-    store.save(printout);
-    RoleCertificate ofAgent = layout.agentCertificate();
-    String agent =
-        ofAgent.isPresent() ? TlsCertificate.commonNameOf(ofAgent.read()) : Principals.agent(own);
-    createCertificates(
-        certificates, Principals.isAgent(agent, own) ? agent : Principals.agent(own));
-    layout.giveCertificatesToServices();
-    for (SettingsFile role : roles.all()) {
+    store.save(printout::line);
+    server.createCertificates(own, newAuthority);
+    for (SettingsFile role : server.roles()) {
       role.save();
     }
-    Path keyFile =
-        new CoordinatorFiles(Path.of(roles.coordinator().get("coordinator.data-directory")))
-            .administrator();
+    Path keyFile = server.administratorKey();
     boolean isRepeated = Files.exists(keyFile);
     ClientSettings first =
         new ClientSettings(
             url,
             AccessKeyFile.openOrCreate(keyFile, new RandomIdSource()),
-            Optional.of(
-                certificates
-                    .role(Principals.COORDINATOR)
-                    .directory()
-                    .resolve(RoleCertificate.AUTHORITIES)));
+            Optional.of(server.authorities()));
     Owners.inherit(keyFile);
     // The user may have rotated the first key, and the context may have the only copy of the new
     // one.
     ClientSettings login = isRepeated ? contexts.withSavedKey(first) : first;
     contexts.save(contexts.nameFor(login), login);
-    finish(new SystemServices(layout), roles, first, login);
+    finish(new SystemServices(layout), server, first, login);
     return ExitCode.DONE.value();
   }
 
@@ -168,97 +131,33 @@ public final class ServerInit implements Callable<Integer> {
     }
   }
 
-  private String url(Roles roles) throws IOException {
-    return "https://%s:%s".formatted(host, roles.coordinator().get(API_PORT));
-  }
-
-  /** Roles that are set up keep their settings, except those that the options change. */
-  private void configure(Roles roles, MachineLayout layout) throws IOException, CommandFailure {
-    SettingsFile coordinator = roles.coordinator();
-    if (roles.kafka().isNew()) {
-      roles.kafka().set(BROKER_HOST, host);
-    }
-    if (coordinator.isNew()) {
-      coordinator.set("regions", region);
-      coordinator.set("kafka.replication-factor", 1);
-
-      coordinator.set(AuthoritySettings.DIRECTORY.name(), layout.certificates());
-    }
-    if (roles.agent().isNew()) {
-      roles.agent().set(SetupOptions.REGION, region);
-      roles.agent().set(SetupOptions.AGENT_ID, AgentId.of(new RegionId(region), 1).value());
-      roles.agent().set(SetupOptions.HOST, host);
-    }
-    options.applyTo(roles.all());
-    derive(coordinator, AuthoritySettings.JOIN_URL.name(), url(roles), API_PORT);
-    for (SettingsFile client : List.of(coordinator, roles.agent())) {
-      derive(client, SetupOptions.KAFKA, host + ":" + roles.kafka().get(BROKER_PORT), BROKER_PORT);
-    }
-  }
-
-  /** Sets an address that follows from a port, unless the user has given it. */
-  private void derive(SettingsFile file, String name, String address, String port) {
-    if (!options.given().containsKey(name) && (file.isNew() || options.given().containsKey(port))) {
-      file.set(name, address);
-    }
-  }
-
-  private void requireSameCluster(
-      Roles roles, CertificateDirectory certificates, MachineLayout layout)
-      throws IOException, CommandFailure {
-    if (!certificates.hasAuthority() && !roles.all().stream().allMatch(SettingsFile::isNew)) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
-          "%s has the settings of a cluster, but not its authority; if this was the server, run sealift restore BACKUPS"
-              .formatted(layout.settings()));
-    }
-    String oldHost = roles.kafka().get(BROKER_HOST);
+  private void requireSameCluster(ServerSetup server) throws IOException, CommandFailure {
+    server.requireAuthority();
+    String oldHost = server.kafka().get(BrokerConfig.HOST.name());
     String oldRegion =
-        roles.agent().isNew()
-            ? roles.coordinator().get("regions")
-            : roles.agent().get(SetupOptions.REGION);
+        server.agent().isNew()
+            ? server.coordinator().get(ServerSetup.REGIONS)
+            : server.agent().get(SettingsFile.REGION);
     if (!oldHost.equals(host) || !oldRegion.equals(region)) {
       throw new CommandFailure(
           ExitCode.REFUSED,
           "this machine was set up with --host %s --region %s; repeat these, or start over as docs/sites.md describes"
               .formatted(oldHost, oldRegion));
     }
-    for (SettingsFile role : roles.all()) {
+    for (SettingsFile role : server.roles()) {
       role.requireFreePorts();
     }
   }
 
-  private void createCertificates(CertificateDirectory certificates, String agent)
-      throws IOException {
-    if (newAuthority || !certificates.hasAuthority()) {
-      certificates.createAuthority();
-      certificates.removeOldAuthorities();
-    }
-    List<String> servers = List.of(Principals.broker(1), Principals.COORDINATOR);
-    List<String> names =
-        Stream.concat(
-                servers.stream(),
-                Stream.of(
-                    Principals.ADMIN, Principals.PRODUCER, Principals.MONITOR, MachineLayout.AGENT))
-            .toList();
-    for (String name : names) {
-      String holder = name.equals(MachineLayout.AGENT) ? agent : name;
-      certificates.ensure(
-          name, holder, Principals.hosts(holder, servers.contains(name) ? host : holder));
-    }
-    certificates.writeAuthorities(names);
-    certificates.renewAll();
-  }
-
   private void finish(
-      SystemServices services, Roles roles, ClientSettings first, ClientSettings login)
+      SystemServices services, ServerSetup server, ClientSettings first, ClientSettings login)
       throws IOException, InterruptedException, CommandFailure {
     String program = spec.root().name();
     ObjectNode result =
         StrictJson.mapper()
             .createObjectNode()
             .put("region", region)
-            .put("endpoint", url(roles))
+            .put("endpoint", server.url())
             .put("running", services.canStart());
     String who =
         login.accessKey().id().equals(first.accessKey().id())
@@ -267,19 +166,19 @@ public final class ServerInit implements Callable<Integer> {
     if (services.canStart()) {
       start(
           services,
-          roles,
+          server,
           new ApiClient(login, Duration.ZERO),
           new ApiClient(first, Duration.ZERO));
       printout.line("Region %s is running. %s".formatted(region, who));
     } else {
       printout.line("Region %s is set up. %s".formatted(region, who));
-      services.printCommands(program, roles.all(), result, printout);
+      services.printCommands(program, server.roles(), result, printout);
     }
     if (newAuthority) {
       printout.line(
           "The authority is new. Join each other site again, with --force, and take a backup.");
     }
-    printout.line("Console:     %s/console/".formatted(url(roles)));
+    printout.line("Console:     %s/console/".formatted(server.url()));
     printout.line("Add a site:  %s region add NAME".formatted(program));
     new ClusterFinder(environment)
         .overriding(SavedContexts.of(environment).nameFor(login))
@@ -287,18 +186,18 @@ public final class ServerInit implements Callable<Integer> {
     printout.result(result);
   }
 
-  private void start(SystemServices services, Roles roles, ApiClient client, ApiClient first)
+  private void start(SystemServices services, ServerSetup server, ApiClient client, ApiClient first)
       throws IOException, InterruptedException, CommandFailure {
-    String verb = options.given().isEmpty() && !newAuthority ? "start" : "restart";
-    String broker = host + ":" + roles.kafka().get(BROKER_PORT);
-    String agentId = roles.agent().get(SetupOptions.AGENT_ID);
+    String verb = options.given().values().isEmpty() && !newAuthority ? "start" : "restart";
+    String broker = server.brokerAddress();
+    String agentId = server.agent().get(SettingsFile.AGENT_ID);
     printout.line("Starting Kafka ...");
-    services.run(verb, roles.kafka(), () -> !KafkaRoute.ownAddress(broker).isEmpty());
+    services.run(verb, server.kafka(), () -> !KafkaRoute.ownAddress(broker).isEmpty());
     printout.line("Starting the coordinator ...");
     services.run(
-        verb, roles.coordinator(), () -> client.get("/health/ready", Map.of()).has("status"));
+        verb, server.coordinator(), () -> client.get("/health/ready", Map.of()).has("status"));
     printout.line("Starting the agent ...");
-    services.run(verb, roles.agent(), () -> JoinClient.runs(agents(client, first), agentId));
+    services.run(verb, server.agent(), () -> JoinClient.runs(agents(client, first), agentId));
   }
 
   /** The saved key may lack the right, or be from before a restore. Then the first key is tried. */

@@ -1,32 +1,36 @@
 package io.sealift.site.setup;
 
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.config.ConfigException;
 import io.sealift.copy.RegionId;
-import io.sealift.site.standalone.StoreAndKeySettings;
-import io.sealift.site.standalone.StoreChange;
+import io.sealift.site.layout.MachineLayout;
+import io.sealift.site.layout.Role;
+import io.sealift.site.layout.SettingsFile;
+import io.sealift.site.layout.StoreAndKeySettings;
+import io.sealift.site.layout.StoreChange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/**
- * The bucket and the Vault of a machine's agent, while {@code server init} or {@code join} sets
- * them up.
- */
-record StoreSetup(MachineLayout layout, SettingsFile agent, StoreChange change) {
+/** The bucket and the Vault of a machine's agent, while a command sets them up. */
+public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreChange change) {
   /**
    * Adds the AWS variables of the environment to the agent's settings, which have the options
    * already. Saves nothing.
    */
-  static StoreSetup of(SetupOptions options, SettingsFile agent, Map<String, String> environment)
+  public static StoreSetup of(
+      MachineLayout layout,
+      SettingsFile agent,
+      GivenSettings options,
+      Map<String, String> environment)
       throws IOException, CommandFailure {
-    MachineLayout layout = options.layout();
+
     Map<String, String> given = agent.storeAndKeys();
-    given.keySet().retainAll(options.given().keySet());
+    given.keySet().retainAll(options.values().keySet());
     try {
       StoreChange change =
           StoreChange.of(agent.storeAndKeys(), given, environment, layout.s3Credentials());
@@ -50,8 +54,18 @@ record StoreSetup(MachineLayout layout, SettingsFile agent, StoreChange change) 
     return new CommandFailure(ExitCode.USAGE, String.join("; ", cause.problems()), cause);
   }
 
-  /** Tries the servers, and then runs the command's own checks. */
-  <T> T check(StoreChange.Trial<T, CommandFailure> more) throws IOException, CommandFailure {
+  /** The settings, once they are saved. */
+  public StoreAndKeySettings settings() throws CommandFailure {
+    try {
+      return new StoreAndKeySettings(change.settings());
+    } catch (ConfigException e) {
+      throw invalid(e);
+    }
+  }
+
+  /** Tries the servers for this many agents, and then runs the command's own checks. */
+  public <T> T check(int agents, StoreChange.Trial<T, CommandFailure> more)
+      throws IOException, CommandFailure {
     try {
       SettingsFile saved = new SettingsFile(Role.AGENT, layout);
       Optional<StoreAndKeySettings> old =
@@ -60,12 +74,12 @@ record StoreSetup(MachineLayout layout, SettingsFile agent, StoreChange change) 
               : Optional.of(new StoreAndKeySettings(saved.storeAndKeys()));
       return change.tryOut(
           settings -> {
-            settings.check(new RegionId(agent.get(SetupOptions.REGION)), 1);
+            settings.check(new RegionId(agent.get(SettingsFile.REGION)), agents);
             if (old.isPresent()) {
               settings.requireStoreOf(
                   old.get(),
-                  Path.of(saved.get(SetupOptions.STORE)),
-                  Path.of(agent.get(SetupOptions.STORE)));
+                  Path.of(saved.get(SettingsFile.STORE)),
+                  Path.of(agent.get(SettingsFile.STORE)));
             }
             return more.run(settings);
           });
@@ -75,13 +89,13 @@ record StoreSetup(MachineLayout layout, SettingsFile agent, StoreChange change) 
   }
 
   /** Writes the credentials, and tells the user where the agent gets them. */
-  void save(Printout printout) throws IOException {
+  public void save(Consumer<String> notices) throws IOException {
     if (change.credentials().isPresent()) {
       layout.writeSettings(layout.s3Credentials(), change.credentials().get());
     }
-    change.notice(layout.settings()).ifPresent(printout::line);
-    if (change.lacksCredentials()) {
-      printout.line(
+    change.notice(layout.settings()).ifPresent(notices);
+    if (change.lacksCredentials() && layout.isPackage()) {
+      notices.accept(
           "No S3 credentials were saved, and a service cannot read ~/.aws. Unless the machine has a"
               + " role, repeat this with --set s3.credentials-file=FILE.");
     }

@@ -1,6 +1,6 @@
 /**
- * Adds and removes sites: the region in the cluster, and its machine's certificates, settings and
- * services.
+ * Adds and removes sites: the region in the cluster, its topics, and its machine's certificates and
+ * settings.
  */
 @NullMarked
 package io.sealift.site.setup;

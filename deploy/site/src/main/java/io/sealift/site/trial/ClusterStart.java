@@ -2,25 +2,18 @@ package io.sealift.site.trial;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.argument.RegionOption;
-import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.context.StatusCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterSignal;
-import io.sealift.client.OwnDirectories;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.config.ByteSize;
-import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.copy.RegionId;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
+import io.sealift.site.layout.TrialLayout;
 import io.sealift.site.run.Foreground;
-import io.sealift.site.standalone.ClusterFiles;
-import io.sealift.site.standalone.ClusterSettings;
-import io.sealift.site.standalone.StandaloneCluster;
-import io.sealift.site.standalone.StoreChange;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -31,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,79 +38,65 @@ final class ClusterStart {
 
   private ClusterStart() {}
 
-  /**
-   * Checks the options of a cluster.
-   *
-   * @param regions the existing ones if this is empty, or three in a new directory
-   */
-  static ClusterSettings settings(
-      Path directory,
-      List<String> regions,
-      int port,
-      Optional<String> kafka,
-      int agents,
-      ByteSize reserve)
+  /** Returns the named regions, else the existing ones, else three for a new directory. */
+  static List<RegionId> regions(TrialLayout layout, List<String> named)
       throws IOException, CommandFailure {
-    List<RegionId> ids = new ArrayList<>();
-    for (String region : regions.isEmpty() ? existingRegions(directory) : regions) {
-      ids.add(RegionOption.parse("--regions", region));
+    List<RegionId> regions = new ArrayList<>(named.isEmpty() ? layout.regions() : List.of());
+    for (String name : named.isEmpty() && regions.isEmpty() ? DEFAULT_REGIONS : named) {
+      regions.add(RegionOption.parse("--regions", name));
     }
-    try {
-      return new ClusterSettings(directory, ids, port, kafka, agents, reserve);
-    } catch (IllegalArgumentException e) {
-      throw new CommandFailure(ExitCode.USAGE, "--" + e.getMessage(), e);
-    }
+    return regions;
   }
 
-  private static List<String> existingRegions(Path directory) throws IOException {
-    List<String> names = new ClusterFiles(directory).regionNames();
-    return names.isEmpty() ? DEFAULT_REGIONS : names;
+  /** Prints lines about the cluster, and logs them. */
+  static Consumer<String> notices(PrintWriter err) {
+    return notice -> {
+      LOGGER.atInfo().addKeyValue("reason", notice).log("notice to the operator");
+      err.println("sealift: " + notice);
+      err.flush();
+    };
   }
 
   /** Starts the cluster. Problems of a region are printed as lines, then and later. */
-  static StandaloneCluster start(
-      ClusterSettings settings,
-      Map<RegionId, StoreChange> changes,
-      OwnDirectories own,
+  static TrialCluster start(
+      TrialSettings settings,
+      Map<String, String> environment,
+      Optional<TrialLogin> login,
       PrintWriter err)
       throws IOException, InterruptedException, CommandFailure {
-    own.register(settings.directory()).ifPresent(warning -> CommandFailures.print(err, warning));
-    try (ClusterSignal starting = ClusterSignal.starting(settings.directory())) {
-      return start(settings, changes, own, err, starting);
+    try (ClusterSignal starting = ClusterSignal.starting(settings.layout().root())) {
+      return start(settings, environment, login, err, starting);
     }
   }
 
-  private static StandaloneCluster start(
-      ClusterSettings settings,
-      Map<RegionId, StoreChange> changes,
-      OwnDirectories own,
+  private static TrialCluster start(
+      TrialSettings settings,
+      Map<String, String> environment,
+      Optional<TrialLogin> login,
       PrintWriter err,
       ClusterSignal starting)
       throws IOException, InterruptedException, CommandFailure {
-    Path logs = settings.directory().resolve("logs").toAbsolutePath();
+    Path logs = settings.layout().logs();
     System.setProperty("sealift.logs", logs.toString());
-    StandaloneCluster cluster;
+    TrialCluster cluster;
     try {
       cluster =
-          StandaloneCluster.start(
+          TrialCluster.start(
               settings,
-              changes,
+              environment,
               () -> {
                 Foreground.logTo("logback-cluster.xml");
                 starting.set();
+                login.ifPresent(TrialLogin::begin);
               },
-              notice -> {
-                LOGGER.atInfo().addKeyValue("reason", notice).log("notice to the operator");
-                err.println("sealift: " + notice);
-                err.flush();
-              });
+              notices(err));
     } catch (TimeoutException e) {
       throw new CommandFailure(
           ExitCode.FAILED, "cannot start: %s; see %s".formatted(e.getMessage(), logs), e);
     }
     boolean complete = false;
     try {
-      own.registerClientSettings(settings.directory());
+      login.ifPresent(own -> own.complete(cluster.login(), cluster.endpoint()));
       awaitAgents(cluster, settings);
       for (JsonNode region : client(cluster).get("/v1/regions", Map.of()).path("regions")) {
         StatusCommand.unknownStore(region).ifPresent(line -> err.println("sealift: " + line));
@@ -131,9 +111,7 @@ final class ClusterStart {
       // Another access key may have replaced this one on purpose.
       err.println(
           "sealift: the access key in %s is deleted or disabled; for a new one, delete the file and start again"
-              .formatted(
-                  new CoordinatorFiles(new ClusterFiles(settings.directory()).coordinator())
-                      .administrator()));
+              .formatted(cluster.administratorKeyFile()));
       err.flush();
       cluster.sync();
       complete = true;
@@ -145,13 +123,13 @@ final class ClusterStart {
     return cluster;
   }
 
-  static ApiClient client(StandaloneCluster cluster) {
+  static ApiClient client(TrialCluster cluster) {
     return new ApiClient(
         new ClientSettings(URI.create(cluster.endpoint()), cluster.administratorKey()),
         AGENTS_TIMEOUT);
   }
 
-  private static void awaitAgents(StandaloneCluster cluster, ClusterSettings settings)
+  private static void awaitAgents(TrialCluster cluster, TrialSettings settings)
       throws IOException, InterruptedException, CommandFailure {
     ApiClient client = client(cluster);
     Retries retries = new Retries(Backoff.NEARBY, AGENTS_TIMEOUT);
@@ -168,6 +146,6 @@ final class ClusterStart {
     throw new CommandFailure(
         ExitCode.FAILED,
         "not every region has its agents after %d s; see %s"
-            .formatted(AGENTS_TIMEOUT.toSeconds(), settings.directory().resolve("logs")));
+            .formatted(AGENTS_TIMEOUT.toSeconds(), settings.layout().logs()));
   }
 }

@@ -4,7 +4,6 @@ import io.sealift.cli.argument.ByteCount;
 import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ClientSettings;
-import io.sealift.client.OwnDirectories;
 import io.sealift.client.input.DiskInput;
 import io.sealift.client.input.FileRules;
 import io.sealift.client.input.InspectedFiles;
@@ -19,8 +18,6 @@ import io.sealift.disk.image.ImageFormat;
 import io.sealift.file.Directories;
 import io.sealift.protocol.StrictJson;
 import io.sealift.site.run.Foreground;
-import io.sealift.site.standalone.ClusterSettings;
-import io.sealift.site.standalone.StandaloneCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -96,7 +93,7 @@ public final class DemoCommand implements Callable<Integer> {
     PrintWriter story =
         printout.asJson() ? spec.commandLine().getErr() : spec.commandLine().getOut();
     Path root;
-    Optional<StandaloneCluster> kept;
+    Optional<TrialCluster> kept;
     // First, because it may refuse the file, and a cluster takes long to start.
     try (InspectedFiles own = ownImage()) {
       root = directory == null ? Files.createTempDirectory("sealift-demo") : directory;
@@ -105,7 +102,13 @@ public final class DemoCommand implements Callable<Integer> {
     String program = spec.root().name();
     if (kept.isPresent()) {
       story.println();
-      new FirstSteps(program, root, kept.get().endpoint(), kept.get().metrics(), regions())
+      new FirstSteps(
+              program,
+              root,
+              kept.get().endpoint(),
+              kept.get().metrics(),
+              regions(),
+              Optional.empty())
           .lines()
           .forEach(story::println);
       story.flush();
@@ -131,7 +134,7 @@ public final class DemoCommand implements Callable<Integer> {
   }
 
   /** Returns the cluster if it keeps running; otherwise it deletes a temporary directory. */
-  private Optional<StandaloneCluster> demonstrate(Path root, List<RawDisk> own, PrintWriter story)
+  private Optional<TrialCluster> demonstrate(Path root, List<RawDisk> own, PrintWriter story)
       throws IOException, InterruptedException, CommandFailure {
     boolean left = false;
     try (GracefulStop stop = GracefulStop.ofThisThread()) {
@@ -139,17 +142,11 @@ public final class DemoCommand implements Callable<Integer> {
         story.println(
             "starting a broker, a coordinator and the agents of three regions in " + root);
         story.flush();
-        StandaloneCluster cluster =
+        TrialCluster cluster =
             ClusterStart.start(
-                ClusterStart.settings(
-                    root,
-                    DemoStory.REGIONS,
-                    0,
-                    Optional.empty(),
-                    1,
-                    ClusterSettings.DEFAULT_RESERVE),
-                Map.of(),
-                new OwnDirectories(environment),
+                new TrialSettings(root, regions(), Optional.empty()),
+                environment,
+                Optional.empty(),
                 spec.commandLine().getErr());
         try {
           DemoStory.Outcome outcome = play(cluster, root, own, story);
@@ -171,7 +168,7 @@ public final class DemoCommand implements Callable<Integer> {
   }
 
   private DemoStory.Outcome play(
-      StandaloneCluster cluster, Path root, List<RawDisk> own, PrintWriter story)
+      TrialCluster cluster, Path root, List<RawDisk> own, PrintWriter story)
       throws IOException, InterruptedException, CommandFailure {
     Path work = Files.createDirectories(root.resolve("demo"));
     Path file = image;
@@ -193,7 +190,7 @@ public final class DemoCommand implements Callable<Integer> {
     return Optional.ofNullable(format);
   }
 
-  private Map<String, String> clientEnvironment(StandaloneCluster cluster) {
+  private Map<String, String> clientEnvironment(TrialCluster cluster) {
     Map<String, String> client = new HashMap<>(environment);
     client.remove(ClientSettings.DIRECTORY);
     client.put(ClientSettings.ENDPOINT, cluster.endpoint());

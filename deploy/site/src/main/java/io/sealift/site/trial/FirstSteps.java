@@ -1,12 +1,13 @@
 package io.sealift.site.trial;
 
 import io.sealift.client.ClientSettings;
-import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.ShellWord;
 import io.sealift.copy.RegionId;
+import io.sealift.site.layout.TrialLayout;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -14,9 +15,15 @@ import java.util.stream.Collectors;
  * access key is, and the commands that copy an image.
  *
  * @param program how the user calls the program, as {@code ./sealift}
+ * @param context the name of the saved login
  */
 record FirstSteps(
-    String program, Path directory, String endpoint, String metrics, List<RegionId> regions) {
+    String program,
+    Path directory,
+    String endpoint,
+    String metrics,
+    List<RegionId> regions,
+    Optional<String> context) {
   private static final int MAX_TARGETS = 5;
 
   FirstSteps {
@@ -30,6 +37,7 @@ record FirstSteps(
     lines.add("  Console     " + endpoint + "/console/");
     lines.add("  Metrics     " + metrics);
     lines.add("  Access key  " + directory.resolve(ClientSettings.FILE));
+    context.ifPresent(name -> lines.add("  Login       context " + name));
     lines.add("  Regions     " + names(regions, ", "));
     lines.add("");
     if (regions.isEmpty()) {
@@ -37,7 +45,7 @@ record FirstSteps(
     }
     lines.add("Copy an image of yours, in another terminal:");
     lines.add("");
-    if (!directory.toString().equals(ClusterFinder.DEFAULT_DIRECTORY)) {
+    if (context.isEmpty() || !directory.equals(TrialLayout.DEFAULT)) {
       lines.add(
           "  export %s=%s"
               .formatted(

@@ -5,7 +5,6 @@ import io.sealift.cli.argument.ByteCount;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ClusterFinder;
-import io.sealift.client.OwnDirectories;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.config.ByteSize;
@@ -13,12 +12,12 @@ import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaRoute;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.protocol.StrictJson;
+import io.sealift.site.layout.Role;
+import io.sealift.site.layout.TrialAccess;
+import io.sealift.site.layout.TrialLayout;
 import io.sealift.site.run.Foreground;
-import io.sealift.site.setup.Role;
-import io.sealift.site.standalone.ClusterSettings;
-import io.sealift.site.standalone.StandaloneCluster;
-import io.sealift.site.standalone.StoreChange;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +35,8 @@ import picocli.CommandLine.Spec;
     name = "up",
     description = {
       "Start a cluster on this machine, and run it until Ctrl-C.",
-      "Your images stay in its directory. The next 'up' continues with them."
+      "It sets up a site for each region, and logs you in. Your images stay in its directory. The"
+          + " next 'up' continues with them."
     })
 public final class UpCommand implements Callable<Integer> {
   private final Map<String, String> environment;
@@ -58,7 +58,7 @@ public final class UpCommand implements Callable<Integer> {
       names = {"-p", "--port"},
       defaultValue = "0",
       paramLabel = "PORT",
-      description = "Port of the console and the API; by default any free port.")
+      description = "Port of the console and the API without TLS; by default any free port.")
   private int port;
 
   @Option(
@@ -81,11 +81,10 @@ public final class UpCommand implements Callable<Integer> {
 
   @Option(
       names = "--disk-reserve",
-      defaultValue = "256MiB",
       paramLabel = "SIZE",
       converter = ByteCount.class,
       description = "Disk space that copies and imports leave free; by default 256MiB.")
-  private long diskReserve;
+  private @Nullable Long diskReserve;
 
   @Mixin private UpStoreOptions stores = new UpStoreOptions();
   @Mixin private Printout printout = new Printout();
@@ -101,10 +100,10 @@ public final class UpCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException, CommandFailure {
     Optional<Path> named =
         Optional.ofNullable(directory).or(() -> ClusterFinder.namedDirectory(environment));
-    Path root = named.orElse(Path.of(ClusterFinder.DEFAULT_DIRECTORY));
-    OwnDirectories own = new OwnDirectories(environment);
+    Path root = named.orElse(TrialLayout.DEFAULT);
+    TrialLayout layout = new TrialLayout(root);
     if (named.isEmpty()) {
-      own.requireOwnOrNew(root);
+      new TrialAccess(layout).requireMarkedOrNew(environment);
     }
     if (!Role.configuredIn(root).isEmpty()) {
       throw new CommandFailure(
@@ -112,9 +111,7 @@ public final class UpCommand implements Callable<Integer> {
           "%s belongs to an installed site: start its services, or name another directory"
               .formatted(root));
     }
-    ClusterSettings settings =
-        ClusterStart.settings(
-            root, regions, port, Optional.ofNullable(kafka), agents, new ByteSize(diskReserve));
+    TrialSettings settings = settings(layout);
     if (kafka != null) {
       requireReachable(kafka);
       if (!clearText && !KafkaSettings.isPrivate(kafka, Map.of())) {
@@ -125,17 +122,19 @@ public final class UpCommand implements Callable<Integer> {
                 + " or run the roles separately with TLS");
       }
     }
-    Map<RegionId, StoreChange> changes = stores.checked(settings, environment);
+
     if (ClientCommand.isTerminal(environment)) {
       spec.commandLine().getErr().println("Starting Sealift. This takes up to a minute.");
       spec.commandLine().getErr().flush();
     }
-    StandaloneCluster cluster =
-        ClusterStart.start(settings, changes, own, spec.commandLine().getErr());
+    PrintWriter err = spec.commandLine().getErr();
+    TrialLogin login = new TrialLogin(environment, layout, ClusterStart.notices(err));
+    TrialCluster cluster = ClusterStart.start(settings, environment, Optional.of(login), err);
     ObjectNode ready = StrictJson.mapper().createObjectNode();
     ready
         .put("ready", true)
         .put("endpoint", cluster.endpoint())
+        .put("tlsEndpoint", cluster.login().endpoint().toString().replaceFirst("/$", ""))
         .put("metrics", cluster.metrics())
         .put("kafka", cluster.kafkaServers());
     printout.result(ready.put("dir", root.toString()));
@@ -143,11 +142,33 @@ public final class UpCommand implements Callable<Integer> {
         settings.regions().stream()
             .filter(region -> !cluster.stoppedRegions().contains(region))
             .toList();
-    new FirstSteps(spec.root().name(), root, cluster.endpoint(), cluster.metrics(), running)
+    new FirstSteps(
+            spec.root().name(),
+            root,
+            cluster.endpoint(),
+            cluster.metrics(),
+            running,
+            login.context())
         .lines()
         .forEach(printout::data);
     Foreground.run(cluster, spec.commandLine().getErr());
     return ExitCode.DONE.value();
+  }
+
+  private TrialSettings settings(TrialLayout layout) throws IOException, CommandFailure {
+    List<RegionId> all = ClusterStart.regions(layout, regions);
+    try {
+      return new TrialSettings(
+          layout,
+          all,
+          port,
+          Optional.ofNullable(kafka),
+          agents,
+          Optional.ofNullable(diskReserve).map(ByteSize::new),
+          stores.given(all));
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(ExitCode.USAGE, "--" + e.getMessage(), e);
+    }
   }
 
   private static void requireReachable(String servers) throws IOException, CommandFailure {

@@ -1,4 +1,7 @@
-/** The commands that run a whole cluster in one process: {@code up} and {@code demo}. */
+/**
+ * A trial cluster: ordinary sites in one directory, whose roles run in one process. Has the
+ * commands {@code up} and {@code demo}.
+ */
 @NullMarked
 package io.sealift.site.trial;
 

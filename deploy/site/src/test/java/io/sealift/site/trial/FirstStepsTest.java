@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.copy.RegionId;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,7 @@ class FirstStepsTest {
             "  Console     http://127.0.0.1:8080/console/",
             "Or open the console, signed in: ./sealift console",
             "  Access key  .sealift/client.env",
+            "  Login       context trial",
             "  ./sealift image import web.qcow2 --region north",
             "  ./sealift image copy web --to south,west --wait")
         .allMatch(line -> line.length() <= COLUMNS)
@@ -43,7 +45,8 @@ class FirstStepsTest {
             Path.of(directory),
             "http://127.0.0.1:8080",
             "http://127.0.0.1:9104/metrics",
-            Stream.of(regions).map(RegionId::new).toList())
+            Stream.of(regions).map(RegionId::new).toList(),
+            Optional.of("trial"))
         .lines();
   }
 }

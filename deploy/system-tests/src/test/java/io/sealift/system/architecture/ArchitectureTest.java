@@ -77,7 +77,7 @@ class ArchitectureTest {
     "io.sealift.coordinator.region..",
     "io.sealift.coordinator.request..",
     "io.sealift.agent.intake..",
-    "io.sealift.site.standalone.."
+    "io.sealift.site.broker.."
   };
 
   @Test
@@ -85,7 +85,7 @@ class ArchitectureTest {
     assertThat(ALL.stream().map(JavaClass::getPackageName))
         .anyMatch(name -> name.startsWith("io.sealift.copy"))
         .anyMatch(name -> name.startsWith("io.sealift.coordinator"))
-        .anyMatch(name -> name.startsWith("io.sealift.site.standalone"))
+        .anyMatch(name -> name.startsWith("io.sealift.site.broker"))
         .noneMatch(name -> name.startsWith("io.sealift.system"));
   }
 
@@ -155,7 +155,7 @@ class ArchitectureTest {
             .resideInAPackage("io.sealift.site..")
             .and()
             .resideOutsideOfPackages(
-                "io.sealift.site.run", "io.sealift.site.trial", "io.sealift.site.standalone")
+                "io.sealift.site.run", "io.sealift.site.trial", "io.sealift.site.layout")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.sealift.agent.."));

@@ -55,6 +55,12 @@ record KafkaAttacks(Scene scene, Properties client) {
     Properties open = new Properties();
     open.put("bootstrap.servers", client.get("bootstrap.servers"));
     tally.attack("without a name", () -> isHeard(open));
+    if (client.containsKey("ssl.keystore.location")) {
+      Properties unnamed = new Properties();
+      unnamed.putAll(client);
+      unnamed.keySet().removeIf(name -> name.toString().startsWith("ssl.keystore."));
+      tally.attack("with TLS, but without a certificate", () -> isHeard(unnamed));
+    }
     String login = client.getProperty("sasl.jaas.config", "");
     for (String part : login.isEmpty() ? List.<String>of() : List.of("username", "password")) {
       Properties wrong = new Properties();

@@ -5,7 +5,7 @@ import static io.sealift.system.cluster.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.testing.S3Server;
-import io.sealift.site.standalone.AllAtOnce;
+import io.sealift.site.trial.AllAtOnce;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.sealift.system.cluster;
 
 import io.sealift.kafka.KafkaSettings;
-import io.sealift.site.standalone.EmbeddedKafka;
+import io.sealift.site.broker.EmbeddedKafka;
 import io.sealift.tls.CertificateFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -10,7 +10,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.signature.AccessKey;
 import io.sealift.signature.SignedRequest;
-import io.sealift.site.standalone.EmbeddedKafka;
+import io.sealift.site.broker.EmbeddedKafka;
 import io.sealift.telemetry.Telemetry;
 import java.io.IOException;
 import java.net.InetAddress;

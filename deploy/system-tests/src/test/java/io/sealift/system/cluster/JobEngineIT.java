@@ -31,7 +31,7 @@ import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.TaskHead;
-import io.sealift.site.standalone.EmbeddedKafka;
+import io.sealift.site.broker.EmbeddedKafka;
 import io.sealift.system.kafka.TopicDamage;
 import io.sealift.telemetry.Traces;
 import java.io.IOException;

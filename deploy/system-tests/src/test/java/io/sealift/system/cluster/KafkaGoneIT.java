@@ -15,7 +15,7 @@ import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.signature.AccessKey;
-import io.sealift.site.standalone.EmbeddedKafka;
+import io.sealift.site.broker.EmbeddedKafka;
 import io.sealift.telemetry.Telemetry;
 import java.net.URI;
 import java.nio.file.Files;

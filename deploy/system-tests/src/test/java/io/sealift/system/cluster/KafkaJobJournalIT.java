@@ -23,7 +23,7 @@ import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.TopicProvisioner;
 import io.sealift.kafka.TopicReader;
 import io.sealift.kafka.Topics;
-import io.sealift.site.standalone.EmbeddedKafka;
+import io.sealift.site.broker.EmbeddedKafka;
 import io.sealift.system.kafka.TopicChanges;
 import io.sealift.system.kafka.TopicDamage;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Topics;
-import io.sealift.site.standalone.EmbeddedKafka;
+import io.sealift.site.broker.EmbeddedKafka;
 import io.sealift.system.kafka.TopicChanges;
 import io.sealift.telemetry.Telemetry;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.sealift.system.cluster;
 
-import io.sealift.site.standalone.FreePort;
+import io.sealift.site.broker.FreePort;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;

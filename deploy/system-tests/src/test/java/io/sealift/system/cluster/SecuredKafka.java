@@ -2,8 +2,8 @@ package io.sealift.system.cluster;
 
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Principals;
-import io.sealift.site.standalone.CertificateSecurity;
-import io.sealift.site.standalone.EmbeddedKafka;
+import io.sealift.site.broker.CertificateSecurity;
+import io.sealift.site.broker.EmbeddedKafka;
 import io.sealift.system.process.KafkaTools;
 import io.sealift.system.process.Terminal;
 import io.sealift.system.process.Workplace;

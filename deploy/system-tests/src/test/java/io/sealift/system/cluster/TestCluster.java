@@ -21,7 +21,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.kafka.Principals;
 import io.sealift.protocol.Transfer;
 import io.sealift.signature.AccessKey;
-import io.sealift.site.standalone.AllAtOnce;
+import io.sealift.site.trial.AllAtOnce;
 import io.sealift.telemetry.Telemetry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -178,6 +178,7 @@ public final class TestCluster implements AutoCloseable {
                 Files.createDirectories(directory.resolve("coordinator")),
                 HOST,
                 coordinatorPort,
+                Optional.empty(),
                 MetricsAddress.LOCAL,
                 MAX_TARGETS,
                 runningPerRegion,

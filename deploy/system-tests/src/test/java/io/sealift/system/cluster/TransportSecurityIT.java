@@ -11,7 +11,7 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Principals;
-import io.sealift.site.standalone.FreePort;
+import io.sealift.site.broker.FreePort;
 import io.sealift.system.installation.PageCommands;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Workplace;

@@ -6,7 +6,7 @@ import io.sealift.agent.RegionAgentConfig;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.alibaba.rpc.CompatibilityPage;
 import io.sealift.coordinator.api.openapi.OpenApiPage;
-import io.sealift.site.run.KafkaCommand;
+import io.sealift.site.broker.BrokerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ class ReferencePagesTest {
         ConfigReference.page(
             ConfigReference.section("Coordinator", KAFKA_CLIENT, CoordinatorSettings.KEYS),
             ConfigReference.section("Region agent", KAFKA_CLIENT, RegionAgentConfig.KEYS),
-            ConfigReference.section("Kafka", KAFKA_ROLE, KafkaCommand.KEYS)));
+            ConfigReference.section("Kafka", KAFKA_ROLE, BrokerConfig.KEYS)));
   }
 
   @Test

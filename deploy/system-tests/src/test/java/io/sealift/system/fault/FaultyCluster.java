@@ -2,6 +2,7 @@ package io.sealift.system.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.file.Directories;
 import io.sealift.system.cluster.FileTree;
 import io.sealift.system.process.ClusterLayout;
@@ -112,7 +113,7 @@ final class FaultyCluster implements AutoCloseable {
 
   /** Returns the options of {@code backup} and {@code restore} that name all roles. */
   List<String> machine() {
-    if (!layout.starts().containsKey("kafka")) {
+    if (isTrial()) {
       return List.of("--dir", directory.toString());
     }
     return Stream.of("coordinator-1", "a-1", "b-1")
@@ -123,7 +124,8 @@ final class FaultyCluster implements AutoCloseable {
   /** Kills Kafka and the coordinators, and leaves an empty Kafka. Separate agents continue. */
   synchronized void loseKafka() throws IOException {
     processes.keySet().stream().filter(name -> !name.matches("[ab]-\\d")).forEach(this::kill);
-    Directories.delete(directory.resolve("kafka"));
+    Path server = isTrial() ? store(ClusterLayout.REGIONS.get(0)).resolveSibling("") : directory;
+    Directories.delete(server.resolve("kafka"));
     if (processes.containsKey("kafka")) {
       startAgain("kafka");
       String unused = process("kafka").awaitLine("ready ");
@@ -220,6 +222,22 @@ final class FaultyCluster implements AutoCloseable {
 
   Path store(String region) {
     return directory.resolve("regions").resolve(region).resolve("store");
+  }
+
+  KeySettings keyRing(String region) {
+    Path site = store(region).resolveSibling("");
+    return isTrial()
+        ? new KeySettings(
+            site.resolve("keys"),
+            site.resolve("key-ring/password"),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty())
+        : KeySettings.in(site.resolve("keyring"));
+  }
+
+  private boolean isTrial() {
+    return !layout.starts().containsKey("kafka");
   }
 
   Path anyStore(SplittableRandom random) {

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.kms.local.KeyRingCopy;
 import io.sealift.agent.kms.local.KeyRingPlace;
+import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.file.AtomicFile;
 import io.sealift.system.process.ClusterLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
@@ -21,7 +23,8 @@ record OlderKeyRing(Operator operator, String key, int version, String image) im
 
   static Repair inject(Operator operator, SplittableRandom random) throws IOException {
     String region = Fault.any(ClusterLayout.REGIONS, random);
-    Path ring = operator.cluster().store(region).resolveSibling("keyring").resolve("keys.sealed");
+    KeySettings keys = operator.cluster().keyRing(region);
+    Path ring = keys.directory().resolve("keys.sealed");
     String key = operator.insist("key", "create", "--region", region).path("keyId").asText();
     byte[] older = Files.readAllBytes(ring);
     operator.insist("key", "rotate", key);
@@ -36,7 +39,7 @@ record OlderKeyRing(Operator operator, String key, int version, String image) im
     assertThatThrownBy(() -> operator.cluster().terminal().here("key", "rotate", key))
         .hasMessageContaining("outdated");
     operator.awaitStatus(image, "KEY_MISSING");
-    assertThat(versionIn(ring, key)).as("the version in the older ring").isOne();
+    assertThat(versionIn(keys, key)).as("the version in the older ring").isOne();
     return fault;
   }
 
@@ -44,8 +47,8 @@ record OlderKeyRing(Operator operator, String key, int version, String image) im
     return operator.get("/v1/keys/" + key).path("version").asInt();
   }
 
-  private static int versionIn(Path ring, String key) throws IOException {
-    return KeyRingCopy.read(KeyRingPlace.in(ring.resolveSibling(""))).keys().stream()
+  private static int versionIn(KeySettings keys, String key) throws IOException {
+    return KeyRingCopy.read(KeyRingPlace.of(keys, Optional::empty)).keys().stream()
         .filter(found -> found.keyId().value().equals(key))
         .findAny()
         .orElseThrow()

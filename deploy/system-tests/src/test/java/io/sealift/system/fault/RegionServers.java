@@ -3,7 +3,7 @@ package io.sealift.system.fault;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.testing.S3Server;
 import io.sealift.agent.testing.VaultServer;
-import io.sealift.site.setup.Role;
+import io.sealift.site.layout.Role;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;

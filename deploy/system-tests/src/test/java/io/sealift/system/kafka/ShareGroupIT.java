@@ -7,7 +7,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.TopicProvisioner;
 import io.sealift.kafka.Topics;
-import io.sealift.site.standalone.EmbeddedKafka;
+import io.sealift.site.broker.EmbeddedKafka;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

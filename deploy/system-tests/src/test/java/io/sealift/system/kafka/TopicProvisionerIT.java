@@ -9,7 +9,7 @@ import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.TopicMismatchException;
 import io.sealift.kafka.TopicProvisioner;
 import io.sealift.kafka.Topics;
-import io.sealift.site.standalone.EmbeddedKafka;
+import io.sealift.site.broker.EmbeddedKafka;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

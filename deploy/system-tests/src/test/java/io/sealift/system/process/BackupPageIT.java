@@ -71,7 +71,7 @@ class BackupPageIT {
       up.signal("TERM");
       up.awaitExit();
     }
-    run("truncate -s -3000 .sealift/kafka/data/sealift.journal-0/*0.log");
+    run("truncate -s -3000 .sealift/regions/north/kafka/data/sealift.journal-0/*0.log");
 
     List<String> restore = PageCommands.of(PAGE, "Restore one machine");
     run(restore.get(0));

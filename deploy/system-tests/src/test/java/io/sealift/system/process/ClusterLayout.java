@@ -1,6 +1,6 @@
 package io.sealift.system.process;
 
-import io.sealift.site.standalone.FreePort;
+import io.sealift.site.broker.FreePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

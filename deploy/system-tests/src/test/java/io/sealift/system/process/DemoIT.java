@@ -37,6 +37,7 @@ class DemoIT {
                     .isBetween(1L, copy.path("bytesTotal").asLong() / 4));
     assertThat(demo.err())
         .contains("web:1 is up to date", "web:2 is released", "2 (latest)", "1 (latest)");
+    assertThat(work.resolve("config")).as("the saved logins").doesNotExist();
     DiskImages.assertSame(disk, DiskImages.write(work.resolve("unchanged.raw"), 24, 9));
   }
 }

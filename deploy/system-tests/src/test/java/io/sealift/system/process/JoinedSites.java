@@ -3,7 +3,7 @@ package io.sealift.system.process;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.site.standalone.FreePort;
+import io.sealift.site.broker.FreePort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.sealift.system.process;
 
-import io.sealift.site.standalone.EmbeddedKafka;
+import io.sealift.site.broker.EmbeddedKafka;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.agent.testing.S3Server;
 import io.sealift.agent.testing.VaultServer;
 import io.sealift.file.Directories;
-import io.sealift.site.standalone.FreePort;
+import io.sealift.site.broker.FreePort;
 import io.sealift.system.installation.PageCommands;
 import java.io.IOException;
 import java.nio.file.Files;

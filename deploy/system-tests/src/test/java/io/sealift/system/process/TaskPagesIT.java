@@ -178,7 +178,7 @@ class TaskPagesIT {
     String job =
         user.here("image", "copy", "web", "--to", "west=" + key, "--wait").path("jobId").asText();
     String page = "operations/audit-and-traces.md";
-    String audit = ".sealift/logs/audit-*.jsonl";
+    String audit = ".sealift/regions/*/audit/*.jsonl";
 
     String uses =
         administrator.run(PageCommands.find(page, "key-abc", "key-abc", key, "audit.jsonl", audit));
@@ -232,7 +232,7 @@ class TaskPagesIT {
   @Test
   void keyRingPassword(@TempDir Path directory) throws IOException {
     assumeTrue(InstalledProgram.find("openssl").isPresent(), "openssl is not installed");
-    String enter = "cd .sealift/regions/north/keyring";
+    String enter = "cd .sealift/regions/north/key-ring";
 
     administrator.run(List.of(enter, PageCommands.find("operations/run.md", "password.new")));
 

@@ -3,10 +3,18 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.file.Directories;
+import io.sealift.protocol.StrictJson;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,7 +23,7 @@ class UpIT {
   @TempDir Path parent;
 
   @Test
-  void aClusterStopsAtASignalAndComesBackWithAllItHadAlsoFromABackup() throws IOException {
+  void aClusterStopsAtASignalAndComesBackWithAllItHad() throws Exception {
     Path directory = parent.resolve("cluster");
     Path disk = DiskImages.write(parent.resolve("disk.raw"), 3, 1);
     try (RunningCluster cluster = new RunningCluster(directory, outputs, "a,b")) {
@@ -28,6 +36,8 @@ class UpIT {
       assertThat(clientSettings.lines().map(line -> line.substring(0, line.indexOf('='))))
           .containsExactly(
               "SEALIFT_ENDPOINT", "SEALIFT_ACCESS_KEY_ID", "SEALIFT_ACCESS_KEY_SECRET");
+
+      assertThatTheLoginHasTlsAndItsConsoleHasNone(cluster);
 
       Terminal.Ended second = cluster.terminal().run("up", "--regions", "a,b");
       assertThat(second.exitCode()).isEqualTo(1);
@@ -60,6 +70,77 @@ class UpIT {
       cluster.process().signal("INT");
       assertThat(cluster.process().awaitExit()).isZero();
     }
+  }
+
+  private void assertThatTheLoginHasTlsAndItsConsoleHasNone(RunningCluster cluster)
+      throws IOException, InterruptedException {
+    JsonNode ready = StrictJson.mapper().readTree(cluster.process().out());
+    Terminal user =
+        new Terminal(outputs, Map.of("XDG_CONFIG_HOME", outputs.resolve("config").toString()));
+    assertThat(user.here("status").path("endpoint").asText())
+        .startsWith("https://")
+        .startsWith(ready.path("tlsEndpoint").asText());
+    assertThat(cluster.directory().resolve("kafka.properties")).content().contains("protocol=SSL");
+    String endpoint = ready.path("endpoint").asText();
+    String link = user.here("console").path("url").asText();
+    assertThat(link).startsWith("http://").startsWith(endpoint + "/console/#/link/");
+
+    HttpClient browser = HttpClient.newHttpClient();
+    HttpResponse<String> session =
+        browser.send(
+            HttpRequest.newBuilder(URI.create(endpoint + "/v1/sessions"))
+                .header("content-type", "application/json")
+                .header("x-sealift-console", "test")
+                .POST(
+                    HttpRequest.BodyPublishers.ofString(
+                        "{\"linkToken\":\"%s\"}".formatted(link.replaceFirst(".*/", ""))))
+                .build(),
+            HttpResponse.BodyHandlers.ofString());
+    assertThat(session.headers().firstValue("set-cookie").orElse(session.body()))
+        .startsWith("sealift-session=")
+        .doesNotContain("Secure");
+    assertThat(
+            browser
+                .send(
+                    HttpRequest.newBuilder(URI.create(ready.path("metrics").asText())).build(),
+                    HttpResponse.BodyHandlers.ofString())
+                .body())
+        .contains("sealift_");
+  }
+
+  @Test
+  void aStoppedClusterIsBackedUpAndComesBackInAnotherDirectory() throws IOException {
+    Path first = parent.resolve("first");
+    Path second = parent.resolve("second");
+    Path disk = DiskImages.write(parent.resolve("web.raw"), 3, 1);
+    String backups = parent.resolve("backups").toString();
+    String passphrase =
+        "--passphrase-file=" + Files.writeString(parent.resolve("phrase"), "only for this test");
+    try (RunningCluster cluster = new RunningCluster(first, outputs, "a,b")) {
+      cluster.terminal().here("image", "import", "--region", "b", disk.toString());
+      cluster.process().signal("TERM");
+      assertThat(cluster.process().awaitExit()).isZero();
+    }
+    // The saved login names the directory.
+    assertThat(
+            new Terminal(outputs, Map.of())
+                .json("backup", backups, passphrase)
+                .findValuesAsText("part"))
+        .containsExactly(
+            "journal", "key-ring-a", "key-ring-b", "settings-trial_a", "settings-trial_b");
+    for (String site : List.of("regions/a", "regions/b")) {
+      Files.move(
+          first.resolve(site + "/store"),
+          Files.createDirectories(second.resolve(site)).resolve("store"));
+    }
+    Directories.delete(first);
+
+    new Terminal(outputs, second).json("restore", backups, passphrase);
+
+    try (RunningCluster cluster = new RunningCluster(second, outputs, "a,b")) {
+      cluster.terminal().assertExportIsSame("web", "b", disk);
+    }
+    assertThat(first).doesNotExist();
   }
 
   @Test

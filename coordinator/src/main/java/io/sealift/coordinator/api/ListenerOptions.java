@@ -1,0 +1,48 @@
+package io.sealift.coordinator.api;
+
+import io.sealift.tls.TlsCertificate;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.net.KeyCertOptions;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** The limits and the TLS settings of the ports of {@link ApiServer}. */
+final class ListenerOptions {
+  // Clients of the RPC interfaces send every parameter in the query.
+  private static final int MAX_REQUEST_LINE_BYTES = 32 << 10;
+  // Some official SDKs do not support TLS 1.3 yet.
+  private static final Set<String> TLS_VERSIONS = Set.of("TLSv1.2", "TLSv1.3");
+  private static final int MAX_HEADERS_BYTES = 8192;
+
+  private ListenerOptions() {}
+
+  static HttpServerOptions of(ApiSettings settings) {
+    HttpServerOptions options = plain(settings);
+    settings.certificate().ifPresent(shown -> overTls(options, shown));
+    return options;
+  }
+
+  static HttpServerOptions overTls(HttpServerOptions options, TlsCertificate shown) {
+    options
+        .setSsl(true)
+        .setUseAlpn(false)
+        .setEnabledSecureTransportProtocols(TLS_VERSIONS)
+        .setKeyCertOptions(KeyCertOptions.wrap(shown.keyManagers()));
+    return options;
+  }
+
+  static HttpServerOptions plain(ApiSettings settings) {
+    return new HttpServerOptions()
+        .setIdleTimeoutUnit(TimeUnit.MILLISECONDS)
+        .setIdleTimeout(Math.toIntExact(settings.limits().idle().toMillis()))
+        .setMaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
+        .setMaxHeaderSize(MAX_HEADERS_BYTES)
+        .setHttp2ClearTextEnabled(false)
+        .setCompressionSupported(false)
+        .setDecompressionSupported(false)
+        // The compression handlers fail with stack traces on long pipelines of requests.
+        .setPerFrameWebSocketCompressionSupported(false)
+        .setPerMessageWebSocketCompressionSupported(false)
+        .setHandle100ContinueAutomatically(false);
+  }
+}

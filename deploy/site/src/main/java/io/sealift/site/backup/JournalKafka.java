@@ -1,0 +1,92 @@
+package io.sealift.site.backup;
+
+import io.sealift.client.report.CommandFailure;
+import io.sealift.file.Directories;
+import io.sealift.file.Owners;
+import io.sealift.kafka.KafkaSettings;
+import io.sealift.site.broker.BrokerConfig;
+import io.sealift.site.broker.EmbeddedKafka;
+import io.sealift.site.broker.FreePort;
+import io.sealift.site.broker.KafkaOptions;
+import io.sealift.site.layout.TrialAccess;
+import io.sealift.site.layout.TrialLayout;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * Leads to the Kafka that holds the journal. If this machine has the broker, a restore uses its
+ * rights, and runs it in this process while it is stopped. For a trial, a backup runs it, too.
+ *
+ * @param broker the settings of this machine's broker
+ */
+record JournalKafka(
+    KafkaSettings coordinator,
+    Optional<BrokerConfig> broker,
+    Optional<TrialLayout> trial,
+    KafkaOptions options) {
+  /** The purpose of a connection. */
+  enum Use {
+    BACK_UP,
+    RESTORE,
+    REPLACE
+  }
+
+  /** Kafka is available until this is closed. */
+  record Connection(KafkaSettings settings, Closeable end) implements Closeable {
+    @Override
+    public void close() throws IOException {
+      end.close();
+    }
+  }
+
+  Connection open(Use use) throws IOException, CommandFailure {
+    Optional<BrokerConfig> toRestore = broker.filter(unused -> use != Use.BACK_UP);
+    KafkaSettings settings = options.over(coordinator, toRestore.map(BrokerConfig::certificate));
+    if (trial.isPresent() && broker.isPresent()) {
+      Optional<Closeable> lock = new TrialAccess(trial.get()).tryLock();
+      if (lock.isPresent()) {
+        // Another program may have taken the port of a stopped trial.
+        BrokerConfig own = broker.get().onPort(FreePort.any());
+        return run(own, use, settings.at(own.host() + ":" + own.port()), lock.get());
+      }
+    } else if (toRestore.isPresent() && FreePort.isFree(toRestore.get().port())) {
+      return run(toRestore.get(), use, settings, () -> {});
+    }
+    return new Connection(settings, () -> {});
+  }
+
+  @SuppressWarnings("checkstyle:IllegalCatch") // Kafka declares no narrower type.
+  private static Connection run(BrokerConfig own, Use use, KafkaSettings settings, Closeable lock)
+      throws IOException, CommandFailure {
+    boolean started = false;
+    try {
+      Owners.createDirectory(own.data());
+      if (use == Use.REPLACE) {
+        EmbeddedKafka.setAside(own.data());
+      }
+      EmbeddedKafka kafka = own.start();
+      started = true;
+      return new Connection(
+          settings,
+          () -> {
+            try (lock) {
+              kafka.close();
+              Owners.inheritAll(own.data());
+              Directories.syncAll(own.data());
+            }
+          });
+    } catch (RuntimeException e) {
+      throw new IOException(
+          "cannot start Kafka in %s (%s); if its files are damaged, run sealift restore BACKUPS --replace-journal"
+              .formatted(own.data(), e.getMessage()),
+          e);
+    } finally {
+      if (!started) {
+        try (lock) {
+          Owners.inheritAll(own.data());
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,118 @@
+package io.sealift.site.broker;
+
+import io.sealift.file.Directories;
+import io.sealift.file.DiskReserve;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.metadata.storage.Formatter;
+import org.apache.kafka.server.common.MetadataVersion;
+
+/** The storage of the embedded broker: the folder {@code data/} in its directory. */
+final class BrokerStorage {
+  /**
+   * If there is no room for index files when Kafka starts, it considers its records damaged and
+   * deletes them.
+   */
+  private static final long START_BYTES = 64 << 20;
+
+  private static final long RECOVERY_BYTES = 8 << 20;
+
+  private static final String DATA = "data";
+  private static final String CLEAN_STOP = ".kafka_cleanshutdown";
+  private static final String FORMATTED = "meta.properties";
+
+  private final Path data;
+  private final DiskReserve roomToStart;
+  private final DiskReserve roomToRecover;
+
+  private BrokerStorage(Path directory) throws IOException {
+    this.data = directory.resolve(DATA);
+    this.roomToStart = new DiskReserve(directory, START_BYTES);
+    this.roomToRecover = new DiskReserve(directory, RECOVERY_BYTES);
+  }
+
+  /**
+   * Opens the storage. New storage is formatted first.
+   *
+   * @throws IOException also if the disk is too full for a start
+   */
+  static BrokerStorage open(Path directory) throws IOException {
+    Directories.create(directory);
+    BrokerStorage storage = new BrokerStorage(directory);
+    Optional<String> shortage = storage.shortage();
+    if (shortage.isPresent()) {
+      throw new IOException(
+          "kafka cannot start: %s; free some space and start again, no data is lost"
+              .formatted(shortage.get()));
+    }
+    if (!Files.exists(storage.data.resolve(FORMATTED))) {
+      storage.format(directory.resolve("data.new"));
+    }
+    return storage;
+  }
+
+  /** Formats the storage. A power cut leaves either all of the format or nothing. */
+  private void format(Path fresh) throws IOException {
+    Directories.delete(fresh);
+    format(Files.createDirectory(fresh).toString());
+    Directories.syncAll(fresh);
+    Files.move(fresh, data, StandardCopyOption.ATOMIC_MOVE);
+    Directories.sync(data.resolveSibling(""));
+  }
+
+  @SuppressWarnings("checkstyle:IllegalCatch") // The formatter declares no narrower type.
+  private static void format(String directory) throws IOException {
+    Formatter formatter =
+        new Formatter()
+            .setPrintStream(
+                new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8))
+            .setClusterId(Uuid.randomUuid().toString())
+            .setNodeId(BrokerSettings.NODE_ID)
+            .setControllerListenerName(BrokerSettings.CONTROLLER_LISTENER)
+            .setMetadataLogDirectory(directory)
+            .addDirectory(directory)
+            .setReleaseVersion(MetadataVersion.LATEST_PRODUCTION)
+            .setUnstableFeatureVersionsEnabled(false);
+    try {
+      formatter.run();
+    } catch (IOException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new IOException("cannot format the storage: " + e.getMessage(), e);
+    }
+  }
+
+  Path data() {
+    return data;
+  }
+
+  /** The reason if there is not enough space for a start. */
+  Optional<String> shortage() {
+    return roomToStart.shortage();
+  }
+
+  /** The reason if a running start must be stopped. */
+  Optional<String> shortageInRecovery() {
+    return roomToRecover.shortage();
+  }
+
+  /** Makes the next start check all records, as after a crash. */
+  void distrust() throws IOException {
+    Files.deleteIfExists(data.resolve(CLEAN_STOP));
+  }
+
+  static void setAside(Path directory) throws IOException {
+    if (Files.exists(directory.resolve(DATA))) {
+      Files.move(
+          directory.resolve(DATA),
+          directory.resolve(DATA + ".replaced-" + System.currentTimeMillis()));
+    }
+  }
+}

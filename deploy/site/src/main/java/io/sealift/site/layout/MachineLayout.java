@@ -1,0 +1,198 @@
+package io.sealift.site.layout;
+
+import io.sealift.authority.RoleCertificate;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ShellWord;
+import io.sealift.file.AtomicFile;
+import io.sealift.file.Directories;
+import io.sealift.file.Owners;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Where a machine has its files.
+ *
+ * @param settings contains the settings of the roles, and their certificates in {@code tls}
+ * @param data contains the files that the roles write
+ */
+public record MachineLayout(Path settings, Path data) {
+  /** The directories of the Debian package. */
+  public static final MachineLayout PACKAGE =
+      new MachineLayout(Path.of("/etc/sealift"), Path.of("/var/lib/sealift"));
+
+  /** The directory of this machine's agent among the certificates. */
+  public static final String AGENT = "agent";
+
+  /** The set-up has no option to move this file, so its path shows where a site was set up. */
+  private static final Pattern OWN_CERTIFICATE = Pattern.compile("(/.+)/tls/" + AGENT + "/[^/]+");
+
+  /** Everything in one directory. */
+  public static MachineLayout in(Path directory) {
+    Path whole = directory.toAbsolutePath().normalize();
+    return new MachineLayout(whole, whole);
+  }
+
+  public boolean isPackage() {
+    return equals(PACKAGE);
+  }
+
+  public Path certificates() {
+    return settings.resolve("tls");
+  }
+
+  /** Exists if the set-up took credentials from its environment. */
+  public Path s3Credentials() {
+    return settings.resolve(StoreChange.CREDENTIALS_FILE);
+  }
+
+  public RoleCertificate agentCertificate() {
+    return new RoleCertificate(certificates().resolve(AGENT));
+  }
+
+  /**
+   * Creates the missing directories of the machine and of its roles. Gives empty ones to the
+   * services.
+   */
+  public void createDirectories(Collection<Path> ofRoles) throws IOException {
+    for (Path shared : List.of(settings, certificates())) {
+      if (!Files.exists(shared)) {
+        Directories.create(shared);
+        // The services must reach their files with any umask.
+        Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Owners.inherit(shared);
+      }
+    }
+    // An operator may have copied the key ring's password here, as root.
+    Path ofPassword = settings.resolve("key-ring");
+    Owners.createDirectory(ofPassword);
+    if (isPackage()) {
+      Owners.giveToServices(ofPassword, true);
+    }
+    Owners.inheritAll(ofPassword);
+    for (Path directory :
+        Stream.concat(Stream.of(data.resolve("audit")), ofRoles.stream()).toList()) {
+      Directories.create(directory.resolveSibling(""));
+      Owners.createDirectory(directory);
+      if (isPackage() && isEmpty(directory)) {
+        Owners.giveToServices(directory, true);
+      }
+    }
+  }
+
+  /** A new file system has only {@code lost+found}. */
+  private static boolean isEmpty(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return true;
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.allMatch(file -> file.endsWith("lost+found"));
+    }
+  }
+
+  /** Lets the services read and renew their certificates. */
+  public void giveCertificatesToServices() throws IOException {
+    if (isPackage()) {
+      try (DirectoryStream<Path> roles = Files.newDirectoryStream(certificates())) {
+        for (Path role : roles) {
+          Owners.giveToServices(role, true);
+        }
+      }
+    }
+    Owners.inheritAll(certificates());
+  }
+
+  /** Replaces a role's settings. The services can only read them. */
+  public void writeSettings(Path file, String text) throws IOException {
+    AtomicFile.writePrivate(file, text);
+    if (isPackage()) {
+      Owners.giveToServices(file, false);
+    } else {
+      Owners.inherit(file);
+    }
+  }
+
+  /** Refuses a copy of a site's directory, or one that was moved. */
+  public void requireAtHome() throws IOException, CommandFailure {
+    Path agent = Role.configuredIn(settings).get(Role.AGENT);
+    if (agent == null) {
+      return;
+    }
+    String text = Files.readString(agent);
+    Optional<Path> moved = otherHome(text).filter(Files::notExists);
+    if (moved.isPresent()) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "the settings in %s name the files of %s: move the directory back there"
+              .formatted(settings, moved.get()));
+    }
+    requireHome(text, "the settings in " + settings);
+  }
+
+  /**
+   * Settings have absolute paths. Elsewhere, they would lead to the files of the first directory.
+   */
+  public void requireHome(String agentSettings, String subject) throws IOException, CommandFailure {
+    Optional<Path> home = otherHome(agentSettings);
+    if (home.isPresent()) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "%s name the files of %s: run this %s"
+              .formatted(
+                  subject,
+                  home.get(),
+                  home.get().equals(PACKAGE.settings())
+                      ? "without --dir"
+                      : "with --dir " + ShellWord.quoted(home.get().toString())));
+    }
+  }
+
+  /** Changes the paths in the settings of a site that was moved or copied here. */
+  public void followMove() throws IOException {
+    Map<Role, Path> files = Role.configuredIn(settings);
+    String agent = files.containsKey(Role.AGENT) ? Files.readString(files.get(Role.AGENT)) : "";
+    if (otherHome(agent).isPresent()) {
+      // The agent's file is the last one, so an interrupted change is repeated.
+      for (Path file : files.values()) {
+        writeSettings(file, movedHere(agent, Files.readString(file)));
+      }
+    }
+  }
+
+  /** Returns settings of the site that has this agent, with their paths in this directory. */
+  public String movedHere(String agentSettings, String text) throws IOException {
+    return otherHome(agentSettings)
+        .map(
+            home ->
+                text.replace(
+                    SettingsFile.escaped(" " + home + "/"),
+                    SettingsFile.escaped(" " + settings + "/")))
+        .orElse(text);
+  }
+
+  private Optional<Path> otherHome(String agentSettings) throws IOException {
+    Properties agent = new Properties();
+    agent.load(new StringReader(agentSettings));
+    Matcher certificate =
+        OWN_CERTIFICATE.matcher(agent.getProperty("kafka.client.ssl.keystore.location", ""));
+    if (!certificate.matches()) {
+      return Optional.empty();
+    }
+    Path home = Path.of(certificate.group(1));
+    boolean bothExist = Files.exists(home) && Files.exists(settings);
+    boolean isHere = bothExist ? Files.isSameFile(home, settings) : home.equals(settings);
+    return isHere ? Optional.empty() : Optional.of(home);
+  }
+}

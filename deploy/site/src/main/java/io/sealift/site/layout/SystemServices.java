@@ -1,0 +1,169 @@
+package io.sealift.site.layout;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ShellWord;
+import io.sealift.file.AtomicFile;
+import io.sealift.file.Directories;
+import io.sealift.file.Owners;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Starts roles with systemd. Without it, tells the user how to start them. */
+public record SystemServices(MachineLayout layout) {
+  private static final Path RUNNING = Path.of("/run/systemd/system");
+  private static final Path UNITS = Path.of("/usr/lib/systemd/system");
+  private static final Path OVERRIDES = Path.of("/etc/systemd/system");
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+  /** Asks whether a role works. An {@link IOException} means: not yet. */
+  @FunctionalInterface
+  public interface Readiness {
+    boolean isReady() throws IOException, InterruptedException;
+  }
+
+  private boolean hasUnits() {
+    return layout.isPackage() && Files.exists(UNITS.resolve(Role.AGENT.service() + ".service"));
+  }
+
+  public boolean canStart() {
+    return hasUnits() && Files.isDirectory(RUNNING);
+  }
+
+  /** The command line that runs the role in the foreground. */
+  private String command(String program, SettingsFile settings) {
+    return "%s%s %s --config %s"
+        .formatted(
+            hasUnits() ? "runuser -u %s -- ".formatted(Owners.SERVICE_USER) : "",
+            program,
+            settings.role().command(),
+            ShellWord.quoted(settings.path().toString()));
+  }
+
+  /**
+   * Starts a role now and at every boot, and returns when it works.
+   *
+   * @param verb {@code start}, or {@code restart} for changed settings
+   */
+  public void run(String verb, SettingsFile settings, Readiness readiness)
+      throws IOException, InterruptedException, CommandFailure {
+    String service = settings.role().service();
+    allowDirectories(settings);
+    require("daemon-reload");
+    require("enable", service);
+    require(verb, service);
+    Retries retries = new Retries(Backoff.REQUEST, TIMEOUT);
+    String reason = "";
+    while (true) {
+      try {
+        if (readiness.isReady()) {
+          return;
+        }
+        reason = "";
+      } catch (IOException e) {
+        reason = " (%s)".formatted(e.getMessage());
+      }
+      boolean isActive = systemctl("is-active", service);
+      if (!isActive || retries.isOver()) {
+        throw new CommandFailure(
+            ExitCode.FAILED,
+            "%1$s %2$s; see why with 'journalctl -u %1$s', then repeat this command"
+                .formatted(
+                    service,
+                    isActive
+                        ? "is not ready after %d minutes%s".formatted(TIMEOUT.toMinutes(), reason)
+                        : "has stopped"));
+      }
+      retries.pause();
+    }
+  }
+
+  /** Lets the services write the directories of restored settings, once they are enabled. */
+  public void allowDirectories() throws IOException {
+    if (canStart() && Owners.isRoot()) {
+      for (Role role : Role.configuredIn(layout.settings()).keySet()) {
+        allowDirectories(new SettingsFile(role, layout));
+      }
+    }
+  }
+
+  private void allowDirectories(SettingsFile settings) throws IOException {
+    allowDirectories(settings, OVERRIDES);
+  }
+
+  /**
+   * Writes additions to the units, which can otherwise write only below the package's directory.
+   */
+  void allowDirectories(SettingsFile settings, Path overrides) throws IOException {
+    allow(overrides, settings.role().service(), settings.directories());
+    if (settings.role() == Role.AGENT) {
+      // A backup notes its time in the key ring's directory.
+      Path ring = Path.of(settings.get(SettingsFile.KEY_RING));
+      allow(
+          overrides,
+          "sealift-backup",
+          settings.directories().stream().filter(ring::equals).toList());
+    }
+  }
+
+  private void allow(Path overrides, String service, List<Path> directories) throws IOException {
+    String paths =
+        directories.stream()
+            .filter(path -> !path.startsWith(layout.data()))
+            .map(
+                path ->
+                    '"' + path.toString().replaceAll("[\\\\\"]", "\\\\$0").replace("%", "%%") + '"')
+            .collect(Collectors.joining(" "));
+    Path file = overrides.resolve(service + ".service.d/directories.conf");
+    if (paths.isEmpty()) {
+      Files.deleteIfExists(file);
+    } else {
+      Directories.create(file.resolveSibling(""));
+      AtomicFile.writePublic(
+          file,
+          "[Unit]%nRequiresMountsFor=%1$s%n[Service]%nReadWritePaths=%1$s%n".formatted(paths));
+    }
+  }
+
+  private static void require(String... arguments)
+      throws IOException, InterruptedException, CommandFailure {
+    if (!systemctl(arguments)) {
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "'systemctl %s' has failed; fix the cause, then repeat this command"
+              .formatted(String.join(" ", arguments)));
+    }
+  }
+
+  private static boolean systemctl(String... arguments) throws IOException, InterruptedException {
+    return new ProcessBuilder(
+                Stream.concat(Stream.of("systemctl", "--quiet"), Stream.of(arguments)).toList())
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start()
+            .waitFor()
+        == 0;
+  }
+
+  /** Prints how to start the roles, and adds the commands to the result. */
+  public void printCommands(
+      String program, List<SettingsFile> roles, ObjectNode result, Printout printout) {
+    printout.line(
+        roles.size() == 1
+            ? "Start the agent, or restart it if it runs:"
+            : "Start these processes in this order, and keep them running:");
+    for (SettingsFile role : roles) {
+      result.withArray("start").add(command(program, role));
+      printout.line("  " + command(program, role));
+    }
+  }
+}
