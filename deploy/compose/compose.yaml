@@ -170,7 +170,7 @@ x-agent: &agent
   deploy: { replicas: 2 }
   mem_limit: 448m
   cpus: 2
-  # Longer than agent.stop-grace.
+  # An agent lets its tasks run for 20 more seconds.
   stop_grace_period: 30s
   # The libraries for encryption and compression unpack native code there.
   tmpfs: ["/tmp:exec,size=64m"]

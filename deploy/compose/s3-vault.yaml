@@ -40,7 +40,6 @@ services:
       SEALIFT_S3_URL: s3://images/west
       SEALIFT_S3_ENDPOINT: http://s3:8333
       SEALIFT_S3_CREDENTIALS_FILE: /run/s3/credentials
-      SEALIFT_KEYS_OUTER: vault
       SEALIFT_KEYS_VAULT_URL: http://vault:8200
       SEALIFT_KEYS_VAULT_CLEAR_TEXT: "true"
       SEALIFT_KEYS_VAULT_KEY: transit/west

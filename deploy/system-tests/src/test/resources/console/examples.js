@@ -84,7 +84,7 @@
   })) });
 
   const region = (name, agents, free, total, busy, rate) => ({ region: name, agents, storeFreeBytes: free * GIB, storeTotalBytes: total * GIB, storeMissing: false, storeUnknown: false, damagedSnapshots: 0,
-    keyRing: { [OSAKA]: 'OUTDATED', [ZURICH]: 'MISSING' }[name] ?? 'IN_ORDER', keyRingProblem: name === ZURICH ? 'set keys.outer = vault' : undefined,
+    keyRing: { [OSAKA]: 'OUTDATED', [ZURICH]: 'MISSING' }[name] ?? 'IN_ORDER', keyRingProblem: name === ZURICH ? 'add its keys.vault settings' : undefined,
     lostImages: name === DUBLIN ? 1 : 0, brokenImages: images.filter((each) => each.region === name && ['LOST', 'DAMAGED'].includes(each.status)),
     scrub: { everySeconds: agents ? 30 * 86400 : 0, bytesPerSecond: 50 * MIB, running: agents === 1, lastEndedAt: ago(9 * 86400), nextAt: agents ? ago(-20 * 86400) : undefined, uncheckedSnapshots: agents === 3 ? 2 : 0 },
     keyRingBackup: agents ? { lastAt: agents === 1 ? undefined : ago(1500), unsavedKeys: agents === 2 ? 0 : 2 } : undefined,

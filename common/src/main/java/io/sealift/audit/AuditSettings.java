@@ -29,14 +29,9 @@ public record AuditSettings(Optional<Path> file, ByteSize size, int kept) {
           "log.audit-file-size",
           ConfigType.size(ByteSize.parse("1MiB"), ByteSize.parse("10GiB")),
           "64MiB",
-          "At this size, an audit file is renamed to FILE.1, and a new file starts.");
-  private static final ConfigKey<Integer> KEPT =
-      ConfigKey.withDefault(
-          "log.audit-files-kept",
-          ConfigType.integer(1, 20),
-          "16",
-          "Number of full files to keep for each of the three audit files. The oldest is deleted.");
-  public static final List<ConfigKey<?>> KEYS = List.of(FILE, SIZE, KEPT);
+          "At this size, an audit file is renamed to FILE.1, and a new file starts."
+ + " Of each of the three files, 16 full ones are kept.");
+  public static final List<ConfigKey<?>> KEYS = List.of(FILE, SIZE);
 
   public static final AuditSettings IN_LOG =
       new AuditSettings(Optional.empty(), ByteSize.parse("64MiB"), 16);
@@ -62,6 +57,6 @@ public record AuditSettings(Optional<Path> file, ByteSize size, int kept) {
   }
 
   public static AuditSettings of(ConfigValues values) {
-    return new AuditSettings(values.find(FILE), values.get(SIZE), values.get(KEPT));
+    return new AuditSettings(values.find(FILE), values.get(SIZE), IN_LOG.kept());
   }
 }

@@ -275,7 +275,7 @@ public final class Coordinator implements AutoCloseable {
       }
     }
     // The next owner adds a new region of the settings. A standby must not wait for that.
-    Retries retries = new Retries(Backoff.NEARBY, settings.sessionTimeout().multipliedBy(2));
+    Retries retries = new Retries(Backoff.NEARBY, CoordinatorSettings.SESSION_TIMEOUT.multipliedBy(2));
     while (!view.regions().containsAll(regions) && !retries.isOver()) {
       retries.pause();
     }
@@ -305,7 +305,7 @@ public final class Coordinator implements AutoCloseable {
       KafkaSettings kafka, TicketSigner tickets, KafkaHealth health, JournalFollower followed) {
     return JobEngine.start(
         kafka,
-        new JobEngine.Member(coordinatorId, settings.sessionTimeout()),
+        new JobEngine.Member(coordinatorId, CoordinatorSettings.SESSION_TIMEOUT),
         () -> new JobDecider(policy, ids),
         new RecordAuthenticator(sealer, Topics.COPY_REQUESTS, lastUses),
         new EffectMessages(tickets, administrator),

@@ -34,7 +34,6 @@ import java.util.stream.Stream;
  *
  * @param coordinatorId unique name of the coordinator. If absent, a random id is stored in the data
  *     directory.
- * @param sessionTimeout after this time without a sign of life, another coordinator takes over
  * @param regions the first regions of the cluster
  * @param dataDirectory contains the administrator's access key and the key that encrypts secrets.
  *     All coordinators of a cluster need the same two files.
@@ -51,7 +50,6 @@ import java.util.stream.Stream;
  */
 public record CoordinatorSettings(
     Optional<String> coordinatorId,
-    Duration sessionTimeout,
     Set<RegionId> regions,
     KafkaSettings kafka,
     Path dataDirectory,
@@ -77,14 +75,11 @@ public record CoordinatorSettings(
           ConfigType.TEXT,
           "The coordinator's unique id. Default: an id that is generated once and kept in the data"
               + " directory.");
-  private static final Duration DEFAULT_SESSION = Duration.ofSeconds(6);
-  private static final ConfigKey<Duration> SESSION =
-      ConfigKey.withDefault(
-          "coordinator.session-timeout",
-          ConfigType.duration(Duration.ofSeconds(1), Duration.ofMinutes(1)),
-          "6s",
-          "After this time without a sign of life, another coordinator takes over. Brokers refuse"
-              + " less than their group.min.session.timeout.ms.");
+  
+  /**
+   * After this time without a heartbeat, another coordinator takes over. By default, brokers refuse a shorter one (group.min.session.timeout.ms).
+   */
+  public static final Duration SESSION_TIMEOUT = Duration.ofSeconds(6);
   private static final ConfigKey<List<RegionId>> REGIONS =
       ConfigKey.required(
           "regions",
@@ -161,14 +156,7 @@ public record CoordinatorSettings(
           "5",
           "Copies of one account that run at the same time in a region. Further ones wait.");
 
-  private static final Duration DEFAULT_ARCHIVE = Duration.ofDays(30);
-  private static final ConfigKey<Duration> ARCHIVE =
-      ConfigKey.withDefault(
-          "copy.archive-after",
-          ConfigType.duration(Duration.ofDays(7), Duration.ofDays(3650)),
-          "30d",
-          "Jobs and operations move to the archive this long after their end. Users can still see"
-              + " them, but not retry them.");
+  private static final Duration ARCHIVE_AFTER = Duration.ofDays(30);
   private static final ConfigKey<Boolean> INHERIT_TAGS =
       ConfigKey.withDefault(
           "copy.inherit-tags",
@@ -194,18 +182,6 @@ public record CoordinatorSettings(
               + " compact: always compressed. full: never compressed, and also blocks that an older"
               + " version has. Under plain, a request can choose only full. Under full, it has no"
               + " choice.");
-  private static final ConfigKey<ByteSize> MAX_IMAGE =
-      ConfigKey.withDefault(
-          "copy.max-image-size",
-          ConfigType.size(ByteSize.parse("1MiB"), ByteSize.parse("512TiB")),
-          "2TiB",
-          "CopyImage refuses larger images. Copy their snapshots instead.");
-  private static final ConfigKey<Integer> MAX_IMAGES =
-      ConfigKey.withDefault(
-          "copy.max-images",
-          ConfigType.integer(1, 1_000_000),
-          "100000",
-          "Largest number of images of an account in a region.");
   private static final ConfigKey<Boolean> OLD_SIGNATURE =
       ConfigKey.withDefault(
           "api.old-signature",
@@ -221,7 +197,6 @@ public record CoordinatorSettings(
   private static final List<ConfigKey<?>> OWN_KEYS =
       List.of(
           ID,
-          SESSION,
           REGIONS,
           BOOTSTRAP,
           KafkaSettings.CLEAR_TEXT,
@@ -238,12 +213,9 @@ public record CoordinatorSettings(
           CLEAR_TEXT,
           MAX_TARGETS,
           RUNNING,
-          ARCHIVE,
           INHERIT_TAGS,
           ENCRYPTED_REGIONS,
           TRANSFER,
-          MAX_IMAGE,
-          MAX_IMAGES,
           OLD_SIGNATURE,
           KMS_REGION,
           LogFormat.SETTING);
@@ -283,7 +255,6 @@ public record CoordinatorSettings(
       int replicationFactor) {
     this(
         coordinatorId,
-        DEFAULT_SESSION,
         regions,
         kafka,
         dataDirectory,
@@ -295,7 +266,7 @@ public record CoordinatorSettings(
         runningPerRegion,
         replicationFactor,
         DEFAULT_RESERVE,
-        DEFAULT_ARCHIVE,
+        ARCHIVE_AFTER,
         CatalogPolicy.DEFAULTS,
         OldSignature.ACCEPTED,
         Optional.empty(),
@@ -339,8 +310,8 @@ public record CoordinatorSettings(
 
     return new CatalogPolicy(
         values.get(INHERIT_TAGS) ? TagInheritance.INHERITED : TagInheritance.OWN_ONLY,
-        values.get(MAX_IMAGE).bytes(),
-        values.get(MAX_IMAGES),
+        CatalogPolicy.DEFAULTS.maxImageBytes(),
+        CatalogPolicy.DEFAULTS.maxImages(),
         CatalogPolicy.DEFAULTS.maxShares(),
         Set.copyOf(values.find(ENCRYPTED_REGIONS).orElse(List.of())),
         values.get(TRANSFER));
@@ -359,7 +330,6 @@ public record CoordinatorSettings(
   public static CoordinatorSettings of(ConfigValues values) {
     return new CoordinatorSettings(
         values.find(ID),
-        values.get(SESSION),
         Set.copyOf(values.get(REGIONS)),
         new KafkaSettings(values.get(BOOTSTRAP), values.open()),
         values.get(DATA),
@@ -371,7 +341,7 @@ public record CoordinatorSettings(
         values.get(RUNNING),
         values.get(REPLICATION),
         values.get(DISK_RESERVE),
-        values.get(ARCHIVE),
+        ARCHIVE_AFTER,
         catalog(values),
         values.get(OLD_SIGNATURE) ? OldSignature.ACCEPTED : OldSignature.REFUSED,
         values.find(KMS_REGION),

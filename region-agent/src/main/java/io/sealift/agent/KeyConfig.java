@@ -15,22 +15,13 @@ import java.util.Optional;
 
 /** The settings that protect a region's key ring. */
 public final class KeyConfig {
-  private enum Outer {
-    NONE,
-    VAULT
-  }
 
   private static final String NAME = "\\w[\\w.-]*";
 
-  private static final ConfigKey<Outer> OUTER =
-      ConfigKey.withDefault(
-          "keys.outer",
-          ConfigType.oneOf(Outer.class),
-          "none",
-          "With vault, Vault protects the key ring and each new data key. This cannot be undone.");
   private static final ConfigKey<URI> URL =
       ConfigKey.optional(
-          "keys.vault.url", new ConfigType<>("URL", KeyConfig::url), "Address of Vault.");
+          "keys.vault.url", new ConfigType<>("URL", KeyConfig::url), "Address of Vault. With it, Vault protects the key ring and each new data key. This cannot"
+ + " be undone.");
   private static final ConfigKey<String> KEY =
       ConfigKey.optional(
           "keys.vault.key",
@@ -73,24 +64,22 @@ public final class KeyConfig {
           "A shell command that prints the key ring's password, in place of the file.");
 
   public static final List<ConfigKey<?>> KEYS =
-      List.of(OUTER, URL, KEY, TOKEN, CA, NAMESPACE, CLEAR_TEXT, FILE, CREDENTIAL, COMMAND);
+      List.of(URL, KEY, TOKEN, CA, NAMESPACE, CLEAR_TEXT, FILE, CREDENTIAL, COMMAND);
 
   private KeyConfig() {}
 
   /** The {@link ConfigCheck} of these settings. */
   public static List<String> problems(ConfigValues values) {
     List<String> problems = new ArrayList<>();
-    Optional<Outer> outer = values.find(OUTER);
-    for (ConfigKey<?> key : List.of(URL, KEY, TOKEN)) {
-      if (outer.equals(Optional.of(Outer.VAULT)) && !values.isSet(key)) {
-        problems.add(key.name() + ": is required with keys.outer = vault");
+    boolean usesVault = values.isSet(URL);
+    for (ConfigKey<?> key : List.of(KEY, TOKEN)) {
+      if (usesVault && !values.isSet(key)) {
+        problems.add("%s: is required with %s".formatted(key.name(), URL.name()));
       }
     }
-    for (ConfigKey<?> key : KEYS) {
-      if (outer.equals(Optional.of(Outer.NONE))
-          && key.name().startsWith("keys.vault.")
-          && values.isSet(key)) {
-        problems.add(key.name() + ": needs keys.outer = vault");
+    for (ConfigKey<?> key : List.of(KEY, TOKEN, CA, NAMESPACE, CLEAR_TEXT)) {
+      if (!usesVault && values.isSet(key)) {
+        problems.add("%s: needs %s".formatted(key.name(), URL.name()));
       }
     }
     if (!values.find(CLEAR_TEXT).orElse(true)
@@ -119,11 +108,7 @@ public final class KeyConfig {
         values.find(FILE).orElse(KeySettings.in(directory).passwordFile()),
         values.find(CREDENTIAL),
         values.find(COMMAND),
-        values.get(OUTER) == Outer.NONE
-            ? Optional.empty()
-            : Optional.of(
-                new VaultSettings(
-                    values.get(URL),
+        values.find(URL).map(url -> new VaultSettings(url,
                     values.get(KEY),
                     values.get(TOKEN),
                     values.find(CA),

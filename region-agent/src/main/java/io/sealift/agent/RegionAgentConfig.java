@@ -119,20 +119,6 @@ public final class RegionAgentConfig {
           "0",
           "Number of attempts that run at the same time. 0 means one for each processor, from 2 to"
               + " 16. An agent with a small heap runs fewer.");
-  private static final ConfigKey<Duration> STOP_GRACE =
-      ConfigKey.withDefault(
-          "agent.stop-grace",
-          ConfigType.duration(Duration.ZERO, Duration.ofHours(1)),
-          "20s",
-          "Time for running tasks to finish after a stop signal. Then the agent hands them back. A"
-              + " service manager must wait longer before it kills the process.");
-  private static final ConfigKey<Duration> STALL_TIMEOUT =
-      ConfigKey.withDefault(
-          "agent.stall-timeout",
-          ConfigType.duration(Duration.ofSeconds(5), Duration.ofHours(1)),
-          "2m",
-          "An attempt that hangs in a read or write for this time is given up, and its task is"
-              + " published again. Waits for a rate limit or a slot do not count.");
   private static final ConfigKey<ByteSize> STORE_RESERVE =
       ConfigKey.withDefault(
           "agent.store-reserve",
@@ -159,8 +145,6 @@ public final class RegionAgentConfig {
           MANAGEMENT_KEY,
           MANAGEMENT_CLEAR_TEXT,
           SLOTS,
-          STOP_GRACE,
-          STALL_TIMEOUT,
           STORE_RESERVE,
           LogFormat.SETTING);
 
@@ -225,9 +209,9 @@ public final class RegionAgentConfig {
             values.get(SLOTS) == 0 ? defaults.slots() : values.get(SLOTS),
             defaults.sweepPeriod(),
             defaults.strayAge(),
-            values.get(STOP_GRACE),
+            defaults.stopGrace(),
             values.get(STORE_RESERVE).bytes(),
-            values.get(STALL_TIMEOUT)),
+            defaults.stallTimeout()),
         new RegionAgentSettings.Management(
             values.find(MANAGEMENT_BIND).orElse(values.get(BIND)), MANAGEMENT_TLS.read(values)),
         AuditSettings.of(values));

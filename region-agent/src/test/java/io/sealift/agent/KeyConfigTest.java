@@ -16,12 +16,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class KeyConfigTest {
   @ParameterizedTest
   @CsvSource({
-    "keys.outer=vault,keys.vault.token.file: is required with keys.outer = vault",
-    "keys.vault.key=transit/south,keys.vault.key: needs keys.outer = vault",
-    "keys.vault.ca=ca.pem,keys.vault.ca: needs keys.outer = vault",
-    "keys.vault.clear-text=true,keys.vault.clear-text: needs keys.outer = vault",
+    "keys.vault.url=https://vault.example,keys.vault.token.file: is required with keys.vault.url",
+    "keys.vault.key=transit/south,keys.vault.key: needs keys.vault.url",
+    "keys.vault.ca=ca.pem,keys.vault.ca: needs keys.vault.url",
+    "keys.vault.clear-text=true,keys.vault.clear-text: needs keys.vault.url",
     "s3.endpoint=https://s3.example,s3.endpoint: needs s3.url",
-    "s3.scratch-limit=4GiB,s3.scratch-limit: needs s3.url",
+    "s3.addressing=path,s3.addressing: needs s3.url",
     "s3.endpoint=http://s3 s3.ca=ca.pem,s3.ca: needs an s3.endpoint with https://",
     "keys.vault.key=transit/../sys,keys.vault.key: must be MOUNT/NAME",
     "keys.vault.url=vault:8200,keys.vault.url: must be like",

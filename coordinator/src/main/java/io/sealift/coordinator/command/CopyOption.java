@@ -4,7 +4,7 @@ import java.util.Set;
 
 /** A rule for copies that only some interfaces have. */
 public enum CopyOption {
-  /** Refuses images above {@code copy.max-image-size}. */
+  /** Refuses images above {@link CatalogPolicy#maxImageBytes}. */
   LIMITED_SIZE,
   /** Refuses a name that another image of the account has in the target region. */
   UNIQUE_NAMES,

@@ -40,7 +40,7 @@ final class Takeover {
       TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
       ProcessHandle.of(Long.parseLong(arguments[2])).orElseThrow().destroyForcibly();
       // The owner's last heartbeat may be a twelfth of the timeout old.
-      Duration unnoticed = settings.sessionTimeout().multipliedBy(11).dividedBy(12);
+      Duration unnoticed = CoordinatorSettings.SESSION_TIMEOUT.multipliedBy(11).dividedBy(12);
       long noticed = System.nanoTime() + unnoticed.toNanos();
       TimeUnit.NANOSECONDS.sleep(unnoticed.toNanos());
       CoordinatorStart.decide(coordinator);

@@ -22,7 +22,7 @@ final class UpStoreOptions {
       names = "--set",
       paramLabel = "SETTING",
       description =
-          "A setting of a region's site, as south:keys.outer=vault. It is remembered,"
+          "A setting of a region's site, as south:s3.region=garage. It is remembered,"
               + " too. An empty value removes it.")
   private List<String> settings = List.of();
 

@@ -76,7 +76,7 @@ class VaultRegionIT {
     cluster.keys.remove(NORTH);
     assertThatThrownBy(() -> cluster.startAgent(NORTH, 1))
         .rootCause()
-        .hasMessageContaining("set keys.outer = vault");
+        .hasMessageContaining("keys.vault settings");
 
     cluster.keys.put(NORTH, vault.keys(NORTH, work.resolve("unused")));
     cluster.startAgent(NORTH, 1);

@@ -132,7 +132,7 @@ class StoreSetupIT {
       user.here(sites.on("north", init + keys));
       sites.start("north", "region-agent");
       awaitStatus(user, "S3, ok", "Vault, ok", "no limit", "1 older image (1 disk)", old);
-      assertRefused(aws.runHere(sites.on("second", join + store)), "keys.outer");
+      assertRefused(aws.runHere(sites.on("second", join + store)), "keys.vault.* settings");
       assertRefused(aws.runHere(sites.on("second", join + keys)), store);
       assertRefused(
           withSecret("wrong").runHere(sites.on("second", join + store + keys)), "credentials");

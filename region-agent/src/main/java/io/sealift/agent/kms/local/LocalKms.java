@@ -96,7 +96,7 @@ public final class LocalKms implements Kms {
     if (wrapped.needsVault()) {
       throw new KmsException(
           FailureCode.KEY_NOT_FOUND,
-          "Vault protects %s: give the agents keys.outer = vault and the region's keys.vault settings"
+          "Vault protects %s: give the agents the region's keys.vault settings"
               .formatted(context.resource()));
     }
     KeyRing.Entry entry = keyRing.current().require(wrapped.keyId());

@@ -209,7 +209,7 @@ public final class RegionKeyRing {
     if (known.ring().needsVault() && place.outer().isEmpty()) {
       throw new KmsException(
           FailureCode.KEY_SERVICE_UNAVAILABLE,
-          "region %s has images under Vault: set keys.outer = vault and its keys.vault settings"
+          "region %s has images under Vault: add its keys.vault settings"
               .formatted(region()));
     }
     if (!ring.region().equals(region())) {

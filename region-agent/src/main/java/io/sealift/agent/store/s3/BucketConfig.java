@@ -45,15 +45,12 @@ public final class BucketConfig {
           "s3.ca",
           ConfigType.PATH,
           "Authority of the S3 server's certificate, in PEM. Default: those that Java trusts.");
-  private static final ConfigKey<ByteSize> SCRATCH =
-      ConfigKey.withDefault(
-          "s3.scratch-limit",
-          ConfigType.size(ByteSize.parse("130MiB"), ByteSize.parse("1TiB")),
-          "4GiB",
-          "Local space for segments before their upload. Further segments wait.");
+  
+  /** Local space for segments before their upload. A segment of the largest disk has 2 GiB. */
+  private static final long SCRATCH_BYTES = 4L << 30;
 
   public static final List<ConfigKey<?>> KEYS =
-      List.of(URL, ENDPOINT, REGION, ADDRESSING, AUTHORITY, CREDENTIALS, SCRATCH);
+      List.of(URL, ENDPOINT, REGION, ADDRESSING, AUTHORITY, CREDENTIALS);
 
   private BucketConfig() {}
 
@@ -82,7 +79,7 @@ public final class BucketConfig {
                     values.get(ADDRESSING),
                     values.find(AUTHORITY),
                     values.find(CREDENTIALS),
-                    values.get(SCRATCH).bytes()));
+                    SCRATCH_BYTES));
   }
 
   /** Refuses a URL as the name of a directory, where it would become a local path. */

@@ -111,15 +111,14 @@ final class ScratchSpace {
     if (bytes > limitBytes) {
       throw new StoreException(
           FailureCode.NO_SPACE,
-          "a segment needs %d MiB of scratch space: raise s3.scratch-limit"
-              .formatted((bytes >> 20) + 1));
+          "a segment needs %d MiB of scratch space, but the limit is %d MiB".formatted((bytes >> 20) + 1, limitBytes >> 20));
     }
     try {
       Retries wait = new Retries(Backoff.NEARBY, TIMEOUT);
       while (!tryTake(user, bytes)) {
         stop.check();
         if (wait.isOver()) {
-          throw new IOException("other segments fill its disk, or s3.scratch-limit");
+          throw new IOException("other segments fill its disk, or use all of its limit");
         }
       }
     } catch (IOException e) {

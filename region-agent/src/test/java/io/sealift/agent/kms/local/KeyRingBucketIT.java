@@ -158,7 +158,7 @@ class KeyRingBucketIT extends KmsContract {
     stale.restoreTo(local, NOW);
     assertThatThrownBy(
             () -> agent(KeyRingPlace.of(KeySettings.in(home.resolve("one")), bucket::sharedFiles)))
-        .hasMessageContaining("set keys.outer = vault");
+        .hasMessageContaining("keys.vault settings");
     assertThat(customerKeys(kms())).hasSize(1);
 
     agent(local);

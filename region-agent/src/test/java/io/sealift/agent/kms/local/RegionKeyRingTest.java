@@ -305,9 +305,9 @@ class RegionKeyRingTest {
         new KeyRingAccepted(
             REGION, Optional.of(ringId), Optional.empty(), true, true, true, List.of(), true));
 
-    assertThatThrownBy(ring::check).hasMessageContaining("set keys.outer = vault");
+    assertThatThrownBy(ring::check).hasMessageContaining("keys.vault settings");
     assertThatThrownBy(() -> kms.generateDataKey(KeyReference.DEFAULT, OWNER, CONTEXT))
-        .hasMessageContaining("set keys.outer = vault");
+        .hasMessageContaining("keys.vault settings");
   }
 
   @Test

@@ -120,7 +120,7 @@ class VaultKmsIT extends KeyVersionContract {
     assertThat(older.needsVault()).isFalse();
     assertThat(newer.needsVault()).isTrue();
     assertThat(home.resolve("password")).doesNotExist();
-    assertThatThrownBy(this::withoutVault).hasMessageContaining("set keys.outer = vault");
+    assertThatThrownBy(this::withoutVault).hasMessageContaining("keys.vault settings");
     KeyRingPlace ofThief = KeyRingPlace.in(home.resolve("thief"));
     stolen.restoreTo(ofThief, NOW);
     Kms thief = LoneKms.ring(ofThief, REGION, clock).keyService();

@@ -198,7 +198,7 @@ class BucketStoreIT extends SegmentStoreContract {
         assertThat(directory.resolve("scratch")).isEmptyDirectory();
       }
       assertFails(
-          () -> second.reserve(limit + 1, impatient), FailureCode.NO_SPACE, "s3.scratch-limit");
+          () -> second.reserve(limit + 1, impatient), FailureCode.NO_SPACE, "but the limit is");
       second.reserve(limit, impatient);
       second.write(ByteBuffer.allocate(1), 0);
       assertFails(second::complete, FailureCode.CANCELLED, "had to wait");
