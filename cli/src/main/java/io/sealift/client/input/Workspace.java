@@ -168,9 +168,7 @@ public final class Workspace implements AutoCloseable {
       ProgressDisplay shown = displayFor(source.sizeBytes());
       AtomicLong written = new AtomicLong();
       converter.convert(
-          image,
-          ImageFormat.RAW,
-          raw,
+          image, raw,
           () -> {
             written.set(endOfData(raw, written.get(), image.sizeBytes()));
             shown.report(name, "converting", written.get(), image.sizeBytes());

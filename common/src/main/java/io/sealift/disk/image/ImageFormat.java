@@ -17,9 +17,9 @@ public enum ImageFormat {
   VMDK("vmdk"),
   /** The format of Virtual PC and early Hyper-V: fixed and dynamic. */
   VHD("vpc"),
-  /** The format of Hyper-V: fixed and dynamic, with logical sectors of 512 bytes. Import only. */
+  /** The format of Hyper-V: fixed and dynamic, with logical sectors of 512 bytes. */
   VHDX("vhdx"),
-  /** VirtualBox's format: fixed and dynamic. Import only. */
+  /** VirtualBox's format: fixed and dynamic. */
   VDI("vdi");
 
   private final String driver;

@@ -57,11 +57,6 @@ public final class ImageInspector {
     }
   }
 
-  /** Inspects an open file of the declared format, and returns the size of its disk. */
-  public long sizeBytes(FileChannel channel, ImageFormat declared)
-      throws IOException, ImageRefusedException {
-    return sizeBytes(new ImageBytes(channel, 0, channel.size()), declared);
-  }
 
   /** Returns the kind of a file that does not look like a raw disk. */
   public Optional<FileKind> otherThanRaw(DiskSource source)

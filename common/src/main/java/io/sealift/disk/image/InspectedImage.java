@@ -18,11 +18,6 @@ public final class InspectedImage {
     this.verbatim = verbatim;
   }
 
-  /** A raw disk that this program wrote, to convert it into another format. */
-  public static InspectedImage raw(Path disk) throws IOException {
-    long sizeBytes = Files.size(disk);
-    return new InspectedImage(new DiskSource(disk, 0, sizeBytes), ImageFormat.RAW, sizeBytes, true);
-  }
 
   public DiskSource source() {
     return source;

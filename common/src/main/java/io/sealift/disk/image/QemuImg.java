@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Converts disk images with {@code qemu-img}. The program reads only the file that {@link
+ * Converts disk images to raw disks with {@code qemu-img}. The program reads only the file that {@link
  * ImageInspector} accepted, in the inspected format, and no files that the image names. It runs
  * without a shell, confined, and with limits on time, memory and output. The conversion fails
  * unless the new disk is as large as the inspected one. Safe for use by many threads.
@@ -34,7 +34,7 @@ public final class QemuImg {
   private static final Duration TIMEOUT = Duration.ofHours(12);
   private static final int MAX_REASON_BYTES = 500;
   private static final int ENDED_BY_CTRL_C = 128 + 2;
-  private static final long PULSE_MILLIS = 100;
+  private static final long CHECK_MILLIS = 100;
   private static final long METADATA_ALLOWANCE = 1L << 30;
   private static final int SECTOR_BYTES = 512;
 
@@ -55,25 +55,16 @@ public final class QemuImg {
   }
 
   /** Called while a conversion runs. It ends the conversion by throwing an exception. */
-  public interface Pulse<E extends Exception> {
+  public interface Watchdog<E extends Exception> {
     /** Called ten times a second. */
-    void beat() throws E;
+    void check() throws E;
   }
 
   /**
    * Converts an image. The target must be new or empty. It is sparse where the disk holds zeros. If
    * the conversion fails, a target that it created is deleted.
    */
-  public void convert(InspectedImage image, ImageFormat format, Path target)
-      throws IOException, InterruptedException {
-    convert(image, format, target, QemuImg::goOn);
-  }
-
-  private static void goOn() throws IOException {}
-
-  /** Converts an image. {@code pulse} can end the conversion. */
-  public <E extends Exception> void convert(
-      InspectedImage image, ImageFormat format, Path target, Pulse<E> pulse)
+  public <E extends Exception> void convert(InspectedImage image, Path target, Watchdog<E> watchdog)
       throws IOException, InterruptedException, E {
     Path program = program();
     boolean ownTarget = !Files.exists(target);
@@ -83,10 +74,10 @@ public final class QemuImg {
     boolean converted = false;
     try (Confinement confinement = confine(program, image.source().path())) {
       TemporaryFile.requireSpace(target);
-      List<String> command = command(program, description(image, input(confinement)), format);
+      List<String> command = command(program, description(image, input(confinement)));
       long outputBytes = image.sizeBytes() + METADATA_ALLOWANCE;
-      run(confinement.start(command, target, MEMORY_BYTES, outputBytes), target, TIMEOUT, pulse);
-      requireSize(target, format, image.sizeBytes());
+      run(confinement.start(command, target, MEMORY_BYTES, outputBytes), target, TIMEOUT, watchdog);
+      requireSize(target,  image.sizeBytes());
       converted = true;
     } finally {
       if (ownTarget && !converted) {
@@ -112,15 +103,8 @@ public final class QemuImg {
     return Confinement.withoutSandbox(input);
   }
 
-  private static List<String> command(Path program, ObjectNode source, ImageFormat format) {
-    List<String> command =
-        new ArrayList<>(List.of(program.toString(), "convert", "-O", format.driver()));
-    if (format == ImageFormat.VHD) {
-      // Otherwise the disk grows to the next size that cylinders, heads and sectors can express.
-      command.addAll(List.of("-o", "force_size=on"));
-    }
-    command.addAll(List.of("--", "json:" + source, Confinement.OUTPUT));
-    return command;
+  private static List<String> command(Path program, ObjectNode source) {
+ return List.of(program.toString(), "convert", "-O", "raw", "--", "json:" + source, Confinement.OUTPUT);
   }
 
   private static ObjectNode input(Confinement confinement) {
@@ -161,14 +145,8 @@ public final class QemuImg {
     return (sizeBytes + SECTOR_BYTES - 1) / SECTOR_BYTES * SECTOR_BYTES;
   }
 
-  private static void requireSize(Path target, ImageFormat format, long sizeBytes)
-      throws IOException {
-    long written;
-    try {
-      written = ImageInspector.allowingTruncated().inspect(target, format).sizeBytes();
-    } catch (ImageRefusedException e) {
-      throw new ConversionException("qemu-img wrote an invalid image: " + e.getMessage());
-    }
+  private static void requireSize(Path target, long sizeBytes) throws IOException {
+ long written = Files.size(target);
     if (written != wholeSectors(sizeBytes)) {
       throw new ConversionException(
           "qemu-img made a disk of %d bytes from one of %d".formatted(written, sizeBytes));
@@ -176,14 +154,14 @@ public final class QemuImg {
   }
 
   static <E extends Exception> void run(
-      Process process, Path output, Duration longest, Pulse<E> pulse)
+      Process process, Path output, Duration longest, Watchdog<E> watchdog)
       throws IOException, InterruptedException, E {
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     long deadline = System.nanoTime() + longest.toNanos();
     try {
-      while (!process.waitFor(PULSE_MILLIS, TimeUnit.MILLISECONDS)) {
+      while (!process.waitFor(CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
         drain(process.getErrorStream(), said);
-        pulse.beat();
+        watchdog.check();
         TemporaryFile.requireSpace(output);
         if (System.nanoTime() > deadline) {
           throw new IOException("qemu-img did not end within %d s".formatted(longest.toSeconds()));

@@ -48,14 +48,14 @@ public final class VmDiskWriter {
   }
 
   /** Writes all data of an export, over one connection. Its holes take no space. */
-  public void copy(NbdAddress from, long sizeBytes, QemuImg.Pulse<IOException> pulse)
+  public void copy(NbdAddress from, long sizeBytes, QemuImg.Watchdog<IOException> watchdog)
       throws IOException, InterruptedException {
     create(sizeBytes);
     run(
         "convert",
         List.of(
             "-n", "-O", "qcow2", "--target-is-zero", "-t", "writeback", source(from, 0), target()),
-        pulse);
+        watchdog);
   }
 
   /** Gives an overlay another export with the same bytes. Fails while a VM uses the file. */
@@ -101,7 +101,7 @@ public final class VmDiskWriter {
     }
   }
 
-  private void run(String action, List<String> arguments, QemuImg.Pulse<IOException> pulse)
+  private void run(String action, List<String> arguments, QemuImg.Watchdog<IOException> watchdog)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of(QemuImg.program().toString(), action));
     passphrase.ifPresent(
@@ -112,7 +112,7 @@ public final class VmDiskWriter {
       try (OutputStream input = process.getOutputStream()) {
         input.write(passphrase.orElse("").getBytes(StandardCharsets.US_ASCII));
       }
-      QemuImg.run(process, file, LONGEST, pulse);
+      QemuImg.run(process, file, LONGEST, watchdog);
     } finally {
       // Otherwise it could create the file again after the caller has deleted it.
       process.destroyForcibly().waitFor(1, TimeUnit.SECONDS);

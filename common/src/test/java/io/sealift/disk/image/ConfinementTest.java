@@ -69,7 +69,7 @@ class ConfinementTest {
     try (TemporaryFile file = TemporaryFile.create(directory)) {
       new QemuImg(warning -> {})
           .convert(
-              new ImageInspector().inspect(image, ImageFormat.QCOW2), ImageFormat.RAW, file.path());
+              new ImageInspector().inspect(image, ImageFormat.QCOW2), file.path(), () -> {});
 
       assertThat(Files.mismatch(raw, file.path())).isEqualTo(-1);
     }
@@ -131,7 +131,7 @@ class ConfinementTest {
     input = file;
     assertInputIsReadOnly();
     new QemuImg(Assertions::fail)
-        .convert(new ImageInspector().inspect(file, format), ImageFormat.RAW, output);
+        .convert(new ImageInspector().inspect(file, format), output, () -> {});
     assertThat(Files.mismatch(raw, output)).isEqualTo(-1);
   }
 

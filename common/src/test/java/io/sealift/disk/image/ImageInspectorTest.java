@@ -87,7 +87,7 @@ class ImageInspectorTest {
     Path back = directory.resolve("json:{}.raw");
 
     new QemuImg(warning -> {})
-        .convert(inspector.inspect(hostile, ImageFormat.QCOW2), ImageFormat.RAW, back);
+        .convert(inspector.inspect(hostile, ImageFormat.QCOW2), back, () -> {});
 
     assertThat(Files.mismatch(raw, back)).isEqualTo(-1);
     assertThat(directory.resolve("x")).doesNotExist();
@@ -106,7 +106,7 @@ class ImageInspectorTest {
     Path back = directory.resolve("back.raw");
     InspectedImage accepted =
         new InspectedImage(DiskSource.whole(overlay), format, TestImages.DISK_BYTES, false);
-    new QemuImg(warning -> {}).convert(accepted, ImageFormat.RAW, back);
+    new QemuImg(warning -> {}).convert(accepted, back, () -> {});
 
     assertThat(Files.readAllBytes(back)).containsOnly(0);
   }
@@ -119,7 +119,7 @@ class ImageInspectorTest {
         new InspectedImage(
             DiskSource.whole(image), ImageFormat.QCOW2, TestImages.DISK_BYTES + 512, false);
 
-    assertThatThrownBy(() -> new QemuImg(warning -> {}).convert(larger, ImageFormat.RAW, back))
+    assertThatThrownBy(() -> new QemuImg(warning -> {}).convert(larger, back, () -> {}))
         .isInstanceOf(ConversionException.class)
         .hasMessageContaining("a disk of 8388608 bytes from one of 8389120");
     assertThat(back).doesNotExist();

@@ -69,7 +69,7 @@ final class TestImages {
   void assertConvertsTo(Path raw, InspectedImage image) throws IOException, InterruptedException {
     Path back = directory.resolve("back.raw");
     Files.deleteIfExists(back);
-    new QemuImg(warning -> {}).convert(image, ImageFormat.RAW, back);
+    new QemuImg(warning -> {}).convert(image, back, () -> {});
     assertThat(Files.mismatch(raw, back)).isEqualTo(-1);
   }
 

@@ -44,24 +44,15 @@ public final class AgentCalls {
     this.clock = clock;
   }
 
-  /** Creates the ticket that permits one request body in one region. */
-  @FunctionalInterface
-  public interface Permission {
-    /** The SHA-256 of the body is given in hexadecimal digits. */
-    TransferTicket ticket(RegionId region, String bodySha256, Instant expires);
-  }
 
-  /** A path of the control port, the ticket that it needs, and how long to wait for the answer. */
-  public record Resource(String path, Permission permission, Duration timeout) {}
 
   /**
-   * Posts a JSON body. The stage fails with a {@link RefusedException} if no agent of the region
+   * Posts a request to use a key. The stage fails with a {@link RefusedException} if no agent of the region
    * answers.
    *
    * @param trace the trace that the agent's work belongs to
    */
-  public CompletionStage<HttpResponse<String>> post(
-      RegionId region, TraceParent trace, Resource resource, byte[] body) {
+  CompletionStage<HttpResponse<String>> useKey(RegionId region, TraceParent trace, Duration timeout, byte[] body) {
     Instant now = clock.instant();
     Optional<AgentRegistered> agent = agents.pickForTransfer(region, now);
     if (agent.isEmpty()) {
@@ -69,13 +60,11 @@ public final class AgentCalls {
     }
     String ticket =
         tickets.sign(
-            resource
-                .permission()
-                .ticket(
+            new TransferTicket.UseKey(
                     region,
                     Acs3Signature.contentSha256(body),
                     tickets.now().plus(TICKET_VALIDITY)));
-    return post(agent.get(), trace, resource.path(), resource.timeout(), ticket, body);
+    return post(agent.get(), trace, "/v1/key-uses", timeout, ticket, body);
   }
 
   /** Posts a JSON body to this agent, with a ticket that permits it. */

@@ -19,14 +19,13 @@ import java.util.concurrent.CompletionStage;
 public record AgentKeyTrials(AgentCalls calls)
     implements AgentCall<KeyUse.Try, Optional<FailureCode>> {
   // A user waits for the plan that needs the answer.
-  private static final AgentCalls.Resource KEY_TRIALS =
-      new AgentCalls.Resource(AgentKeyUses.PATH, TransferTicket.UseKey::new, Duration.ofSeconds(3));
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   @Override
   public CompletionStage<Optional<FailureCode>> ask(
       RegionId region, KeyUse.Try trial, TraceParent trace) {
     return calls
-        .post(region, trace, KEY_TRIALS, AgentCalls.json(trial))
+        .useKey(region, trace, TIMEOUT, AgentCalls.json(trial))
         .handle(
             (response, problem) ->
                 response == null ? Optional.of(FailureCode.NO_AGENT) : reason(response));

@@ -18,16 +18,13 @@ import java.util.concurrent.CompletionStage;
  * neither stored nor logged. Safe for use by many threads.
  */
 public record AgentKeyUses(AgentCalls calls) implements AgentCall<KeyUse, KeyUse.Done> {
-  /** The agents' path for using keys. */
-  static final String PATH = "/v1/key-uses";
 
-  private static final AgentCalls.Resource KEY_USES =
-      new AgentCalls.Resource(PATH, TransferTicket.UseKey::new, Duration.ofSeconds(5));
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   @Override
   public CompletionStage<KeyUse.Done> ask(RegionId region, KeyUse use, TraceParent trace) {
     return calls
-        .post(region, trace, KEY_USES, AgentCalls.json(use))
+        .useKey(region, trace, TIMEOUT, AgentCalls.json(use))
         .thenApply(response -> done(region, response));
   }
 

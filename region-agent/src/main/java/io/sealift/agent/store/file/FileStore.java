@@ -78,10 +78,6 @@ public final class FileStore implements SegmentStore {
     return new Sweeper(this, rules);
   }
 
-  /** The directory with a folder of scratch files for each agent. */
-  public static Path scratch(Path root) {
-    return root.resolve("scratch");
-  }
 
   @Override
   public void prepare(SnapshotId snapshot) throws StoreException {

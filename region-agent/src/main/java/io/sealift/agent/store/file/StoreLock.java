@@ -52,14 +52,6 @@ public final class StoreLock implements AutoCloseable {
     }
   }
 
-  /** Takes the lock of an agent that is no longer running. Empty if the agent is running. */
-  public static Optional<StoreLock> ofDead(Path root, AgentId agentId) throws StoreException {
-    try {
-      return lock(root, agentId);
-    } catch (IOException e) {
-      throw StoreException.of("check whether agent %s is running".formatted(agentId), e);
-    }
-  }
 
   private static Optional<StoreLock> lock(Path root, AgentId agentId) throws IOException {
     Path file = root.resolve("agents").toRealPath().resolve(agentId + ".lock");
