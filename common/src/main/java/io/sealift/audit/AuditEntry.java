@@ -49,7 +49,7 @@ public record AuditEntry(
       Optional<String> role,
       Optional<String> accessKeyId,
       Optional<String> address) {
-    /** Only the account is known. */
+    /** For an entry that names only its account. */
     public static Who of(Optional<String> account) {
       return new Who(account, Optional.empty(), Optional.empty(), Optional.empty());
     }
@@ -83,7 +83,7 @@ public record AuditEntry(
       regions = List.copyOf(regions);
     }
 
-    /** Only the action is known. */
+    /** For an action without an account or resources. */
     static What of(String action) {
       return AuditEntryWhatBuilder.builder()
           .action(action)

@@ -24,7 +24,7 @@ public record AuditReader(Path file, int kept, int mostLookedAt) {
   /** The most records that one search reads. A record has about 450 bytes. */
   private static final int MOST_LOOKED_AT = 200_000;
 
-  /** Creates a reader for the files of these settings. Empty if there is no file. */
+  /** Empty if there is no file. */
   public static Optional<AuditReader> of(AuditSettings settings) {
     return settings.file().map(file -> new AuditReader(file, settings.kept(), MOST_LOOKED_AT));
   }

@@ -30,13 +30,13 @@ public record AuditSettings(Optional<Path> file, ByteSize size, int kept) {
           ConfigType.size(ByteSize.parse("1MiB"), ByteSize.parse("10GiB")),
           "64MiB",
           "At this size, an audit file is renamed to FILE.1, and a new file starts."
- + " Of each of the three files, 16 full ones are kept.");
+              + " Of each of the three files, 16 full ones are kept.");
   public static final List<ConfigKey<?>> KEYS = List.of(FILE, SIZE);
 
   public static final AuditSettings IN_LOG =
       new AuditSettings(Optional.empty(), ByteSize.parse("64MiB"), 16);
 
-  /** Writes records into this file, with the default limits. */
+  /** Uses the default limits. */
   public static AuditSettings into(Path file) {
     return new AuditSettings(Optional.of(file), IN_LOG.size(), IN_LOG.kept());
   }

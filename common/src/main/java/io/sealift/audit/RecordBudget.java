@@ -29,7 +29,7 @@ final class RecordBudget {
    */
   static final int MOST_UNSIGNED = 1_000;
 
-  /** The action in a summary of refusals. */
+  /** The action's name in a record that sums up refused requests. */
   static final String REFUSED_REQUESTS = "requests refused";
 
   /**

@@ -87,7 +87,6 @@ public final class CertificateDirectory {
     }
   }
 
-  /** Creates a new key and certificate for a role. */
   public void issue(String name, Set<String> hosts) throws IOException {
     RoleCertificate role = role(name);
     done.add((role.isPresent() ? "replaced " : "created ") + name);
@@ -110,7 +109,6 @@ public final class CertificateDirectory {
     }
   }
 
-  /** Writes the current authorities into each role's directory. */
   public void writeAuthorities(Iterable<String> names) throws IOException {
     List<X509Certificate> authorities = authorities();
     Set<String> changed = new TreeSet<>();

@@ -44,7 +44,10 @@ public record RoleCertificate(Path directory) {
         .allMatch(name -> Files.isRegularFile(directory.resolve(name)));
   }
 
-  /** Reads the file that is written last, so an interrupted change counts as not made. */
+  /**
+   * Reads the file that {@link #write} writes last, so an interrupted write leaves the old
+   * certificate in use.
+   */
   public X509Certificate read() throws IOException {
     return Pem.certificates(directory.resolve(BOTH)).get(0);
   }
@@ -53,12 +56,10 @@ public record RoleCertificate(Path directory) {
     return Expiry.of(read());
   }
 
-  /** The host names and addresses in the certificate. */
   public Set<String> hosts() throws IOException {
     return TlsCertificate.hostsOf(read());
   }
 
-  /** Whether one of the authorities has signed the certificate. */
   public boolean isSignedBy(List<X509Certificate> authorities) throws IOException {
     return TlsCertificate.isSignedBy(read(), authorities);
   }

@@ -14,7 +14,7 @@ public final class ConfigException extends Exception {
     this.problems = List.copyOf(problems);
   }
 
-  /** The lines, in the order in which the problems were found. */
+  /** One line for each problem, in the order in which they were found. */
   public List<String> problems() {
     return problems;
   }

@@ -10,7 +10,7 @@ public final class Loopback {
 
   private Loopback() {}
 
-  /** Whether the host is such an address. Names are not resolved. */
+  /** Does not resolve names. */
   public static boolean isLoopback(String host) {
     return FORM.matcher(host.toLowerCase(Locale.ROOT)).matches();
   }

@@ -15,7 +15,6 @@ public final class FairPlaces<C> {
   private final Map<C, Integer> taken = new HashMap<>();
   private int size;
 
-  /** Starts with this number of free places. */
   public FairPlaces(int most) {
     this.most = most;
   }
@@ -40,7 +39,6 @@ public final class FairPlaces<C> {
     return most - size;
   }
 
-  /** Frees a place that the client took. */
   public synchronized void free(C client) {
     taken.computeIfPresent(client, (key, count) -> count == 1 ? null : count - 1);
     size--;

@@ -21,7 +21,6 @@ public record AgentId(@JsonValue String value) implements ComparableId<AgentId> 
         (name.length() > 30 ? "%.22s%08x".formatted(name, name.hashCode()) : name) + "-" + suffix);
   }
 
-  /** Names an agent by its number in the region. */
   public static AgentId of(RegionId region, int number) {
     return of(region, Integer.toString(number));
   }

@@ -28,7 +28,9 @@ public enum FailureCode {
   RIGHT_WITHDRAWN(Cure.USER),
   /** A source block does not match its tag. */
   SOURCE_CORRUPT(Cure.USER),
-  /** The network altered a block. It must not be able to fail a copy in this way. */
+  /**
+   * The network altered a block. Retried like an outage, so that a bad network cannot fail a copy.
+   */
   TRANSFER_CORRUPT(Cure.TIME),
   /** An agent refused the ticket, because it has expired or is unknown. */
   TICKET_REFUSED(Cure.TIME),
@@ -92,7 +94,7 @@ public enum FailureCode {
     return cure == Cure.TIME;
   }
 
-  /** Whether a region's S3 server or key service is away. All kinds of work wait for it. */
+  /** Whether a region's S3 server or key service is unavailable. All kinds of work wait for it. */
   public boolean isServiceOutage() {
     return this == STORE_UNAVAILABLE || this == KEY_SERVICE_UNAVAILABLE;
   }

@@ -39,7 +39,7 @@ public record Right(@JsonValue String name) {
     return new Right("share/%s/%s".formatted(imageId, account));
   }
 
-  /** The right of a share of a name or a version. */
+  /** The right that sharing an image name or one of its versions grants. */
   public static Right share(String shareId) {
     return new Right("share/" + shareId);
   }

@@ -54,7 +54,6 @@ public record SnapshotGeometry(long sizeBytes, int blockSizeBytes, long segmentS
     return new SnapshotGeometry(sizeBytes, DEFAULT_BLOCK_BYTES, segmentBytes);
   }
 
-  /** Whether a disk's blocks may have this size. */
   public static boolean isBlockSize(int bytes) {
     return bytes >= MIN_BLOCK_BYTES && bytes <= MAX_BLOCK_BYTES && Integer.bitCount(bytes) == 1;
   }
@@ -78,7 +77,7 @@ public record SnapshotGeometry(long sizeBytes, int blockSizeBytes, long segmentS
     return segment * segmentSizeBytes;
   }
 
-  /** Length of the segment in bytes. */
+  /** In bytes. */
   public long segmentLength(int segment) {
     return Math.min(segmentSizeBytes, sizeBytes - segmentOffset(segment));
   }

@@ -19,6 +19,6 @@ public interface StopSignal {
     return false;
   }
 
-  /** Says whether the work now waits for an S3 server, which is then the cause of a hang. */
+  /** Marks the start or end of an upload to S3. A hang during it is blamed on the S3 server. */
   default void uploading(boolean isUploading) {}
 }

@@ -83,7 +83,6 @@ public record TraceParent(String traceId, String spanId, boolean sampled) {
         .orElseThrow(() -> new IllegalArgumentException("must be a W3C traceparent"));
   }
 
-  /** Returns the same trace with another span. */
   public TraceParent at(String otherSpanId) {
     return new TraceParent(traceId, otherSpanId, sampled);
   }

@@ -31,7 +31,7 @@ public final class ChannelSource implements SegmentSource, Original {
   /** The most parts that are asked for at once. Their requests fit into any socket's buffer. */
   private static final int MAX_WINDOW = 64;
 
-  /** If that many parts take longer, round trips do not matter, and fewer are asked for. */
+  /** If a full window takes longer than this, round trips hardly matter, so the window shrinks. */
   private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(4);
 
   private final SealedChannel channel;

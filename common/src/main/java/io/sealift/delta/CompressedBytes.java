@@ -18,7 +18,7 @@ final class CompressedBytes {
 
   private CompressedBytes() {}
 
-  /** The greatest length that this number of bytes may get. */
+  /** The longest possible result of compressing this number of bytes. */
   static int maxLength(int length) {
     return (int) Zstd.compressBound(length) + Integer.BYTES + PADDING;
   }

@@ -15,7 +15,7 @@ public final class LinkSpeed {
    */
   public static final long FAST = 32_000_000;
 
-  /** A shorter time says more about a busy processor than about the link. */
+  /** Shorter measurements are ignored, because processor load dominates them. */
   private static final long MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** After this time, the link is measured again. */

@@ -61,7 +61,7 @@ public final class OlderVersion implements AutoCloseable {
     this.opened = opened;
   }
 
-  /** Holds nothing. */
+  /** For a transfer without an older version. */
   public static OlderVersion none() {
     return new OlderVersion(Optional.empty(), () -> {});
   }
@@ -103,7 +103,7 @@ public final class OlderVersion implements AutoCloseable {
     transfer = mode;
   }
 
-  /** Whether anything may be found here. */
+  /** False if a search would certainly find nothing. */
   public boolean isPresent() {
     if (opened.isPresent() && !isWithdrawn && System.nanoTime() - allowedAtNanos > ALLOWED_NANOS) {
       try {

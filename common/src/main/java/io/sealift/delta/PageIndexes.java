@@ -32,7 +32,10 @@ public final class PageIndexes {
   /** An index that was unused for this time makes room for another one. */
   private static final Duration NEEDED = Duration.ofMinutes(1);
 
-  /** A transfer may find only equal blocks for a long time, and then search again. */
+  /**
+   * An unused index is kept this long, because a transfer may need it again after many equal
+   * blocks.
+   */
   private static final Duration KEPT = Duration.ofHours(1);
 
   /**
@@ -191,7 +194,7 @@ public final class PageIndexes {
     try {
       isFilled.get(StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      // The caller looks at the future again.
+      // The caller checks the future's result itself.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new FailureException(FailureCode.AGENT_STOPPING, "the transfer was interrupted", e);

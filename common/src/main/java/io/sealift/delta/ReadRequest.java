@@ -109,7 +109,7 @@ public record ReadRequest(
         nanos += channel.receiveBlock(block, length, arrivals);
       }
     }
-    // A single block says more about a busy processor than about the link.
+    // One block is too short for a measurement: processor load dominates its time.
     if (!isCompressed && blocks.count() > 1) {
       boolean unused = link.measured(blocks.bytes(), nanos);
     }

@@ -19,7 +19,10 @@ import java.util.Arrays;
  * @param data the blocks of the segment that hold data. There is at least one
  */
 public record SegmentSender(Disk disk, Blocks data, Pages pages) {
-  /** How often a receiver may need a block: for its proof, fingerprints, pages and itself. */
+  /**
+   * The most reads of one block that a receiver may cause: for its proof, fingerprints, pages and
+   * itself.
+   */
   private static final int MAX_READS = 4;
 
   /** Counts what a sender has sent. */

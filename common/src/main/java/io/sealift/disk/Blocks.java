@@ -67,7 +67,6 @@ public final class Blocks {
     return geometry.blockLength(segment, block);
   }
 
-  /** The length of all these blocks, in bytes. */
   public long bytes() {
     return numbers.stream().mapToLong(this::length).sum();
   }
@@ -79,7 +78,6 @@ public final class Blocks {
     return new Blocks(geometry, segment, both);
   }
 
-  /** Returns the blocks that are not among the others. */
   public Blocks without(BitSet others) {
     BitSet left = toBitSet();
     left.andNot(others);

@@ -145,7 +145,6 @@ public final class Directories {
     }
   }
 
-  /** Returns the directory that contains a file. */
   public static Path of(Path file) {
     return file.toAbsolutePath().resolveSibling("");
   }

@@ -24,20 +24,22 @@ final class Absence {
 
   private static final Duration LONGEST = TOMBSTONES.dividedBy(2);
 
-  /** How often the reader asks Kafka for the ends. */
-  private static final Duration ASKING = Duration.ofMinutes(10);
+  /** How often the reader asks Kafka for the end offsets. */
+  private static final Duration QUERY_INTERVAL = Duration.ofMinutes(10);
 
   private record Moment(long nanos, Instant wall) {}
 
-  /** The ends of the topics, which Kafka gave after this moment. */
-  private record Question(Moment at, Map<TopicPartition, Long> ends) {}
+  /** The topics' end offsets, which Kafka returned after this moment. */
+  private record EndOffsets(Moment at, Map<TopicPartition, Long> ends) {}
 
   private final InstantSource wall;
   private final LongSupplier nanos;
   private Moment atEnd;
-  private @Nullable Question open;
+  private @Nullable EndOffsets open;
 
-  /** Whether the reader has not reached the ends since its start. Its records are old then. */
+  /**
+   * Whether the reader has not reached the end offsets since its start. Its records are old then.
+   */
   private boolean isStarting = true;
 
   private Instant newestRecord = Instant.EPOCH;
@@ -83,8 +85,8 @@ final class Absence {
    */
   boolean reachedEnd(
       Supplier<Map<TopicPartition, Long>> ends, Predicate<Map<TopicPartition, Long>> hasReached) {
-    if (open == null && (isStarting || isOver(ASKING))) {
-      open = new Question(now(), ends.get());
+    if (open == null && (isStarting || isOver(QUERY_INTERVAL))) {
+      open = new EndOffsets(now(), ends.get());
     }
     if (open == null || isOver(LONGEST) || !hasReached.test(open.ends())) {
       return false;

@@ -80,7 +80,7 @@ public final class BrokerCertificates implements AutoCloseable {
     }
   }
 
-  /** The certificate that each broker showed last, by words that name the broker. */
+  /** The certificate that each broker showed last, by the broker's name in messages. */
   public Map<String, X509Certificate> shown() {
     return Map.copyOf(shown);
   }

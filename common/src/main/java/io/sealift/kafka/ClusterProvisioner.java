@@ -248,12 +248,12 @@ public record ClusterProvisioner(KafkaSettings kafka) {
   }
 
   /** A condition that the brokers can check. */
-  private interface Question {
+  private interface Condition {
     boolean isTrue() throws InterruptedException, IOException;
   }
 
   // The controller confirms a change before all brokers know it, and the brokers decide.
-  private static void awaitBrokers(String change, Question known)
+  private static void awaitBrokers(String change, Condition known)
       throws InterruptedException, IOException {
     Retries retries = new Retries(Backoff.NEARBY, TIMEOUT);
     while (!known.isTrue()) {

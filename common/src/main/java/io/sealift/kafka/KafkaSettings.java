@@ -238,7 +238,6 @@ public final class KafkaSettings {
     return WITH_TLS.contains(protocol.toUpperCase(Locale.ROOT));
   }
 
-  /** Returns the same settings for other brokers. */
   public KafkaSettings at(String servers) {
     return new KafkaSettings(servers, extra);
   }

@@ -13,7 +13,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 public final class LoneConsumer extends KafkaConsumer<String, byte[]> {
   private final ClientClock clock = new ClientClock(this::wakeup);
 
-  /** Uses the properties of {@link KafkaSettings#consumer()}. */
   public LoneConsumer(Map<String, Object> properties) {
     super(properties);
   }

@@ -47,7 +47,7 @@ public final class ShareGroupLimits {
       AdminAnswers.value(admin.describeConfigs(brokers).all())
           .forEach((broker, config) -> settings.put(broker.name(), AdminAnswers.settings(config)));
     } catch (AuthorizationException e) {
-      // "sealift init kafka" has checked them with the rights of an administrator.
+      // "sealift init kafka" has already checked the limits, with an administrator's rights.
       return List.of();
     }
     List<String> problems = new ArrayList<>();

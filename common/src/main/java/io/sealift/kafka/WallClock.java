@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 final class WallClock {
   private static final Logger LOGGER = LoggerFactory.getLogger(WallClock.class);
 
-  // Before SYSTEM, which needs it.
+  // Declared before SYSTEM, whose initializer reads it.
   private static final Duration LOOK = Duration.ofSeconds(1);
 
   /** The clock of this machine. */
@@ -44,7 +44,7 @@ final class WallClock {
     return clock;
   }
 
-  /** Compares the clock with one that has no steps. Must be called by only one thread. */
+  /** Compares the clock with a monotonic one. Must be called by only one thread. */
   void look() {
     long lead = lead();
     if (lead < highestLead - TOLERANCE_MILLIS) {

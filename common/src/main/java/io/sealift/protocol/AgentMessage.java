@@ -23,7 +23,7 @@ public sealed interface AgentMessage extends RegionMessage {
    */
   int SILENCE_SECONDS = 8;
 
-  /** Other agents get a registration after this number of seconds. */
+  /** Seconds between two registrations that go to other agents. */
   int ADDRESS_SECONDS = 30;
 
   /** For other agents, an agent that misses two of these registrations is probably gone. */

@@ -64,7 +64,7 @@ public class AgentRegistry {
     return isGone;
   }
 
-  /** Records that an agent does not answer. Counts until its next registration. */
+  /** Records that an agent does not answer. The mark lasts until its next registration. */
   public synchronized void silentSince(AgentName agent, Instant time) {
     regions.computeIfPresent(
         agent.region(),

@@ -37,7 +37,6 @@ public record CopyTargetRequest(
    */
   public interface Hint {}
 
-  /** A target with only a region. All other fields have their defaults. */
   public static CopyTargetRequest to(RegionId region) {
     return new CopyTargetRequest(
         region.value(),

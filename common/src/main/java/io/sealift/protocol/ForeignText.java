@@ -53,7 +53,6 @@ public final class ForeignText {
     return of(text, MAX_CHARACTERS);
   }
 
-  /** Does the same with another limit. */
   static String of(String text, int mostCharacters) {
     if (text.length() <= mostCharacters) {
       return printable(text);

@@ -14,7 +14,6 @@ public record SnapshotCheck(
   /** Takes the place of a job's id in the tasks of a region's scrub. They use no agent's slot. */
   public static final CopyJobId SCRUB = new CopyJobId("j-scrub");
 
-  /** Returns the check of a whole snapshot. */
   public static SnapshotCheck of(CommittedSnapshot snapshot) {
     return of(snapshot, 0, snapshot.segments().length());
   }

@@ -28,7 +28,7 @@ public record StoreStatus(
     problem = problem.map(ForeignText::of);
   }
 
-  /** A directory that works. */
+  /** The status of a healthy store in a directory. */
   public static StoreStatus directory(String path) {
     return new StoreStatus(Kind.DIRECTORY, path, Optional.empty(), Optional.empty());
   }

@@ -10,12 +10,12 @@ public final class Retries {
   private final long startNanos = System.nanoTime();
   private int tries = 1;
 
-  /** Creates a loop without a deadline. */
+  /** Has no deadline. */
   public Retries(Backoff backoff) {
     this(backoff, Duration.ofNanos(Long.MAX_VALUE));
   }
 
-  /** Creates a loop with a deadline this long from now. */
+  /** The timeout starts now. */
   public Retries(Backoff backoff, Duration timeout) {
     this.backoff = backoff;
     this.timeoutNanos = timeout.toNanos();

@@ -5,7 +5,7 @@ import io.sealift.copy.IdSource;
 /** An account's access key with its secret. {@link #toString} does not contain the secret. */
 public record AccessKey(String id, String secret) {
   public static AccessKey random(IdSource ids) {
-    // An id has about 103 random bits, so the secret has about 206.
+    // The secret consists of two ids, so it has about 206 random bits.
     return new AccessKey("ak-" + ids.next(), ids.next() + ids.next());
   }
 

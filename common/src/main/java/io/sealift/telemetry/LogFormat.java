@@ -8,7 +8,6 @@ public enum LogFormat {
   JSON,
   TEXT;
 
-  /** The setting that every process declares. */
   public static final ConfigKey<LogFormat> SETTING =
       ConfigKey.withDefault(
           "log.format",

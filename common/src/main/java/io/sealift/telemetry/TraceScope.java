@@ -49,7 +49,6 @@ public final class TraceScope {
         });
   }
 
-  /** Returns an executor that runs its work with this trace. */
   public static Executor over(Executor executor, TraceParent trace) {
     return work -> executor.execute(() -> run(trace, work));
   }

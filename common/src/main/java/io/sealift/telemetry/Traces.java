@@ -23,7 +23,7 @@ public final class Traces {
     return TraceParent.parse(header).map(this::next).orElseGet(this::begin);
   }
 
-  /** Does the same for all trace headers of a request. Of several, none counts. */
+  /** Continues the trace of a request's headers. Several such headers are all ignored. */
   public TraceParent next(List<String> headers) {
     return next(headers.size() == 1 ? headers.get(0) : "");
   }

@@ -28,7 +28,9 @@ public final class TicketVerifier {
   /** No coordinator signs a ticket that is valid for longer, but an attacker might. */
   public static final Duration MOST_VALIDITY = Duration.ofHours(1);
 
-  /** No clock is that wrong, and calculations with such a time could overflow. */
+  /**
+   * Later times are refused: no clock is that far ahead, and calculations with them could overflow.
+   */
   private static final Duration MOST_AHEAD = Duration.ofDays(365 * 50);
 
   /** A signer's key, and how far its clock is ahead of this machine's clock. */

@@ -23,12 +23,10 @@ public final class TrustedAuthorities {
     return context(Pem.certificates(file));
   }
 
-  /** The same for authorities in memory. */
   public static SSLContext context(List<X509Certificate> authorities) throws IOException {
     return context(managers(authorities));
   }
 
-  /** The same for any kind of trust. */
   public static SSLContext context(TrustManager... trust) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");

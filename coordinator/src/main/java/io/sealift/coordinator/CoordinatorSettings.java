@@ -75,11 +75,13 @@ public record CoordinatorSettings(
           ConfigType.TEXT,
           "The coordinator's unique id. Default: an id that is generated once and kept in the data"
               + " directory.");
-  
+
   /**
-   * After this time without a heartbeat, another coordinator takes over. By default, brokers refuse a shorter one (group.min.session.timeout.ms).
+   * After this time without a heartbeat, another coordinator takes over. By default, brokers refuse
+   * a shorter one (group.min.session.timeout.ms).
    */
   public static final Duration SESSION_TIMEOUT = Duration.ofSeconds(6);
+
   private static final ConfigKey<List<RegionId>> REGIONS =
       ConfigKey.required(
           "regions",

@@ -119,7 +119,7 @@ final class AgentServices implements AutoCloseable {
   private final Endpoint blockEndpoint;
   private final Endpoint controlEndpoint;
 
-  /** Locks the store, wires the parts and opens the ports. */
+  /** Locks the store and opens the ports. */
   AgentServices(
       RegionAgentSettings settings,
       OpenedStore opened,

@@ -11,7 +11,6 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** The settings that protect a region's key ring. */
 public final class KeyConfig {
@@ -20,8 +19,10 @@ public final class KeyConfig {
 
   private static final ConfigKey<URI> URL =
       ConfigKey.optional(
-          "keys.vault.url", new ConfigType<>("URL", KeyConfig::url), "Address of Vault. With it, Vault protects the key ring and each new data key. This cannot"
- + " be undone.");
+          "keys.vault.url",
+          new ConfigType<>("URL", KeyConfig::url),
+          "Address of Vault. With it, Vault protects the key ring and each new data key. This"
+              + " cannot be undone.");
   private static final ConfigKey<String> KEY =
       ConfigKey.optional(
           "keys.vault.key",
@@ -68,7 +69,6 @@ public final class KeyConfig {
 
   private KeyConfig() {}
 
-  /** The {@link ConfigCheck} of these settings. */
   public static List<String> problems(ConfigValues values) {
     List<String> problems = new ArrayList<>();
     boolean usesVault = values.isSet(URL);
@@ -108,11 +108,16 @@ public final class KeyConfig {
         values.find(FILE).orElse(KeySettings.in(directory).passwordFile()),
         values.find(CREDENTIAL),
         values.find(COMMAND),
-        values.find(URL).map(url -> new VaultSettings(url,
-                    values.get(KEY),
-                    values.get(TOKEN),
-                    values.find(CA),
-                    values.find(NAMESPACE))));
+        values
+            .find(URL)
+            .map(
+                url ->
+                    new VaultSettings(
+                        url,
+                        values.get(KEY),
+                        values.get(TOKEN),
+                        values.find(CA),
+                        values.find(NAMESPACE))));
   }
 
   private static ConfigType<String> matching(String form, String pattern) {

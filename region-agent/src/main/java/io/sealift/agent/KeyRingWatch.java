@@ -36,7 +36,10 @@ final class KeyRingWatch implements AutoCloseable {
   // A broker may hold back an answer, but delivers it together with the next one.
   private static final Duration OFFER_INTERVAL = Duration.ofMillis(500);
 
-  /** A ring in order is reported at every such check, because the journal may have been lost. */
+  /**
+   * Even a healthy ring is reported once in this many checks, because the journal may have been
+   * lost.
+   */
   private static final int QUIET_CHECKS = 15;
 
   private final RegionAgentSettings settings;

@@ -18,7 +18,6 @@ import io.sealift.kafka.KafkaSettings;
 import io.sealift.telemetry.LogFormat;
 import io.sealift.tls.CertificateSettings;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

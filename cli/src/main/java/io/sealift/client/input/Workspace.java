@@ -4,7 +4,6 @@ import io.sealift.client.disk.DiskFile;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.disk.image.DiskSource;
-import io.sealift.disk.image.ImageFormat;
 import io.sealift.disk.image.ImageRefusedException;
 import io.sealift.disk.image.InspectedImage;
 import io.sealift.disk.image.QemuImg;
@@ -168,7 +167,8 @@ public final class Workspace implements AutoCloseable {
       ProgressDisplay shown = displayFor(source.sizeBytes());
       AtomicLong written = new AtomicLong();
       converter.convert(
-          image, raw,
+          image,
+          raw,
           () -> {
             written.set(endOfData(raw, written.get(), image.sizeBytes()));
             shown.report(name, "converting", written.get(), image.sizeBytes());

@@ -18,7 +18,6 @@ public record DiskSource(Path path, long offset, long sizeBytes) {
   private static final int FILE_TYPE = 0170000;
   private static final int BLOCK_DEVICE = 0060000;
 
-  /** Returns the whole of a file or block device. */
   public static DiskSource whole(Path path) throws IOException, ImageRefusedException {
     if (Files.notExists(path)) {
       throw new NoSuchFileException(path.toString());

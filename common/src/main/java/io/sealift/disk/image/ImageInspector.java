@@ -57,7 +57,6 @@ public final class ImageInspector {
     }
   }
 
-
   /** Returns the kind of a file that does not look like a raw disk. */
   public Optional<FileKind> otherThanRaw(DiskSource source)
       throws IOException, ImageRefusedException {
@@ -96,7 +95,6 @@ public final class ImageInspector {
     return sizeBytes;
   }
 
-  /** Refuses a size that no disk can have. */
   public static void requireSize(long sizeBytes) throws ImageRefusedException {
     if (sizeBytes < 1 || sizeBytes > SnapshotGeometry.MAX_SIZE_BYTES) {
       throw new ImageRefusedException("the disk's size must be 1 byte to 32 TiB");

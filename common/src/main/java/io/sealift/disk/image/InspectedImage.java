@@ -1,8 +1,5 @@
 package io.sealift.disk.image;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
 /** A disk image that {@link ImageInspector} accepted. {@link QemuImg} converts only these. */
 public final class InspectedImage {
@@ -17,7 +14,6 @@ public final class InspectedImage {
     this.sizeBytes = sizeBytes;
     this.verbatim = verbatim;
   }
-
 
   public DiskSource source() {
     return source;

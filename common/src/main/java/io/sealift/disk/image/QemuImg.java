@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -19,9 +18,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Converts disk images to raw disks with {@code qemu-img}. The program reads only the file that {@link
- * ImageInspector} accepted, in the inspected format, and no files that the image names. It runs
- * without a shell, confined, and with limits on time, memory and output. The conversion fails
+ * Converts disk images to raw disks with {@code qemu-img}. The program reads only the file that
+ * {@link ImageInspector} accepted, in the inspected format, and no files that the image names. It
+ * runs without a shell, confined, and with limits on time, memory and output. The conversion fails
  * unless the new disk is as large as the inspected one. Safe for use by many threads.
  */
 public final class QemuImg {
@@ -49,7 +48,6 @@ public final class QemuImg {
     this.warnings = warnings;
   }
 
-  /** Whether {@code qemu-img} is installed on this machine. */
   public static boolean available() {
     return Confinement.find(PROGRAM).isPresent();
   }
@@ -77,7 +75,7 @@ public final class QemuImg {
       List<String> command = command(program, description(image, input(confinement)));
       long outputBytes = image.sizeBytes() + METADATA_ALLOWANCE;
       run(confinement.start(command, target, MEMORY_BYTES, outputBytes), target, TIMEOUT, watchdog);
-      requireSize(target,  image.sizeBytes());
+      requireSize(target, image.sizeBytes());
       converted = true;
     } finally {
       if (ownTarget && !converted) {
@@ -104,7 +102,8 @@ public final class QemuImg {
   }
 
   private static List<String> command(Path program, ObjectNode source) {
- return List.of(program.toString(), "convert", "-O", "raw", "--", "json:" + source, Confinement.OUTPUT);
+    return List.of(
+        program.toString(), "convert", "-O", "raw", "--", "json:" + source, Confinement.OUTPUT);
   }
 
   private static ObjectNode input(Confinement confinement) {
@@ -146,7 +145,7 @@ public final class QemuImg {
   }
 
   private static void requireSize(Path target, long sizeBytes) throws IOException {
- long written = Files.size(target);
+    long written = Files.size(target);
     if (written != wholeSectors(sizeBytes)) {
       throw new ConversionException(
           "qemu-img made a disk of %d bytes from one of %d".formatted(written, sizeBytes));

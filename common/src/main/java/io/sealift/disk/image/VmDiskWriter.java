@@ -21,7 +21,7 @@ public final class VmDiskWriter {
   /** QEMU lets a guest's reads wait this long for an NBD server that has stopped. */
   private static final long RECONNECT_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
-  /** The source waits during an outage. */
+  /** Very long, because the NBD server delays reads during an outage. */
   private static final Duration LONGEST = Duration.ofDays(30);
 
   /** A random passphrase of 256 bits needs no slow derivation. */

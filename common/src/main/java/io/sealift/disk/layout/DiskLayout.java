@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
  * order of the disk. All other bytes are zeros. Positions count bytes. Immutable.
  */
 public sealed interface DiskLayout permits DiskLayout.Raw, Qcow2Layout {
-  /** The length of the file. */
   long sizeBytes();
 
   /** Returns the position in the file of a byte in a block with data. Blocks stay in one piece. */

@@ -119,7 +119,10 @@ final class NbdConnection {
     }
   }
 
-  /** One step, so that a new request never relies on a worker that is about to end. */
+  /**
+   * Takes a request or retires the worker atomically, so that no request waits for a worker that is
+   * about to end.
+   */
   private synchronized @Nullable NbdRequest nextOrRetire() {
     if (waiting.isEmpty()) {
       retire();

@@ -181,7 +181,6 @@ final class NbdHandshake implements AutoCloseable {
     wire.send(reply.putInt(option).putInt(type).putInt(data.length).put(data));
   }
 
-  /** Closes the chosen export. */
   @Override
   public void close() {
     agreement.ifPresent(chosen -> chosen.export().close());

@@ -124,7 +124,10 @@ final class NbdReply {
     }
   }
 
-  /** A simple reply cannot report an error after its header. The protocol then demands a cut. */
+  /**
+   * A simple reply cannot report an error after its header. The protocol then demands that the
+   * connection is closed.
+   */
   private void sendSimply() throws IOException, FailureException {
     long position = request.position();
     int length = readPiece(position, request.end());

@@ -68,8 +68,7 @@ class ConfinementTest {
     Path image = images.converted(raw, ImageFormat.QCOW2, "compat=1.1");
     try (TemporaryFile file = TemporaryFile.create(directory)) {
       new QemuImg(warning -> {})
-          .convert(
-              new ImageInspector().inspect(image, ImageFormat.QCOW2), file.path(), () -> {});
+          .convert(new ImageInspector().inspect(image, ImageFormat.QCOW2), file.path(), () -> {});
 
       assertThat(Files.mismatch(raw, file.path())).isEqualTo(-1);
     }

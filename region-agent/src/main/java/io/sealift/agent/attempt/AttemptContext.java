@@ -49,8 +49,6 @@ public final class AttemptContext implements StopSignal {
   private volatile boolean isUploading;
 
   /**
-   * Creates the context of one attempt at a task.
-   *
    * @param trace the attempt's span
    */
   public AttemptContext(
@@ -170,7 +168,9 @@ public final class AttemptContext implements StopSignal {
     isUploading = isNow;
   }
 
-  /** Only after {@code STALLED} is the older version a suspect. */
+  /**
+   * The failure code of a hang. After {@code STALLED}, the next attempt avoids the older version.
+   */
   FailureCode hangCode() {
     return isUploading ? FailureCode.STORE_UNAVAILABLE : FailureCode.STALLED;
   }

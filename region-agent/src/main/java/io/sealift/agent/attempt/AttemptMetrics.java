@@ -50,7 +50,6 @@ public final class AttemptMetrics {
     return meters.counter(MetricNames.SEGMENTS, "outcome", outcome);
   }
 
-  /** Counts a segment of an import. */
   public void imported(SegmentReceipt receipt, SnapshotGeometry geometry) {
     segments("sealed").increment();
     written("sealed", receipt, geometry);

@@ -47,7 +47,7 @@ public final class BlockBuffers {
   private final int maxKept;
   private final Deque<Loan> kept = new ArrayDeque<>();
 
-  /** Creates a pool that keeps at most {@code maxKept} unused loans. */
+  /** Keeps at most {@code maxKept} unused loans. */
   public BlockBuffers(int maxKept) {
     this.maxKept = maxKept;
   }

@@ -126,7 +126,7 @@ public final class LinkConnections {
     }
   }
 
-  /** Records a whole answer. A short one takes a connection for a round trip, as a window does. */
+  /** Records a whole answer. Even a short one occupies its connection for one round trip. */
   public void answered(long count, long tripNanos, long nanos) {
     arrived(Math.max(count, WINDOW_BYTES), tripNanos, nanos);
   }

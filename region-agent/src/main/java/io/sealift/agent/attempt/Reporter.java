@@ -5,7 +5,7 @@ import io.sealift.protocol.ReportMessage;
 
 /** Reports to the engine. Safe for use by many threads. */
 public interface Reporter {
-  /** Sends a message that may be lost, because the next one contains more. Never blocks. */
+  /** Sends a message that may be lost, because the next one replaces it. Never blocks. */
   void hint(ReportMessage message);
 
   /** Sends a message and returns when it is durable. */

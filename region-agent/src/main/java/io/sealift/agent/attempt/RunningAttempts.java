@@ -134,7 +134,7 @@ public final class RunningAttempts {
   }
 
   /** Fails if one more attempt at the task would only cost another thread. */
-  public void requireHope(AttemptContext next) throws FailureException {
+  public void requireRetryUseful(AttemptContext next) throws FailureException {
     if (stuckAt(next.head().taskId()) >= MOST_STUCK_AT_TASK) {
       throw new FailureException(
           FailureCode.STALLED,

@@ -41,7 +41,7 @@ public final class StageTimer {
     this.seconds = seconds;
   }
 
-  /** A timer for work that is no copy. Its times go into no metric. */
+  /** A timer for work other than a copy. Its times go into no metric. */
   public static StageTimer unreported() {
     return new StageTimer(Map.of());
   }

@@ -58,7 +58,6 @@ public final class TargetDirectives {
     return source.equals(region) ? new RegionLimit() : regionLimit;
   }
 
-  /** Whether this region fetches from the other one. */
   public boolean fetchesFrom(RegionId other) {
     return !other.equals(region) && hub.orElse(other).equals(other);
   }

@@ -42,7 +42,7 @@ public final class ManifestCodec {
 
   private ManifestCodec() {}
 
-  /** Writes a manifest. {@code dataKey} must be the key that sealed the segments. */
+  /** {@code dataKey} must be the key that sealed the segments. */
   public static byte[] encode(Manifest manifest, DataKey dataKey) {
     if (manifest.segments().size() > MAX_SEGMENTS) {
       throw new IllegalArgumentException(

@@ -21,11 +21,7 @@ public record SealedCatalog(@JsonValue String base64) {
     }
   }
 
-  /**
-   * Encrypts an entry.
-   *
-   * @param salt 32 new random bytes
-   */
+  /** {@code salt} must be 32 new random bytes. */
   public static SealedCatalog seal(
       CatalogText text, DataKey dataKey, SnapshotId snapshot, byte[] salt) {
     byte[] plain = text.value().getBytes(StandardCharsets.UTF_8);

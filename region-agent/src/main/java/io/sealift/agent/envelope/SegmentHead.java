@@ -32,11 +32,7 @@ public final class SegmentHead {
     this.offsets = offsets;
   }
 
-  /**
-   * Parses a head.
-   *
-   * @param head exactly the bytes before the first block, including the padding
-   */
+  /** Takes exactly the bytes before the first block, including the padding. */
   public static SegmentHead parse(byte[] head) throws EnvelopeException {
     byte[] bytes = head.clone();
     SegmentHeadParser parser = new SegmentHeadParser(bytes);

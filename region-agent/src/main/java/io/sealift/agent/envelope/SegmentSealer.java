@@ -34,7 +34,7 @@ public final class SegmentSealer implements AutoCloseable {
   private long plainBytes;
   private boolean finished;
 
-  /** Starts a segment. {@code salt} must be 32 new random bytes. */
+  /** {@code salt} must be 32 new random bytes. */
   public SegmentSealer(DataKey dataKey, SealContext context, int segment, byte[] salt) {
     this(dataKey, context, segment, salt, AeadEngine.best());
   }

@@ -24,8 +24,8 @@ import java.util.List;
 public final class CertificateRenewal implements AutoCloseable {
   private static final Duration CHECK = Duration.ofSeconds(5);
 
-  /** A certificate with less time than this is shown at every check. */
-  private static final Duration HURRY = Duration.ofHours(1);
+  /** A certificate that expires within this time is sent to the coordinators at every check. */
+  private static final Duration URGENT_BEFORE_EXPIRY = Duration.ofHours(1);
 
   private final AgentName agent;
   private final OwnCertificate own;
@@ -44,7 +44,7 @@ public final class CertificateRenewal implements AutoCloseable {
     this.clock = clock;
   }
 
-  /** Shows the certificate at once, and then repeatedly. */
+  /** Sends the certificate to the coordinators at once, and then repeatedly. */
   public void start() {
     timer.repeat(Duration.ZERO, CHECK, this::check);
   }
@@ -53,7 +53,7 @@ public final class CertificateRenewal implements AutoCloseable {
     Instant now = clock.instant();
     Instant end = own.expiresAt();
     boolean isTurn = checks % AgentMessage.CertificateHeld.INTERVAL.dividedBy(CHECK) == 0;
-    if (isTurn || end.isBefore(now.plus(HURRY))) {
+    if (isTurn || end.isBefore(now.plus(URGENT_BEFORE_EXPIRY))) {
       show();
     }
     // Not at the start, when a renewal may be on its way.

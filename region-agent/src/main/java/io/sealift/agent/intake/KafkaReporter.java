@@ -105,7 +105,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
         new ProducerRecord<>(agentsTopic, "links/" + links.region(), agents.encode(links)));
   }
 
-  /** Shows the agent's certificate to the coordinators. Its own record key survives compaction. */
+  /** Sends the agent's certificate to the coordinators. Its own record key survives compaction. */
   void show(AgentMessage.CertificateHeld held) {
     sendAndForget(
         new ProducerRecord<>(agentsTopic, "certificate/" + held.agentId(), agents.encode(held)));

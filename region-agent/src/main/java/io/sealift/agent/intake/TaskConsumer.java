@@ -78,7 +78,7 @@ public final class TaskConsumer implements AutoCloseable {
    */
   public record Capacity(int slots, Predicate<CopyJobId> isLimited, Predicate<TaskId> hangsAt) {}
 
-  /** Creates a consumer. The group must be configured before the consumer starts. */
+  /** The group must be configured before the consumer starts. */
   public TaskConsumer(
       KafkaSettings kafka,
       ShareGroup group,
@@ -109,7 +109,9 @@ public final class TaskConsumer implements AutoCloseable {
     fetching.recreated(topic);
   }
 
-  /** Number of idle slots. Tasks beside the slots count as busy, but leave one slot free. */
+  /**
+   * Number of idle slots. Tasks that need no slot count as busy, but never take the last free slot.
+   */
   public int freeSlots() {
     boolean takesTasks = stopped.getCount() > 0 && places.free() > AHEAD;
     return takesTasks ? Math.max(1, slots - places.held()) : 0;

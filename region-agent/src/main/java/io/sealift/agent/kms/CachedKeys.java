@@ -66,7 +66,7 @@ public final class CachedKeys implements KeyWrapper {
   public DataKey unwrap(WrappedKey wrapped, EncryptionContext context) throws KmsException {
     Name name = new Name(wrapped, context, user);
     KeyCache.Source<KmsException> source = () -> wrapper.unwrap(wrapped, context);
-    // The key service itself refuses, so that the refusal is exact and recorded.
+    // Let the key service refuse the call, so that the reason is exact and is in the audit log.
     return catalog.isUsable(wrapped.keyId(), wrapped.keyVersion()) && isConfirmed(wrapped, context)
         ? cache.get(name, source)
         : cache.renew(name, source);

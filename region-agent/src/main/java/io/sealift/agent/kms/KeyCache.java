@@ -37,7 +37,7 @@ public final class KeyCache<N> implements AutoCloseable {
   // Holds futures, so that no lock is held while a source works. Tests check the wiping here.
   final AsyncCache<N, DataKey> keys;
 
-  /** Counts the five minutes from the answer of the source. */
+  /** A key expires five minutes after the source returned it. */
   public KeyCache(InstantSource clock) {
     this(clock, Expiry.writing((name, key) -> KEPT));
   }
@@ -54,7 +54,7 @@ public final class KeyCache<N> implements AutoCloseable {
             .buildAsync();
   }
 
-  /** Counts the five minutes from the last use. */
+  /** A key expires five minutes after its last use. */
   static <N> KeyCache<N> whileUsed(InstantSource clock) {
     return new KeyCache<>(clock, Expiry.accessing((name, key) -> KEPT));
   }

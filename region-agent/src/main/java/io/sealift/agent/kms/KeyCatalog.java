@@ -20,7 +20,7 @@ import java.util.List;
  * Safe for use by many threads.
  */
 public interface KeyCatalog {
-  /** Returns the same catalogue. Its records, if it keeps any, name this work. */
+  /** Returns a view whose audit records name this work. */
   KeyCatalog on(KeyWork work);
 
   /**

@@ -20,7 +20,7 @@ import io.sealift.protocol.WrappedKey;
  * Safe for use by many threads.
  */
 public interface KeyWrapper {
-  /** Returns the same wrapper. Its records, if it keeps any, name this work. */
+  /** Returns a view whose audit records name this work. */
   KeyWrapper on(KeyWork work);
 
   /** Returns the same wrapper without a cache: each call asks the key service and is recorded. */

@@ -55,7 +55,7 @@ public final class KmsException extends FailureException {
     return kind == Kind.OUTAGE;
   }
 
-  /** The outer key works, but does not open this one text. */
+  /** The outer key works, but cannot decrypt this ciphertext. */
   public static KmsException lost(String message) {
     return new KmsException(Kind.LOST, FailureCode.KEY_NOT_FOUND, message);
   }

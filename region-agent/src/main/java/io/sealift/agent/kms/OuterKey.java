@@ -21,8 +21,8 @@ public interface OuterKey {
    */
   byte[] open(String sealed, byte[] context) throws KmsException;
 
-  /** Whether the last call met an outage. Cheap. */
-  boolean isAway();
+  /** Whether the last call failed because of an outage. Makes no call. */
+  boolean isUnavailable();
 
   /**
    * Returns why the key does not open this text, in one line. May be called often: the answer can

@@ -41,8 +41,9 @@ public final class OuterKms implements Kms {
     }
 
     synchronized String get(Name name) throws KmsException {
-      // In an outage, all keys stop together. Else a copy would go on without its older version.
-      if (outer.isAway() || !clock.instant().isBefore(until)) {
+      // In an outage, all keys stop together. Otherwise a copy would continue without its older
+      // version.
+      if (outer.isUnavailable() || !clock.instant().isBefore(until)) {
         keep(opened(name.blob(), name.context().canonicalBytes()));
       }
       return blob;

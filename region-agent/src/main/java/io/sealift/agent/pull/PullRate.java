@@ -15,7 +15,7 @@ final class PullRate {
   private final StageTimer timer;
   private final StopSignal stop;
 
-  /** What the region's limit has counted already of the bytes that will arrive. */
+  /** The bytes that have not arrived yet, but are already charged to the region's limit. */
   private long paid;
 
   PullRate(AttemptContext context, RegionId source, StageTimer timer, StopSignal stop) {
@@ -60,7 +60,10 @@ final class PullRate {
     read(bytes);
   }
 
-  /** A lap without a wait would book the work of other threads as the rate limit. */
+  /**
+   * Records time only after a wait. Otherwise other threads' work would count as waiting for the
+   * limit.
+   */
   private void book(boolean hasWaited) {
     if (hasWaited) {
       timer.lap(StageTimer.Stage.LIMIT);

@@ -35,7 +35,7 @@ final class PullThreads implements AutoCloseable {
   private int failures;
   private boolean ended;
 
-  /** Begins without threads, and counts the attempt's own connection until it is closed. */
+  /** Starts without threads, and counts the attempt's own connection until it is closed. */
   PullThreads(LinkConnections link, AttemptContext context) {
     this.link = link;
     this.context = context;

@@ -45,7 +45,7 @@ public final class SegmentPull implements AutoCloseable {
   private static final int MAX_FETCHES = 4;
   private static final int MAX_BREAKS = 2;
 
-  /** The segment to pull, and how its user wants it to cross. */
+  /** The segment to pull, and the transfer mode that the user chose. */
   public record Wanted(
       SourceSnapshot source,
       SnapshotGeometry geometry,
@@ -115,7 +115,7 @@ public final class SegmentPull implements AutoCloseable {
     return sources.links().from(wanted.source().region());
   }
 
-  /** How the blocks cross, as far as it is known now. */
+  /** Whether the blocks are compressed, according to the measurements so far. */
   LinkSpeed.Way way() {
     return link().speed().way(wanted.transfer(), rate.bytesPerSecond());
   }
@@ -242,7 +242,7 @@ public final class SegmentPull implements AutoCloseable {
     } catch (FailureException e) {
       if (e.code() != FailureCode.UNSUPPORTED
           && e.code() != FailureCode.SOURCE_CORRUPT
-          && !SourceAgents.mayHelp(e.code())) {
+          && !SourceAgents.retryMayHelp(e.code())) {
         throw e;
       }
       LOGGER.atInfo().setCause(e).log("blocks cannot be compressed, fetching them unchanged");
@@ -331,7 +331,7 @@ public final class SegmentPull implements AutoCloseable {
           // Another agent may be healthy.
           sources.agents().failed(failed, e);
         }
-        if (breaks >= MAX_BREAKS || isSilent || !SourceAgents.mayHelp(e.code())) {
+        if (breaks >= MAX_BREAKS || isSilent || !SourceAgents.retryMayHelp(e.code())) {
           throw e;
         }
         LOGGER

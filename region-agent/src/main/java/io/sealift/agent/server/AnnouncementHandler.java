@@ -40,7 +40,7 @@ public final class AnnouncementHandler {
   private final IdSource ids;
   private final AnnouncedTransfers announced = new AnnouncedTransfers(System::nanoTime);
 
-  /** Creates a handler. The key pair opens keys that a coordinator has passed on. */
+  /** The key pair opens keys that a coordinator has passed on. */
   public AnnouncementHandler(TicketGate gate, GrantKeyPair keyPair, IdSource ids) {
     this.gate = gate;
     this.keyPair = keyPair;

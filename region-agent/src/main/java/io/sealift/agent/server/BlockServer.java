@@ -113,8 +113,6 @@ public final class BlockServer extends HttpPort {
   private final BrokenTransfers broken = new BrokenTransfers();
 
   /**
-   * Creates the server.
-   *
    * @param users handles a request of a user, or returns false
    */
   public BlockServer(

@@ -40,7 +40,6 @@ public final class ControlServer extends HttpPort {
     private final ManifestHandler manifests;
     private final KeyUseHandler keyUses;
 
-    /** Creates the handlers of one region. */
     public Handlers(TicketGate gate, CommittedSnapshots snapshots, Kms kms) {
       this.grants = new GrantHandler(gate, snapshots);
       this.manifests = new ManifestHandler(gate, snapshots);
@@ -49,8 +48,6 @@ public final class ControlServer extends HttpPort {
   }
 
   /**
-   * Creates the server.
-   *
    * @param blockPort carries the bytes of transfers that are announced here
    */
   public ControlServer(

@@ -25,7 +25,6 @@ final class TransferThreads implements AutoCloseable {
   private final List<Waiting> waiting = new ArrayList<>();
   private final List<Waiting> running = new ArrayList<>();
 
-  /** Runs up to {@code most} transfers at once. */
   TransferThreads(int most) {
     this.runningPlaces = new FairPlaces<>(most);
   }

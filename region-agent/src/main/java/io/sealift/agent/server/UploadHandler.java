@@ -56,11 +56,10 @@ public final class UploadHandler {
   private final IdSource ids;
   private final UnreportedBytes unreported = new UnreportedBytes();
 
-  /** The link from the user of each import. */
+  /** The measured speed of each import's upload. */
   private final LoadingCache<CopyJobId, LinkSpeed> links =
       Caffeine.newBuilder().maximumSize(MAX_LINKS).build(job -> new LinkSpeed());
 
-  /** Creates the handler of one agent. */
   public UploadHandler(
       UnfinishedSnapshots unfinished,
       OlderSnapshots bases,
@@ -74,7 +73,6 @@ public final class UploadHandler {
     this.ids = ids;
   }
 
-  /** Creates the attempt of an upload. */
   AttemptContext begin(TransferTicket.Upload ticket, TraceParent trace) {
     AttemptId attempt = new AttemptId(AttemptId.PREFIX + ids.next());
     return new AttemptContext(

@@ -77,7 +77,6 @@ public final class UserTransfers implements AutoCloseable {
     this.reads = new TransferThreads(memory.reads());
   }
 
-  /** Accepts the announcement of a transfer. */
   void announce(HttpServerRequest request, byte[] body, Answers answers, Endpoint blockPort) {
     answers.jsonOf(
         () -> ControlServer.json(announcements.accept(request, body, answers.trace(), blockPort)));

@@ -76,7 +76,7 @@ public final class CommittedSnapshots implements NamedFiles {
     return new CommittedSnapshots(region, store, keys.on(work), suspicions, manifests);
   }
 
-  /** Has a segment checked, if damage may be why reading it failed. */
+  /** Requests a check of the segment, if damage may have caused the failure. */
   private void readFailed(SnapshotId snapshot, int segment, FailureException cause) {
     if (cause.code().mayBeDamage() || (cause instanceof StoreException store && store.isDamage())) {
       suspicions.add(snapshot, segment);
@@ -166,7 +166,9 @@ public final class CommittedSnapshots implements NamedFiles {
     }
   }
 
-  /** Opens a snapshot as a disk. Where damage may be why a read fails, the segment is checked. */
+  /**
+   * Opens a snapshot as a disk. If damage may have caused a failed read, the segment is checked.
+   */
   public StoredDisk disk(SnapshotId snapshot) throws StoreException, KmsException {
     try {
       return disk(openAgain(snapshot), (segment, cause) -> readFailed(snapshot, segment, cause));

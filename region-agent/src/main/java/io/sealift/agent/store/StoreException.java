@@ -80,7 +80,7 @@ public final class StoreException extends FailureException {
         || (code().mayBeDamage() && !(getCause() instanceof AccessDeniedException));
   }
 
-  /** Whether the disk reported an error. The cause is a bad sector, or a disk that is away. */
+  /** Whether the disk reported an error. The cause is a bad sector, or a disconnected disk. */
   public boolean isDiskError() {
     return !code().isOutage() && getCause() instanceof IOException cause && isDiskError(cause);
   }

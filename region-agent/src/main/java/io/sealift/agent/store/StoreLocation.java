@@ -26,7 +26,7 @@ public interface StoreLocation extends AutoCloseable {
   /** Whether there are no snapshots. Creates nothing. */
   boolean isEmpty() throws StoreException;
 
-  /** Present for a bucket whose conditional writes hold. The first call tests them. */
+  /** Present for a bucket whose conditional writes work. The first call tests them. */
   Optional<SharedFiles> sharedFiles() throws StoreException;
 
   /** Opens the store. Its writes leave {@code reserveBytes} free on the local disk. */

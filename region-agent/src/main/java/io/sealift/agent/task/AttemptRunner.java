@@ -78,7 +78,7 @@ public record AttemptRunner(
       throws ReportFailedException {
     try {
       context.check();
-      running.requireHope(context);
+      running.requireRetryUseful(context);
       return tasks.run(context, task);
     } catch (FailureException e) {
       return failed(context, e);

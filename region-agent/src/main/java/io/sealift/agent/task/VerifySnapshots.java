@@ -43,7 +43,6 @@ public final class VerifySnapshots {
     T get() throws FailureException;
   }
 
-  /** Prepares the attempt. */
   public VerifySnapshots(
       SegmentStore store,
       CommittedSnapshots snapshots,
@@ -123,7 +122,7 @@ public final class VerifySnapshots {
     }
   }
 
-  /** One failed read is no damage yet. */
+  /** Reads again after a failure, because one failed read does not prove damage. */
   private <T> T twice(Read<T> read) throws FailureException {
     try {
       return read.get();

@@ -26,7 +26,7 @@ public record SignedCall(String method, String path, String ticket, String block
   /** Start of the {@code Authorization} header. The ticket follows. */
   public static final String TICKET_SCHEME = "Sealift-Ticket ";
 
-  /** A request that names no blocks. */
+  /** For a request that names no blocks. */
   public SignedCall(String method, String path, String ticket) {
     this(method, path, ticket, "", "");
   }

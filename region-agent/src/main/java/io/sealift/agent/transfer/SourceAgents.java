@@ -57,7 +57,7 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
     return first(region, ThreadLocalRandom.current().nextLong(), stop, call);
   }
 
-  /** The same. Calls with the same {@code order}, a random number, ask the same agent first. */
+  /** Calls with the same {@code order}, a random number, ask the same agent first. */
   public <T> T first(RegionId region, long order, StopSignal stop, Call<T> call)
       throws FailureException {
     FailureException last =
@@ -74,7 +74,7 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
         try {
           return call.with(agent);
         } catch (FailureException e) {
-          if (!mayHelp(e.code())) {
+          if (!retryMayHelp(e.code())) {
             throw e;
           }
           LOGGER
@@ -139,7 +139,7 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
   }
 
   /** Whether another agent or another attempt may succeed after this failure. */
-  public static boolean mayHelp(FailureCode code) {
+  public static boolean retryMayHelp(FailureCode code) {
     // An agent refuses a ticket if it has not yet received the signer's key or the registration of
     // the pulling agent.
     return code == FailureCode.SOURCE_UNREACHABLE

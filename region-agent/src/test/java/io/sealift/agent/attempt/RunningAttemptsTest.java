@@ -141,15 +141,16 @@ class RunningAttemptsTest {
   void theTaskAndItsOlderVersionAreAvoidedUntilTheAttemptsReturn() throws FailureException {
     AttemptContext first = hanging(1);
     assertThat(running.hangsAt(TASK) && running.hangsIn(BASE)).isTrue();
-    running.requireHope(attempt(2));
+    running.requireRetryUseful(attempt(2));
     AttemptContext second = hanging(2);
-    assertThatThrownBy(() -> running.requireHope(attempt(3))).hasMessageContaining("still hangs");
+    assertThatThrownBy(() -> running.requireRetryUseful(attempt(3)))
+        .hasMessageContaining("still hangs");
 
     running.ended(first);
     running.ended(second);
 
     assertThat(running.hangsAt(TASK) || running.hangsIn(BASE)).isFalse();
-    running.requireHope(attempt(3));
+    running.requireRetryUseful(attempt(3));
   }
 
   @Test

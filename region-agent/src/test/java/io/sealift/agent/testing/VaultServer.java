@@ -80,7 +80,6 @@ public final class VaultServer implements AutoCloseable {
   public Map<String, String> settings(String region) throws IOException, InterruptedException {
     VaultSettings key = key(region);
     return Map.of(
-        
         "keys.vault.url",
         url.toString(),
         "keys.vault.key",

@@ -44,15 +44,14 @@ public final class AgentCalls {
     this.clock = clock;
   }
 
-
-
   /**
-   * Posts a request to use a key. The stage fails with a {@link RefusedException} if no agent of the region
-   * answers.
+   * Posts a request to use a key. The stage fails with a {@link RefusedException} if no agent of
+   * the region answers.
    *
    * @param trace the trace that the agent's work belongs to
    */
-  CompletionStage<HttpResponse<String>> useKey(RegionId region, TraceParent trace, Duration timeout, byte[] body) {
+  CompletionStage<HttpResponse<String>> useKey(
+      RegionId region, TraceParent trace, Duration timeout, byte[] body) {
     Instant now = clock.instant();
     Optional<AgentRegistered> agent = agents.pickForTransfer(region, now);
     if (agent.isEmpty()) {
@@ -61,9 +60,7 @@ public final class AgentCalls {
     String ticket =
         tickets.sign(
             new TransferTicket.UseKey(
-                    region,
-                    Acs3Signature.contentSha256(body),
-                    tickets.now().plus(TICKET_VALIDITY)));
+                region, Acs3Signature.contentSha256(body), tickets.now().plus(TICKET_VALIDITY)));
     return post(agent.get(), trace, "/v1/key-uses", timeout, ticket, body);
   }
 

@@ -8,7 +8,6 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.KeyUse;
 import io.sealift.protocol.StrictJson;
-import io.sealift.ticket.TransferTicket;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;

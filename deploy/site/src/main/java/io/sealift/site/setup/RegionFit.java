@@ -57,8 +57,7 @@ record RegionFit(SettingsFile agent, JsonNode status, boolean force) {
     boolean usesVault = status.at("/keyProtection/kind").asText().equals("VAULT");
     if (usesVault && !settings.hasVault()) {
       throw refused(
-          "region %s uses Vault: add its keys.vault.* settings with --set"
-              .formatted(region()));
+          "region %s uses Vault: add its keys.vault.* settings with --set".formatted(region()));
     }
     if (!usesVault && settings.hasVault() && agent.isNew() && isInUse()) {
       throw refused(

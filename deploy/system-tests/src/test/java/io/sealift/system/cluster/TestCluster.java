@@ -172,7 +172,6 @@ public final class TestCluster implements AutoCloseable {
         Coordinator.start(
             new CoordinatorSettings(
                 Optional.empty(),
-                Duration.ofSeconds(6),
                 REGIONS,
                 kafka.clientOf(Principals.COORDINATOR),
                 Files.createDirectories(directory.resolve("coordinator")),

@@ -73,7 +73,7 @@ public final class KeyRingCopy {
     }
   }
 
-  /** The same for a ring that must exist. */
+  /** Fails if there is no ring. */
   public static KeyRingCopy read(KeyRingPlace place) throws IOException {
     return find(place).orElseThrow(() -> new IOException("there is no key ring in " + place));
   }

@@ -55,7 +55,7 @@ final class KeyRingDirectory implements RingFiles {
     if (Files.notExists(file)) {
       return Optional.empty();
     }
-    // Before the bytes: if the file is replaced meanwhile, the next call notices it.
+    // Read the stamp before the bytes: if the file is replaced meanwhile, the next call notices it.
     String stamp = stamp(file);
     Content content = known.get(name);
     if (content == null || !content.version().equals(stamp)) {

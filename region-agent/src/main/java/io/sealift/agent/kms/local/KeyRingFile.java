@@ -72,9 +72,7 @@ final class KeyRingFile {
       throws IOException, GeneralSecurityException, KmsException {
     OuterKey key =
         outer.orElseThrow(
-            () ->
-                new IOException(
-                    "Vault protects it: add the region's keys.vault settings"));
+            () -> new IOException("Vault protects it: add the region's keys.vault settings"));
     String start =
         new String(file, 0, Math.min(file.length, MAX_LINE_BYTES), StandardCharsets.US_ASCII);
     String line = start.substring(0, Math.max(0, start.indexOf('\n')));

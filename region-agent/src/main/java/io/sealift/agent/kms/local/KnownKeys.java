@@ -18,7 +18,7 @@ public final class KnownKeys {
   private KeyRingAccepted ring;
   private @Nullable ExpectedRing expected;
 
-  /** Starts without a directive: no key ring is the region's yet. */
+  /** Starts without a directive: the region has no accepted key ring yet. */
   public KnownKeys(RegionId region) {
     this.region = region;
     this.ring = KeyRingAccepted.none(region);

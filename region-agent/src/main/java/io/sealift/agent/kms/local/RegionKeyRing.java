@@ -209,8 +209,7 @@ public final class RegionKeyRing {
     if (known.ring().needsVault() && place.outer().isEmpty()) {
       throw new KmsException(
           FailureCode.KEY_SERVICE_UNAVAILABLE,
-          "region %s has images under Vault: add its keys.vault settings"
-              .formatted(region()));
+          "region %s has images under Vault: add its keys.vault settings".formatted(region()));
     }
     if (!ring.region().equals(region())) {
       throw new KmsException(
@@ -231,7 +230,10 @@ public final class RegionKeyRing {
     return material;
   }
 
-  /** Creates the ring, and returns what accepts it without a coordinator. No key is destroyed. */
+  /**
+   * Creates the ring, and returns the directives that accept it without a coordinator. No key is
+   * destroyed.
+   */
   public KeyRingAccepted createAlone(IdSource ids) throws KmsException {
     create(ids);
     Optional<KeyRingId> id = Optional.of(check().ringId());

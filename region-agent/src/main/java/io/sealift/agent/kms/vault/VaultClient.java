@@ -63,7 +63,7 @@ final class VaultClient {
     this.clock = clock;
   }
 
-  boolean isAway() {
+  boolean isUnavailable() {
     return outage != null;
   }
 

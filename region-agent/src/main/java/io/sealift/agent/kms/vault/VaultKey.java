@@ -126,8 +126,8 @@ public final class VaultKey implements OuterKey {
   }
 
   @Override
-  public boolean isAway() {
-    return client.isAway();
+  public boolean isUnavailable() {
+    return client.isUnavailable();
   }
 
   @Override
@@ -137,7 +137,7 @@ public final class VaultKey implements OuterKey {
     boolean isDue =
         problem.isPresent()
             ? !now.isBefore(checkedAt.plus(VaultClient.PAUSE))
-            : isAway() || !now.isBefore(usedAt.plus(QUIET_CHECKS));
+            : isUnavailable() || !now.isBefore(usedAt.plus(QUIET_CHECKS));
     if (isDue) {
       try {
         requireSameKey();

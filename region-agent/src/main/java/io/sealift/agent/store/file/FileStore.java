@@ -78,7 +78,6 @@ public final class FileStore implements SegmentStore {
     return new Sweeper(this, rules);
   }
 
-
   @Override
   public void prepare(SnapshotId snapshot) throws StoreException {
     requireMounted();

@@ -52,7 +52,6 @@ public final class StoreLock implements AutoCloseable {
     }
   }
 
-
   private static Optional<StoreLock> lock(Path root, AgentId agentId) throws IOException {
     Path file = root.resolve("agents").toRealPath().resolve(agentId + ".lock");
     if (!HELD.add(file)) {

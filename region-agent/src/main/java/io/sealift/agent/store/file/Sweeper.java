@@ -25,7 +25,7 @@ final class Sweeper implements Runnable {
   private static final Logger LOGGER = LoggerFactory.getLogger(Sweeper.class);
 
   /** Two changes of a directory may have the same time if they are closer than this. */
-  private static final Duration EXACTNESS = Duration.ofSeconds(10);
+  private static final Duration FILE_TIME_PRECISION = Duration.ofSeconds(10);
 
   /**
    * How many clean snapshots a sweep checks for late files. All 100,000 of a large store would take
@@ -82,7 +82,7 @@ final class Sweeper implements Runnable {
       clean.keySet().retainAll(Set.copyOf(all));
       unsettled = withoutClean(all);
       // File times are not exact: a snapshot that is added at almost the same time would be missed.
-      listedChange = changed.filter(rules.clock().instant().minus(EXACTNESS)::isAfter);
+      listedChange = changed.filter(rules.clock().instant().minus(FILE_TIME_PRECISION)::isAfter);
     }
     return Stream.concat(unsettled.stream(), clean.keySet().stream().limit(CLEAN_PER_SWEEP))
         .toList();

@@ -175,7 +175,7 @@ final class Bucket implements SharedFiles, AutoCloseable {
         throw writeFailed("write to", e);
       }
       if (e.numAttempts() != null && e.numAttempts() > 1) {
-        // The faster writer may be this request's own first try.
+        // The write that won may be this request's own first try.
         throw writeFailed("write to", new LostAnswerException());
       }
       return false;
@@ -190,7 +190,7 @@ final class Bucket implements SharedFiles, AutoCloseable {
     return failure;
   }
 
-  /** How many writes and deletions have met an outage. */
+  /** How many writes and deletions have failed because of an outage. */
   long failedWrites() {
     return failedWrites.get();
   }

@@ -1,6 +1,5 @@
 package io.sealift.agent.store.s3;
 
-import io.sealift.config.ByteSize;
 import io.sealift.config.ConfigCheck;
 import io.sealift.config.ConfigKey;
 import io.sealift.config.ConfigType;
@@ -45,7 +44,7 @@ public final class BucketConfig {
           "s3.ca",
           ConfigType.PATH,
           "Authority of the S3 server's certificate, in PEM. Default: those that Java trusts.");
-  
+
   /** Local space for segments before their upload. A segment of the largest disk has 2 GiB. */
   private static final long SCRATCH_BYTES = 4L << 30;
 
@@ -54,7 +53,6 @@ public final class BucketConfig {
 
   private BucketConfig() {}
 
-  /** The {@link ConfigCheck} of these settings. */
   public static List<String> problems(ConfigValues values) {
     if (values.isSet(AUTHORITY)
         && values.find(ENDPOINT).filter(url -> url.getScheme().equals("http")).isPresent()) {

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 final class BucketHealth {
   private static final Logger LOGGER = LoggerFactory.getLogger(BucketHealth.class);
 
-  /** Requests cost money, so a healthy bucket is read only at every such check. */
+  /** Requests cost money, so a healthy bucket is read only once in this many checks. */
   private static final int QUIET_CHECKS = 3;
 
   /** Servers keep smaller objects with their metadata, and not on the disks for data. */
@@ -53,7 +53,7 @@ final class BucketHealth {
       writeProblem = problemOf(this::tryAll);
     }
     if (!outage().equals(before)) {
-      // The outage explains them.
+      // The outage explains the failed uploads.
       uploads.forget();
       outage()
           .ifPresentOrElse(

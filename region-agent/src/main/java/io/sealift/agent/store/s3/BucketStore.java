@@ -34,7 +34,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
  * prepared}. Each writer looks for it after its write, and deletes its own object if it is gone.
  */
 final class BucketStore implements SegmentStore {
-  /** Contains the head of a usual segment. */
+  /** A range that is long enough for the head of a usual segment. */
   private static final ByteRange HEAD = new ByteRange(0, 8 << 10);
 
   private static final int MAX_OPEN = 10_000;
@@ -133,7 +133,7 @@ final class BucketStore implements SegmentStore {
   @Override
   public AttemptFile create(SnapshotId snapshot, int segment, AttemptId attempt)
       throws StoreException {
-    // Otherwise the segment would cross a slow link in vain.
+    // Otherwise the segment would cross a slow link, and then fail to be stored.
     health.requireWritable();
     if (open.getIfPresent(snapshot) == null) {
       requirePrepared(snapshot);

@@ -93,7 +93,7 @@ final class BufferedObjects {
     return removed;
   }
 
-  /** The last user closes the object. The map is a user, too. */
+  /** Counts references, including that of the map. The last one closes the object. */
   private final class Shared implements StoredFile {
     private final BufferedObject object;
     private final AtomicInteger users = new AtomicInteger(1);

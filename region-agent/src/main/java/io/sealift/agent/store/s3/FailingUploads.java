@@ -15,7 +15,7 @@ final class FailingUploads {
   private static final Logger LOGGER = LoggerFactory.getLogger(FailingUploads.class);
   private static final int MIN_FAILURES = 3;
 
-  /** Without further uploads, it is unknown whether the problem still exists. */
+  /** A failure is forgotten after this time, because only another upload could confirm it. */
   static final Duration KEPT = Duration.ofMinutes(5);
 
   private final InstantSource clock;

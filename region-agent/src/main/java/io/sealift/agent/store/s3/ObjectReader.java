@@ -25,7 +25,7 @@ final class ObjectReader implements StoredFile {
   /** A request is this many times as long as all that was read in a row before it. */
   private static final int GROWTH = 16;
 
-  /** Reading this much in vain is cheaper than a new connection. */
+  /** Reading and discarding this much is cheaper than a new connection. */
   private static final int DRAIN_BYTES = 64 << 10;
 
   /** Requests a range of the object. Fails if the object is missing. */

@@ -32,7 +32,7 @@ final class ScratchSpace {
   /** Each spare file keeps a connection to the S3 server. */
   private static final int MAX_SPARE_FILES = 64;
 
-  /** Then the attempt ends, so that users see why their copy waits. */
+  /** After this wait for space, the attempt fails, so that users see why their copy waits. */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Path directory;
@@ -111,7 +111,8 @@ final class ScratchSpace {
     if (bytes > limitBytes) {
       throw new StoreException(
           FailureCode.NO_SPACE,
-          "a segment needs %d MiB of scratch space, but the limit is %d MiB".formatted((bytes >> 20) + 1, limitBytes >> 20));
+          "a segment needs %d MiB of scratch space, but the limit is %d MiB"
+              .formatted((bytes >> 20) + 1, limitBytes >> 20));
     }
     try {
       Retries wait = new Retries(Backoff.NEARBY, TIMEOUT);

@@ -10,10 +10,12 @@ import java.time.InstantSource;
 
 /**
  * Tells a lost object from an outage. A server that has lost or archived an object answers with an
- * error for ever, and works otherwise. Safe for use by many threads.
+ * error permanently, and works otherwise. Safe for use by many threads.
  */
 final class UnreadableObjects {
-  /** A part of the server may restart meanwhile. */
+  /**
+   * Errors count as damage only after this time, because a node of the server may be restarting.
+   */
   static final Duration TIMEOUT = Duration.ofMinutes(15);
 
   private static final int MAX_FAILURES = 10_000;
