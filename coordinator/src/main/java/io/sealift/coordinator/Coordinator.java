@@ -275,8 +275,7 @@ public final class Coordinator implements AutoCloseable {
       }
     }
     // The next owner adds a new region of the settings. A standby must not wait for that.
-    Retries retries =
-        new Retries(Backoff.NEARBY, CoordinatorSettings.SESSION_TIMEOUT.multipliedBy(2));
+    var retries = new Retries(Backoff.NEARBY, CoordinatorSettings.SESSION_TIMEOUT.multipliedBy(2));
     while (!view.regions().containsAll(regions) && !retries.isOver()) {
       retries.pause();
     }

@@ -1,6 +1,5 @@
 package io.sealift.disk.image;
 
-
 /** A disk image that {@link ImageInspector} accepted. {@link QemuImg} converts only these. */
 public final class InspectedImage {
   private final DiskSource source;
