@@ -40,7 +40,7 @@ public record ImageJson(
     Optional<String> architecture,
     Optional<String> platform,
     Optional<String> description,
-    Open<Status> status,
+    Open<ImageStatus> status,
     Optional<String> statusReason,
     Optional<Boolean> withdrawn,
     int progress,
@@ -59,24 +59,6 @@ public record ImageJson(
   /** Keeps the image from deletion, because the linked disk at this host and path reads it. */
   public record ImageHold(
       String holdId, String diskId, String host, String path, Instant createdAt) {}
-
-  /** Whether the image can be used. */
-  public enum Status {
-    WAITING,
-    CREATING,
-    AVAILABLE,
-    /** The region has no running agent, or its agents cannot find their store. */
-    UNREACHABLE,
-    /** The image's key is disabled or scheduled for deletion. */
-    KEY_DISABLED,
-    /** The region's key ring is missing, or lacks the image's key. */
-    KEY_MISSING,
-    CREATE_FAILED,
-    /** A file of the image is missing or was altered. */
-    DAMAGED,
-    /** The region's store does not have the image, or its key was given up. */
-    LOST;
-  }
 
   /** The source of the image's data. */
   public enum Origin {

@@ -56,5 +56,5 @@ public record RegionJson(
 
   /** A damaged or lost image. Its name ends with its version, as in {@code web:7}. */
   public record BrokenImage(
-      ImageId imageId, String name, AccountId owner, Open<ImageJson.Status> status) {}
+      ImageId imageId, String name, AccountId owner, Open<ImageStatus> status) {}
 }

@@ -51,23 +51,10 @@ public record VersionJson(
     WITHDRAWN
   }
 
-  /** The status of an image, or {@code MISSING} if the rule has not made it yet. */
-  public enum CopyState {
-    MISSING,
-    WAITING,
-    CREATING,
-    AVAILABLE,
-    UNREACHABLE,
-    KEY_DISABLED,
-    KEY_MISSING,
-    CREATE_FAILED,
-    DAMAGED,
-    LOST
-  }
-
   /**
    * A version in one region.
    *
+   * @param state the status of its image there
    * @param progress 0 to 100 percent
    * @param reason what it waits for, why it cannot be used, or why retention keeps it
    * @param paused true while its copy is paused, and otherwise absent
@@ -77,7 +64,7 @@ public record VersionJson(
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record VersionCopy(
       RegionId region,
-      Open<CopyState> state,
+      Open<ImageStatus> state,
       Optional<ImageId> imageId,
       Optional<CopyJobId> jobId,
       int progress,

@@ -2,6 +2,7 @@ package io.sealift.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobApi.PlannedTarget;
 import io.sealift.api.JobApi.TargetProblem;
 import io.sealift.api.JobKind;
@@ -221,7 +222,7 @@ class AdmissionDryRunTest {
             region,
             ALICE,
             new Image.Attributes(name, Optional.empty(), Optional.empty(), Map.of()),
-            Image.Status.AVAILABLE,
+            ImageStatus.AVAILABLE,
             KeyReference.DEFAULT,
             List.of(disks),
             new CopyJobId("j-1"),

@@ -1,7 +1,6 @@
 package io.sealift.coordinator.command;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import io.sealift.api.VersionApi.RuleTarget;
+import io.sealift.api.VersionApi.RuleChange;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,18 +11,7 @@ import java.util.Optional;
 public sealed interface FamilyCommand extends Command {
 
   /** Sets or changes the rule of a family. Absent fields keep their values. */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
-  record Replicate(
-      String name,
-      Optional<Boolean> allRegions,
-      Optional<List<RuleTarget>> targets,
-      Optional<List<String>> optional,
-      Optional<Integer> keep,
-      Optional<Boolean> keepAll,
-      Optional<Long> graceSeconds,
-      Optional<Boolean> manual,
-      Optional<String> transfer)
-      implements FamilyCommand {}
+  record Replicate(RuleChange change) implements FamilyCommand {}
 
   /** Removes the rule of a family, if it has one. Its images stay. */
   record StopReplication(String name) implements FamilyCommand {}

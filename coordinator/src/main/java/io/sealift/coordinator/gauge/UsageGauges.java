@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.sealift.api.AccountApi.StorageUsage;
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.ImageIndex;
@@ -54,7 +55,7 @@ final class UsageGauges {
                     account.accountId(),
                     region,
                     Set.of(ImageIndex.Relation.SHARED),
-                    EnumSet.allOf(ImageIndex.Stage.class))
+                    EnumSet.allOf(ImageStatus.class))
                 .size();
         if (count > 0) {
           rows.add(

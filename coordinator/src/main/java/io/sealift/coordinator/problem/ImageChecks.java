@@ -3,6 +3,8 @@ package io.sealift.coordinator.problem;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
+import io.sealift.api.ImageStatus;
+import io.sealift.api.RegionJson;
 import io.sealift.api.Remedy;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.CatalogPolicy;
@@ -13,12 +15,10 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.view.FamilyReader;
-import io.sealift.api.RegionJson;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.Counted;
 import io.sealift.copy.RegionId;
@@ -40,7 +40,7 @@ record ImageChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, 
         .flatMap(id -> state.snapshot(id).stream())
         .collect(groupingBy(Snapshot::account, TreeMap::new, toList()))
         .forEach((owner, disks) -> found.add(damaged(region, owner, disks)));
-    state.images().ownedBy(owner -> true, region, ImageIndex.Stage.LOST).stream()
+    state.images().ownedBy(owner -> true, region, ImageStatus.LOST).stream()
         .collect(groupingBy(Image::account, TreeMap::new, toList()))
         .forEach((owner, images) -> found.add(lost(region, owner, images)));
     if (shown.keyProtection().filter(keys -> keys.unprotectedSnapshots() > 0).isPresent()) {
@@ -51,7 +51,7 @@ record ImageChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, 
   }
 
   private Finding damaged(RegionId region, AccountId owner, List<Snapshot> disks) {
-    List<Image> images = state.images().ownedBy(owner::equals, region, ImageIndex.Stage.DAMAGED);
+    List<Image> images = state.images().ownedBy(owner::equals, region, ImageStatus.DAMAGED);
     String what = Counted.of(disks.size(), "damaged disk");
     Finding finding = owned(ProblemCode.DISKS_DAMAGED, region, owner, what, images);
     disks.forEach(disk -> disk.damage().ifPresent(damage -> finding.since(damage.since())));

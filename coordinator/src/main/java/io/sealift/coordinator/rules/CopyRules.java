@@ -229,7 +229,7 @@ public final class CopyRules {
     UsableImages.require(state, image);
     if (!source.isReady()) {
       throw new RefusedException(
-          Reason.IMAGE_NOT_AVAILABLE, "imageId", image.imageId(), source.stage());
+          Reason.IMAGE_NOT_AVAILABLE, "imageId", image.imageId(), source.status());
     }
   }
 

@@ -1,9 +1,10 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageIndex.Relation;
-import io.sealift.coordinator.state.ImageIndex.Stage;
+import io.sealift.coordinator.state.ImageStatuses;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
@@ -17,7 +18,7 @@ import java.util.Optional;
  *
  * @param relation why the account sees the image
  */
-public record CopySource(Image image, Relation relation, Stage stage) {
+public record CopySource(Image image, Relation relation, ImageStatus status) {
   /** Returns the image with this id in this region, if the account sees it. */
   public static Optional<CopySource> find(
       ClusterState state, AccountId account, RegionId region, String imageId) {
@@ -29,12 +30,14 @@ public record CopySource(Image image, Relation relation, Stage stage) {
                 state
                     .images()
                     .relation(account, image)
-                    .map(relation -> new CopySource(image, relation, Stage.of(state, image))));
+                    .map(
+                        relation ->
+                            new CopySource(image, relation, ImageStatuses.of(state, image))));
   }
 
   /** Whether the image is complete and its owner still recommends it. */
   public boolean isReady() {
-    return stage == Stage.AVAILABLE;
+    return status == ImageStatus.AVAILABLE;
   }
 
   /** Whether the image may be copied to the region. A shared image must stay in its region. */

@@ -2,6 +2,7 @@ package io.sealift.coordinator.rules;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
@@ -61,7 +62,7 @@ public final class CreateImageRules {
                 request.description(),
                 request.resourceGroup(),
                 request.tags()),
-            Image.Status.AVAILABLE,
+            ImageStatus.AVAILABLE,
             snapshots.get(0).keyReference(),
             ids,
             snapshots.get(0).jobId(),

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand;
@@ -30,11 +31,11 @@ public final class DeletionRules {
     if (image.source().isEmpty()) {
       throw new RefusedException(Reason.NOT_A_COPY, "imageId", image.imageId());
     }
-    return switch (image.status()) {
-      case WAITING, CREATING -> image;
-      case AVAILABLE, DAMAGED, LOST -> throw new RefusedException(Reason.COPY_COMPLETED, "imageId");
-      case CREATE_FAILED -> throw new RefusedException(Reason.COPY_FAILED, "imageId");
-    };
+    if (!image.isBeingMade()) {
+      throw new RefusedException(
+          image.isFinished() ? Reason.COPY_COMPLETED : Reason.COPY_FAILED, "imageId");
+    }
+    return image;
   }
 
   /** Returns the image to delete. */
@@ -82,7 +83,7 @@ public final class DeletionRules {
       return;
     }
     boolean wouldReturn =
-        image.status() == Image.Status.AVAILABLE
+        image.status() == ImageStatus.AVAILABLE
             && rule.get().covers(image.region())
             && family.in(image.version(), image.region()).equals(Optional.of(image))
             && KeptVersions.of(family, rule.get()).wanted().contains(image.version());
@@ -123,7 +124,7 @@ public final class DeletionRules {
 
     // A share of all versions keeps none of them. Otherwise it would switch retention off.
     boolean isVersionShared =
-        image.status() == Image.Status.AVAILABLE
+        image.status() == ImageStatus.AVAILABLE
             && state
                 .shares()
                 .covering(image.version())
@@ -142,7 +143,7 @@ public final class DeletionRules {
     image.snapshots().forEach(id -> own.requireNotCopied("imageId", id));
     return image
         .disks(state)
-        .filter(snapshot -> image.status() != Image.Status.LOST || snapshot.isLost())
+        .filter(snapshot -> image.status() != ImageStatus.LOST || snapshot.isLost())
         .map(Snapshot::snapshotId)
         .filter(id -> Set.of(image.imageId()).containsAll(state.images().madeOf(id)))
         .toList();

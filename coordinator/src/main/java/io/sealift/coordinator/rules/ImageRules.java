@@ -1,5 +1,6 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand.ImageChange;
@@ -133,7 +134,7 @@ public final class ImageRules {
   }
 
   private static void requireCurrent(Image image, ImageProfile profile) {
-    if (image.status() != Image.Status.AVAILABLE || profile.status() == Status.DEPRECATED) {
+    if (image.status() != ImageStatus.AVAILABLE || profile.status() == Status.DEPRECATED) {
       throw new RefusedException(
           Reason.IMAGE_NOT_AVAILABLE,
           "imageId",

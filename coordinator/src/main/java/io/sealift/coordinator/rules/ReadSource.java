@@ -1,5 +1,6 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Hold;
@@ -46,7 +47,7 @@ public final class ReadSource {
     if (outage.isPresent()) {
       throw RefusedException.unavailable(FIELD, outage.get().reason());
     }
-    if (source.status() == Image.Status.LOST && !Hold.on(state, image.imageId()).isEmpty()) {
+    if (source.status() == ImageStatus.LOST && !Hold.on(state, image.imageId()).isEmpty()) {
       throw RefusedException.unavailable(
           FIELD, "the region has lost the image; repair it, or copy it again");
     }

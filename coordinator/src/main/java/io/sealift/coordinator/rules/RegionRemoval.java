@@ -1,5 +1,6 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.RefusedException;
 import io.sealift.api.RegionApi.RegionRemovalJson;
 import io.sealift.coordinator.state.ClusterState;
@@ -27,7 +28,7 @@ public final class RegionRemoval {
   public static RegionRemovalJson of(ClusterState state, RegionId region) {
     List<Image> images =
         state.images().in(region).stream()
-            .filter(image -> image.isFinished() && image.status() != Image.Status.LOST)
+            .filter(image -> image.isFinished() && image.status() != ImageStatus.LOST)
             .toList();
     Stream<String> onlyImages =
         images.stream()
@@ -102,7 +103,7 @@ public final class RegionRemoval {
           .remedy(
               "first run",
               "region set",
-               cost.hubOf().stream().map(RegionId::value).collect(Collectors.joining(",")),
+              cost.hubOf().stream().map(RegionId::value).collect(Collectors.joining(",")),
               "--via",
               "none");
     }

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.api.RefusedException;
+import io.sealift.api.VersionApi.RuleChange;
 import io.sealift.api.VersionApi.RuleTarget;
-import io.sealift.coordinator.command.FamilyCommand.Replicate;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyVersions;
@@ -31,7 +31,7 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
   private static final Duration MAX_GRACE = Duration.ofDays(366);
 
   /** Returns the family with its new rule. Fields that the request leaves out keep their values. */
-  public Family check(Replicate request) {
+  public Family check(RuleChange request) {
     ImageReference reference = ImageReference.requireOwn(state, account, request.name());
     if (reference.number().isPresent() && reference.image().isEmpty()) {
       throw RefusedException.invalid(
@@ -162,7 +162,7 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
     return List.copyOf(targets.values());
   }
 
-  private static Optional<Integer> keep(Replicate request, ReplicationRule old) {
+  private static Optional<Integer> keep(RuleChange request, ReplicationRule old) {
     if (request.keep().filter(keep -> keep < 1 || keep > MAX_KEEP).isPresent()) {
       throw RefusedException.invalid(
           "keep", "must be 1 to %d, not %d".formatted(MAX_KEEP, request.keep().get()));
@@ -174,7 +174,7 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
     return keepsAll ? Optional.empty() : request.keep().or(old::keep);
   }
 
-  private static long grace(Replicate request, ReplicationRule old) {
+  private static long grace(RuleChange request, ReplicationRule old) {
     long seconds = request.graceSeconds().orElse(old.graceSeconds());
     if (seconds < 0 || seconds > MAX_GRACE.toSeconds()) {
       throw RefusedException.invalid(

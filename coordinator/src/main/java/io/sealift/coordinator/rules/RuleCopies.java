@@ -1,5 +1,6 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.api.Remedy;
@@ -7,7 +8,7 @@ import io.sealift.coordinator.command.CopyOption;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageIndex.Stage;
+import io.sealift.coordinator.state.ImageStatuses;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
@@ -116,9 +117,10 @@ public record RuleCopies(
             .or(() -> Unusable.ofRegion(state(), region));
     if (unusable.isPresent()) {
       // Damage is repaired, and a store comes back with its agent.
-      Stage stage = unusable.get().stage();
+      ImageStatus status = unusable.get().status();
       return new Blocked(
-          unusable.get().reason(), stage != Stage.DAMAGED && stage != Stage.UNREACHABLE);
+          unusable.get().reason(),
+          status != ImageStatus.DAMAGED && status != ImageStatus.UNREACHABLE);
     }
     if (there.isPresent()) {
       return new Present();
@@ -193,7 +195,10 @@ public record RuleCopies(
   private Stream<Image> usable(VersionId version) {
     return family
         .images(version)
-        .filter(image -> family.isUsable(image) && Stage.of(state(), image) == Stage.AVAILABLE);
+        .filter(
+            image ->
+                family.isUsable(image)
+                    && ImageStatuses.of(state(), image) == ImageStatus.AVAILABLE);
   }
 
   /** Each try takes another source. */
@@ -211,7 +216,7 @@ public record RuleCopies(
                   .anyMatch(
                       image ->
                           Restore.holds(state(), image.region())
-                              || Stage.of(state(), image) == Stage.UNREACHABLE);
+                              || ImageStatuses.of(state(), image) == ImageStatus.UNREACHABLE);
       return new Blocked(
           mayReturn ? "no region that has it can be reached" : "no region has a usable copy of it",
           !mayReturn);

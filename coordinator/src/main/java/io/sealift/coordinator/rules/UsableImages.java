@@ -1,10 +1,10 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageIndex.Stage;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Unusable;
 import java.util.Optional;
@@ -16,7 +16,7 @@ public final class UsableImages {
   /** Refuses an image that is unfinished or {@link Unusable}. A deprecated image can be used. */
   public static void require(ClusterState state, Image image) {
     Unusable.of(state, image).ifPresent(cause -> refuse(image, cause));
-    if (image.status() != Image.Status.AVAILABLE) {
+    if (image.status() != ImageStatus.AVAILABLE) {
       RefusedException refusal =
           new RefusedException(
               Reason.IMAGE_NOT_AVAILABLE, "imageId", image.imageId(), image.status());
@@ -30,7 +30,7 @@ public final class UsableImages {
    * Like {@link #require(ClusterState, Image)}, but accepts a damaged image that agents can open.
    */
   public static void requireReadable(ClusterState state, Image image) {
-    if (image.status() != Image.Status.DAMAGED) {
+    if (image.status() != ImageStatus.DAMAGED) {
       require(state, image);
       return;
     }
@@ -62,12 +62,12 @@ public final class UsableImages {
 
   // A disabled key has a separate documented error.
   private static void requireEnabledKey(String field, String subject, Unusable cause) {
-    if (cause.stage() == Stage.KEY_DISABLED) {
+    if (cause.status() == ImageStatus.KEY_DISABLED) {
       throw new RefusedException(Reason.SOURCE_KEY_NOT_ENABLED, field, subject, words(cause));
     }
   }
 
   private static String words(Unusable cause) {
-    return cause.stage() + ": " + cause.reason();
+    return cause.status() + ": " + cause.reason();
   }
 }

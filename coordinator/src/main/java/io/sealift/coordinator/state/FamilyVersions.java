@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
@@ -19,7 +20,7 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
 
   /** After a restore, a region can have two images of a version. */
   private static final Comparator<Image> MOST_USEFUL =
-      Comparator.<Image, Boolean>comparing(image -> image.status() == Image.Status.AVAILABLE)
+      Comparator.<Image, Boolean>comparing(image -> image.status() == ImageStatus.AVAILABLE)
           .thenComparing(image -> !isVacant(image))
           .thenComparing(Image::createdAt)
           .thenComparing(Image::imageId);
@@ -61,7 +62,7 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
 
   /** Whether the image has failed or is lost, so that a new copy takes its place. */
   public static boolean isVacant(Image image) {
-    return image.status() == Image.Status.CREATE_FAILED || image.status() == Image.Status.LOST;
+    return image.status() == ImageStatus.CREATE_FAILED || image.status() == ImageStatus.LOST;
   }
 
   /** Returns the copy that took the place of a vacant image. A {@link Hold} keeps both. */
@@ -123,13 +124,13 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
             region ->
                 !RegionStore.isMissing(state, region)
                     || in(version, region)
-                        .filter(image -> image.status() == Image.Status.AVAILABLE)
+                        .filter(image -> image.status() == ImageStatus.AVAILABLE)
                         .isEmpty())
         .toList();
   }
 
   public boolean isUsable(Image image) {
-    return image.status() == Image.Status.AVAILABLE
+    return image.status() == ImageStatus.AVAILABLE
         && Unusable.of(state, image).isEmpty()
         && !Restore.holds(state, image.region());
   }

@@ -2,6 +2,7 @@ package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.sealift.api.ImageStatus;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
 /**
  * An image in one region: one snapshot for each disk, the system disk first.
  *
+ * @param status of its own data; {@link ImageStatuses} adds the effects of its region and key
  * @param jobId the job that created the image
  */
 @RecordBuilder
@@ -28,7 +30,7 @@ public record Image(
     RegionId region,
     AccountId account,
     Attributes attributes,
-    Status status,
+    ImageStatus status,
     KeyReference keyReference,
     List<SnapshotId> snapshots,
     CopyJobId jobId,
@@ -40,6 +42,9 @@ public record Image(
   public static final String KIND = "image/";
 
   public Image {
+    if (!ImageStatuses.RECORDED.contains(status)) {
+      throw new IllegalArgumentException("the journal does not record the status " + status);
+    }
     snapshots = List.copyOf(snapshots);
   }
 
@@ -65,7 +70,9 @@ public record Image(
   /** Whether the image was complete once. It may be damaged or lost now. */
   @JsonIgnore
   public boolean isFinished() {
-    return status == Status.AVAILABLE || status == Status.DAMAGED || status == Status.LOST;
+    return status == ImageStatus.AVAILABLE
+        || status == ImageStatus.DAMAGED
+        || status == ImageStatus.LOST;
   }
 
   /** Names the image in a report for administrators. */
@@ -88,19 +95,7 @@ public record Image(
   /** Whether the image's job has not ended. */
   @JsonIgnore
   public boolean isBeingMade() {
-    return status == Status.WAITING || status == Status.CREATING;
-  }
-
-  /** Progress of the image; only an available image can be used. */
-  public enum Status {
-    WAITING,
-    CREATING,
-    AVAILABLE,
-    CREATE_FAILED,
-    /** A disk is damaged, and none is lost. */
-    DAMAGED,
-    /** The region's store does not have one of the disks. */
-    LOST
+    return status == ImageStatus.WAITING || status == ImageStatus.CREATING;
   }
 
   /** Attributes that users choose. */

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.sealift.api.ImageStatus;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
@@ -42,46 +43,16 @@ public final class ImageIndex {
     SHARED
   }
 
-  /**
-   * Status of an image as lists show it: its own status combined with deprecation and {@link
-   * Unusable}.
-   */
-  public enum Stage {
-    WAITING,
-    CREATING,
-    AVAILABLE,
-    DEPRECATED,
-    /** Complete, but the region's agents cannot find their store. */
-    UNREACHABLE,
-    /** Complete, but its key is disabled or scheduled for deletion. */
-    KEY_DISABLED,
-    /** Complete, but the region lacks its key. */
-    KEY_MISSING,
-    CREATE_FAILED,
-    DAMAGED,
-    LOST;
-
-    public static Stage of(ClusterState state, Image image) {
-      return Unusable.of(state, image)
-          .map(Unusable::stage)
-          .orElseGet(() -> ownStage(image, ImageProfile.of(state, image.imageId())));
-    }
-
-    /** Returns the stage for lists. They show all images of a withdrawn version as deprecated. */
-    public static Stage listed(ClusterState state, Image image) {
-      Stage stage = of(state, image);
-      return stage == AVAILABLE && isWithdrawn(Version.of(state, image.version()))
-          ? DEPRECATED
-          : stage;
-    }
-  }
-
   // Does not depend on the region's store or key ring, so that their loss does not move all images.
-  private record Shelf(AccountId viewer, Relation relation, Stage stage) {}
+  private record Shelf(AccountId viewer, Relation relation, ImageStatus status) {}
 
-  /** The stages of the images that need the region's store and key ring. */
-  private static final Set<Stage> INTACT =
-      EnumSet.of(Stage.AVAILABLE, Stage.DEPRECATED, Stage.KEY_DISABLED, Stage.KEY_MISSING);
+  /** The statuses of the images that need the region's store and key ring. */
+  private static final Set<ImageStatus> INTACT =
+      EnumSet.of(
+          ImageStatus.AVAILABLE,
+          ImageStatus.DEPRECATED,
+          ImageStatus.KEY_DISABLED,
+          ImageStatus.KEY_MISSING);
 
   private record Named(AccountId account, RegionId region, String name)
       implements Comparable<Named> {
@@ -107,23 +78,10 @@ public final class ImageIndex {
   private final Map<KeyReference, Set<ImageId>> underKey = new HashMap<>();
 
   /** The shelves of the images with an unusable key or a withdrawn version. */
-  private final Map<ImageId, Stage> otherStages = new HashMap<>();
+  private final Map<ImageId, ImageStatus> otherStatuses = new HashMap<>();
 
   ImageIndex(ClusterState state) {
     this.state = state;
-  }
-
-  /** Returns the stage without regard to the region and the key. */
-  private static Stage ownStage(Image image, ImageProfile profile) {
-    return switch (image.status()) {
-      case WAITING -> Stage.WAITING;
-      case CREATING -> Stage.CREATING;
-      case AVAILABLE ->
-          profile.status() == ImageProfile.Status.DEPRECATED ? Stage.DEPRECATED : Stage.AVAILABLE;
-      case CREATE_FAILED -> Stage.CREATE_FAILED;
-      case DAMAGED -> Stage.DAMAGED;
-      case LOST -> Stage.LOST;
-    };
   }
 
   void changed(@Nullable Entity before, @Nullable Entity after) {
@@ -202,14 +160,14 @@ public final class ImageIndex {
   }
 
   private void add(Image image, ImageProfile profile) {
-    if (image.status() == Image.Status.AVAILABLE
+    if (image.status() == ImageStatus.AVAILABLE
         && isWithdrawn(Version.of(state, image.version()))) {
-      otherStages.put(image.imageId(), Stage.DEPRECATED);
+      otherStatuses.put(image.imageId(), ImageStatus.DEPRECATED);
     }
-    if (image.status() == Image.Status.AVAILABLE && image.keyReference().isCustomerKey()) {
+    if (image.status() == ImageStatus.AVAILABLE && image.keyReference().isCustomerKey()) {
       underKey.computeIfAbsent(image.keyReference(), key -> new HashSet<>()).add(image.imageId());
       Unusable.ofKey(state, image)
-          .ifPresent(cause -> otherStages.put(image.imageId(), cause.stage()));
+          .ifPresent(cause -> otherStatuses.put(image.imageId(), cause.status()));
     }
     Map<Shelf, SortedChunks<Image>> shelves =
         regions.computeIfAbsent(image.region(), region -> new HashMap<>());
@@ -224,35 +182,39 @@ public final class ImageIndex {
     shelves(image, profile)
         .forEach(shelf -> Groups.remove(shelvesIn(image.region()), shelf, image));
     Groups.remove(underKey, image.keyReference(), image.imageId());
-    otherStages.remove(image.imageId());
+    otherStatuses.remove(image.imageId());
     Groups.removeAdded(named, Named.of(image), image.imageId());
     image.snapshots().forEach(snapshot -> Groups.removeAdded(users, snapshot, image.imageId()));
   }
 
   /** A shelf may appear twice. That does no harm, because shelves are sets. */
   private List<Shelf> shelves(Image image, ImageProfile profile) {
-    Stage stage = otherStages.getOrDefault(image.imageId(), ownStage(image, profile));
+    ImageStatus status =
+        otherStatuses.getOrDefault(image.imageId(), ImageStatuses.own(image, profile));
     List<Shelf> all = new ArrayList<>();
-    all.add(new Shelf(image.account(), Relation.OWN, stage));
+    all.add(new Shelf(image.account(), Relation.OWN, status));
     for (ImageProfile.Share share : sharesInEffect(image, profile)) {
       if (!share.account().equals(image.account())) {
-        all.add(new Shelf(share.account(), Relation.SHARED, stage));
+        all.add(new Shelf(share.account(), Relation.SHARED, status));
       }
     }
     return all;
   }
 
   /**
-   * Returns the images of a region that the account sees, filtered by relation and stage, newest
+   * Returns the images of a region that the account sees, filtered by relation and status, newest
    * first. The result is a live view of this index: do not keep it after the read.
    */
   public List<Image> seenBy(
-      AccountId viewer, RegionId region, Collection<Relation> relations, Collection<Stage> stages) {
+      AccountId viewer,
+      RegionId region,
+      Collection<Relation> relations,
+      Collection<ImageStatus> statuses) {
     List<List<Image>> found = new ArrayList<>();
     for (Relation relation : relations) {
-      for (Stage stage : stored(region, stages)) {
+      for (ImageStatus status : stored(region, statuses)) {
         @Nullable SortedChunks<Image> images =
-            shelvesIn(region).get(new Shelf(viewer, relation, stage));
+            shelvesIn(region).get(new Shelf(viewer, relation, status));
         if (images != null) {
           found.add(images.reversed(image -> image.seenBy(viewer)));
         }
@@ -279,15 +241,15 @@ public final class ImageIndex {
     return regions.getOrDefault(region, Map.of());
   }
 
-  /** Returns the stages of the shelves that hold the images of these stages. */
-  private Collection<Stage> stored(RegionId region, Collection<Stage> stages) {
-    EnumSet<Stage> stored = EnumSet.noneOf(Stage.class);
-    stored.addAll(stages);
+  /** Returns the statuses of the shelves that hold the images of these statuses. */
+  private Collection<ImageStatus> stored(RegionId region, Collection<ImageStatus> statuses) {
+    EnumSet<ImageStatus> stored = EnumSet.noneOf(ImageStatus.class);
+    stored.addAll(statuses);
     Unusable.ofRegion(state, region)
         .ifPresent(
             cause -> {
               stored.removeAll(INTACT);
-              stored.addAll(stages.contains(cause.stage()) ? INTACT : Set.of());
+              stored.addAll(statuses.contains(cause.status()) ? INTACT : Set.of());
             });
     return stored;
   }
@@ -305,24 +267,24 @@ public final class ImageIndex {
 
   public int count(AccountId account, RegionId region) {
     int count = 0;
-    for (Stage stage : Stage.values()) {
+    for (ImageStatus status : ImageStatus.values()) {
       @Nullable SortedChunks<Image> images =
-          shelvesIn(region).get(new Shelf(account, Relation.OWN, stage));
+          shelvesIn(region).get(new Shelf(account, Relation.OWN, status));
       count += images == null ? 0 : images.size();
     }
     return count;
   }
 
   /**
-   * Returns the images in a region that these accounts own, of one stage, oldest first. Do not keep
-   * the list after the read.
+   * Returns the images in a region that these accounts own, of one status, oldest first. Do not
+   * keep the list after the read.
    */
-  public List<Image> ownedBy(Predicate<AccountId> owners, RegionId region, Stage stage) {
+  public List<Image> ownedBy(Predicate<AccountId> owners, RegionId region, ImageStatus status) {
     return new MergedList<>(
         shelvesIn(region).entrySet().stream()
             .filter(
                 shelf ->
-                    shelf.getKey().stage() == stage
+                    shelf.getKey().status() == status
                         && shelf.getKey().relation() == Relation.OWN
                         && owners.test(shelf.getKey().viewer()))
             .map(Map.Entry::getValue)

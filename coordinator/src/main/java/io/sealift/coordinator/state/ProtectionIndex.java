@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
@@ -74,7 +75,7 @@ public final class ProtectionIndex {
   }
 
   private static boolean isStored(Image image) {
-    return image.isFinished() && image.status() != Image.Status.LOST;
+    return image.isFinished() && image.status() != ImageStatus.LOST;
   }
 
   /** Whether only Vault opens this disk. */
@@ -105,8 +106,8 @@ public final class ProtectionIndex {
   /** Returns some of the unprotected images. They are the oldest, so the search ends soon. */
   public List<Image> someUnprotected(RegionId region, Predicate<AccountId> owners, int most) {
     long wanted = Math.min(most, unprotectedImages(region, owners));
-    return Stream.of(ImageIndex.Stage.values())
-        .flatMap(stage -> state.images().ownedBy(owners, region, stage).stream())
+    return Stream.of(ImageStatus.values())
+        .flatMap(status -> state.images().ownedBy(owners, region, status).stream())
         .filter(image -> isStored(image) && !underVault.contains(image.imageId()))
         .limit(wanted)
         .toList();

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.KeyRingCondition;
-import io.sealift.coordinator.state.ImageIndex.Stage;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.PreparedSnapshot;
@@ -14,16 +14,16 @@ import java.util.stream.Stream;
  *
  * @param reason one line for users. It names no key, because other accounts may see the image
  */
-public record Unusable(Stage stage, String reason) {
+public record Unusable(ImageStatus status, String reason) {
   /** Returns empty for an image that can be used, or is not finished. */
   public static Optional<Unusable> of(ClusterState state, Image image) {
     return switch (image.status()) {
-      case WAITING, CREATING, CREATE_FAILED -> Optional.empty();
       case AVAILABLE -> ofRegion(state, image.region()).or(() -> ofKey(state, image));
       case DAMAGED ->
           Optional.of(
               damaged(image.disks(state).flatMap(disk -> disk.damage().stream()).findFirst()));
       case LOST -> Optional.of(lost(state, image.region(), image.keyReference()));
+      default -> Optional.empty();
     };
   }
 
@@ -46,7 +46,7 @@ public record Unusable(Stage stage, String reason) {
   /** A repair after a restored backup leaves a manifest that only the usable key can assign. */
   private static Unusable lost(ClusterState state, RegionId region, KeyReference key) {
     return new Unusable(
-        Stage.LOST,
+        ImageStatus.LOST,
         UnreadSnapshots.of(state, region).need(key)
             ? "it may be among the snapshots that the region cannot read until its key is usable"
                 + " again"
@@ -55,19 +55,20 @@ public record Unusable(Stage stage, String reason) {
 
   private static Unusable damaged(Optional<Snapshot.Damage> damage) {
     return new Unusable(
-        Stage.DAMAGED, damage.map(Snapshot.Damage::reason).orElse("a disk is damaged"));
+        ImageStatus.DAMAGED, damage.map(Snapshot.Damage::reason).orElse("a disk is damaged"));
   }
 
   /** Returns the cause that affects all images of a region. */
   public static Optional<Unusable> ofRegion(ClusterState state, RegionId region) {
     if (RegionStore.isMissing(state, region)) {
       return Optional.of(
-          new Unusable(Stage.UNREACHABLE, "the storage of region %s is missing".formatted(region)));
+          new Unusable(
+              ImageStatus.UNREACHABLE, "the storage of region %s is missing".formatted(region)));
     }
     return KeyRingRecord.of(state, region).condition() == KeyRingCondition.MISSING
         ? Optional.of(
             new Unusable(
-                Stage.KEY_MISSING, "the key ring of region %s is missing".formatted(region)))
+                ImageStatus.KEY_MISSING, "the key ring of region %s is missing".formatted(region)))
         : Optional.empty();
   }
 
@@ -84,18 +85,18 @@ public record Unusable(Stage stage, String reason) {
     }
     RegionKey key = known.get();
     if (key.isDestroyed()) {
-      return Optional.of(new Unusable(Stage.KEY_MISSING, "its key was deleted"));
+      return Optional.of(new Unusable(ImageStatus.KEY_MISSING, "its key was deleted"));
     }
     if (!key.missingVersions().isEmpty() && disks.anyMatch(disk -> lacksKey(state, disk))) {
       return Optional.of(
           new Unusable(
-              Stage.KEY_MISSING,
+              ImageStatus.KEY_MISSING,
               "the key ring of region %s is outdated and lacks its key"
                   .formatted(key.description().region())));
     }
     return state
         .unusable(reference)
-        .map(found -> new Unusable(Stage.KEY_DISABLED, "its key is " + found.words()));
+        .map(found -> new Unusable(ImageStatus.KEY_DISABLED, "its key is " + found.words()));
   }
 
   /** Whether the region's key ring lacks the version that wraps the snapshot's data key. */

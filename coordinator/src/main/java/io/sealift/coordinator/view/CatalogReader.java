@@ -1,6 +1,7 @@
 package io.sealift.coordinator.view;
 
 import io.sealift.api.ImageJson;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.KeyJson;
 import io.sealift.api.Open;
 import io.sealift.api.OperationJson;
@@ -14,7 +15,6 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.Operation;
@@ -166,9 +166,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         traits.architecture(),
         traits.platform(),
         attributes.description(),
-        Open.of(
-            CatalogViews.status(
-                unusable.map(Unusable::stage).orElseGet(() -> ImageIndex.Stage.of(state, image)))),
+        Open.of(unusable.map(Unusable::status).orElse(image.status())),
         unusable.map(cause -> cause.reason() + (isOwn ? repairFailure(state, image) : "")),
         Optional.of(version.has(Version.Status.WITHDRAWN)).filter(withdrawn -> withdrawn),
         percent(state, image, now),
@@ -189,9 +187,8 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
 
   /** The journal does not know this. So work with such an image is accepted, and waits. */
   private Optional<Unusable> withoutAgent(Image image, Instant now) {
-    return image.status() == Image.Status.AVAILABLE && agents.isAway(image.region(), now)
-        ? Optional.of(
-            new Unusable(ImageIndex.Stage.UNREACHABLE, WaitingReasons.noAgent(image.region())))
+    return image.status() == ImageStatus.AVAILABLE && agents.isAway(image.region(), now)
+        ? Optional.of(new Unusable(ImageStatus.UNREACHABLE, WaitingReasons.noAgent(image.region())))
         : Optional.empty();
   }
 
@@ -229,7 +226,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   }
 
   private int percent(ClusterState state, Image image, Instant now) {
-    if (image.status() == Image.Status.AVAILABLE || Unusable.of(state, image).isPresent()) {
+    if (image.status() == ImageStatus.AVAILABLE || Unusable.of(state, image).isPresent()) {
       return 100;
     }
     return target(state, image)

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.view;
 
-import io.sealift.api.ImageJson;
 import io.sealift.api.ImageJson.ImageHold;
 import io.sealift.api.KeyJson;
 import io.sealift.api.Open;
@@ -14,7 +13,6 @@ import io.sealift.coordinator.state.FamilyShare;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.Operation;
@@ -88,14 +86,8 @@ public final class CatalogViews {
   private static SnapshotJson.Status status(ClusterState state, Snapshot snapshot) {
     return SnapshotJson.Status.valueOf(
         Unusable.of(state, snapshot)
-            .map(cause -> cause.stage().name())
+            .map(cause -> cause.status().name())
             .orElse(snapshot.status().name()));
-  }
-
-  static ImageJson.Status status(ImageIndex.Stage stage) {
-    return stage == ImageIndex.Stage.DEPRECATED
-        ? ImageJson.Status.AVAILABLE
-        : ImageJson.Status.valueOf(stage.name());
   }
 
   static ImageHold hold(Hold hold) {
@@ -111,7 +103,7 @@ public final class CatalogViews {
     if (operation.kind() instanceof Operation.KeyChange change) {
       kind = OperationJson.Kind.valueOf("KEY_" + change.action());
       keyId = Optional.of(change.keyId());
-    
+
     } else if (operation.kind() instanceof Operation.Rebuild rebuild) {
       kind =
           rebuild.effect() == Operation.Effect.ADD

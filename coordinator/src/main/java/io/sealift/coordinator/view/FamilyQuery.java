@@ -1,10 +1,10 @@
 package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
-import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.state.ImageIndex.Relation;
 import io.sealift.copy.AccountId;
 import java.util.Comparator;
@@ -59,10 +59,7 @@ public record FamilyQuery(
                 state
                     .images()
                     .seenBy(
-                        account,
-                        region,
-                        Set.of(Relation.SHARED),
-                        EnumSet.allOf(ImageIndex.Stage.class))
+                        account, region, Set.of(Relation.SHARED), EnumSet.allOf(ImageStatus.class))
                     .stream())
         .map(image -> image.version().family())
         .distinct()

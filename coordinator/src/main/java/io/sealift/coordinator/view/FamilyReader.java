@@ -1,13 +1,13 @@
 package io.sealift.coordinator.view;
 
-import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.api.FamilyJson;
 import io.sealift.api.ImageJson;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.Open;
 import io.sealift.api.VersionJson;
-import io.sealift.api.VersionJson.CopyState;
 import io.sealift.api.VersionJson.VersionCopy;
 import io.sealift.api.VersionJson.VersionState;
+import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.rules.RuleCopies;
@@ -206,7 +206,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
                   () ->
                       new VersionCopy(
                           region,
-                          Open.of(CopyState.MISSING),
+                          Open.of(ImageStatus.MISSING),
                           Optional.empty(),
                           version.copyTo(region).map(Version.Copy::jobId),
                           0,
@@ -282,7 +282,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
     ClusterState state = family.state();
     ImageJson shown = catalog.image(state, family.viewer(), image.imageId(), now).orElseThrow();
     Optional<String> reason =
-        (image.status() == Image.Status.AVAILABLE
+        (image.status() == ImageStatus.AVAILABLE
                 ? shown.statusReason().or(() -> ofRule)
                 : ofRule.or(shown::statusReason))
             .or(
@@ -308,7 +308,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
             || state.job(image.jobId()).isPresent();
     return new VersionCopy(
         image.region(),
-        Open.of(CopyState.valueOf(shown.status().text())),
+        shown.status(),
         Optional.of(image.imageId()),
         shown.jobId(),
         shown.progress(),

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.state.ImageIndex.Relation;
@@ -40,7 +41,7 @@ public record ImageQuery(
     Set<Relation> relation = Set.of(owner.orElse(Relation.OWN));
     List<List<Image>> regions =
         region.map(Set::of).orElse(index.regions()).stream()
-            .map(id -> index.seenBy(account, id, relation, EnumSet.allOf(ImageIndex.Stage.class)))
+            .map(id -> index.seenBy(account, id, relation, EnumSet.allOf(ImageStatus.class)))
             .toList();
     ImageOrder wanted = order.orElse(ImageOrder.NEWEST);
     boolean wantsAll =

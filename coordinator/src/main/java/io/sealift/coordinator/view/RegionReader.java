@@ -1,13 +1,13 @@
 package io.sealift.coordinator.view;
 
 import io.sealift.api.AgentJson;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.KeyRingCondition;
 import io.sealift.api.Open;
 import io.sealift.api.RegionJson;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionSettings;
@@ -87,7 +87,7 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
             .map(Snapshot::account)
             .filter(counted)
             .count(),
-        state.images().ownedBy(counted, region, ImageIndex.Stage.LOST).size(),
+        state.images().ownedBy(counted, region, ImageStatus.LOST).size(),
         broken(state, region, counted),
         RegionViews.scrub(state, region),
         settings.via(),
@@ -97,10 +97,10 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
 
   private static List<RegionJson.BrokenImage> broken(
       ClusterState state, RegionId region, Predicate<AccountId> counted) {
-    return Stream.of(ImageIndex.Stage.DAMAGED, ImageIndex.Stage.LOST)
+    return Stream.of(ImageStatus.DAMAGED, ImageStatus.LOST)
         .flatMap(
-            stage ->
-                state.images().ownedBy(counted, region, stage).stream()
+            status ->
+                state.images().ownedBy(counted, region, status).stream()
                     .limit(MAX_BROKEN)
                     .map(
                         image ->
@@ -108,7 +108,7 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
                                 image.imageId(),
                                 image.version().toString(),
                                 image.account(),
-                                Open.of(CatalogViews.status(stage)))))
+                                Open.of(status))))
         .limit(MAX_BROKEN)
         .toList();
   }

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.AccountRole;
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.account.AccessKeyMint;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
-import io.sealift.coordinator.state.Image;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RandomIdSource;
@@ -337,7 +337,7 @@ final class BadSignatureTest {
     Map<String, String> headers = headers();
     headers.put("x-tenant", "bob");
     headers.put("x-acs-account-id", "bob");
-    api.cluster.image("bobs", TestCluster.BOB, Image.Status.AVAILABLE, KeyReference.DEFAULT);
+    api.cluster.image("bobs", TestCluster.BOB, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
     Map<String, String> look = rpc.headers(KEY, "DescribeImages", "2014-05-26", "RegionId=east");
     look.put("x-tenant", "bob");
     Reply reply = api.sendRaw("POST", "/?RegionId=east", NO_BODY, look);

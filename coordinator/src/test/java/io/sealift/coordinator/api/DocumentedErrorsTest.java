@@ -4,6 +4,7 @@ import static io.sealift.coordinator.api.TestCluster.ALICE;
 import static io.sealift.coordinator.api.TestCluster.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec;
@@ -79,15 +80,15 @@ final class DocumentedErrorsTest {
   }
 
   private static void seed(TestCluster cluster) {
-    cluster.image("sealed", ALICE, Image.Status.AVAILABLE, KeyReference.SERVICE, "sealed");
-    Image old = cluster.image("old", ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT, "old");
+    cluster.image("sealed", ALICE, ImageStatus.AVAILABLE, KeyReference.SERVICE, "sealed");
+    Image old = cluster.image("old", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT, "old");
     cluster.put(
         old.withAttributes(
             new Image.Attributes("old", Optional.empty(), Optional.of("rg-1"), Map.of())));
     cluster.put(new ImageProfile(old.imageId(), Status.DEPRECATED, WITH_NEW_METADATA, List.of()));
-    cluster.image("shared", ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT, "shared");
+    cluster.image("shared", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT, "shared");
     cluster.put(ImageProfile.of(new ImageId("m-shared")).withShares(shares()));
-    Image held = cluster.image("held", ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT, "held");
+    Image held = cluster.image("held", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT, "held");
     cluster.put(
         new Hold(
             "h-1",
@@ -98,7 +99,7 @@ final class DocumentedErrorsTest {
             "pve1",
             "/vm1",
             held.createdAt()));
-    Image many = cluster.image("many", ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT, "many");
+    Image many = cluster.image("many", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT, "many");
     cluster.put(withDisks(many, 6));
     cluster.put(new RegionKey(key("key-3", KeyState.DISABLED, 1)));
     cluster.put(new RegionKey(key("key-4", KeyState.ENABLED, KeyRotation.MAX_VERSIONS)));

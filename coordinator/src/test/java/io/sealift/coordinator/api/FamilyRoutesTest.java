@@ -7,6 +7,7 @@ import static io.sealift.coordinator.api.TestCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.Image;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Families, versions and names over REST and ECS; decided by the real rules. */
 final class FamilyRoutesTest extends WithApi {
+  private static final Map<String, String> TAGS = Map.of("note", "initech");
   private DecidingEngine engine;
 
   /** The east has web:1 to web:3, and the west has web:1 and web:2. */
@@ -53,9 +55,8 @@ final class FamilyRoutesTest extends WithApi {
             new ImageId("m-" + id),
             region,
             owner,
-            new Image.Attributes(
-                name, Optional.empty(), Optional.empty(), Map.of("note", "initech")),
-            Image.Status.AVAILABLE,
+            new Image.Attributes(name, Optional.empty(), Optional.empty(), TAGS),
+            ImageStatus.AVAILABLE,
             KeyReference.DEFAULT,
             List.of(new SnapshotId("s-" + id)),
             new CopyJobId("j-" + id),
@@ -64,9 +65,8 @@ final class FamilyRoutesTest extends WithApi {
             new FamilyId(owner, name).version(number)));
   }
 
-  /** The body has single quotes. */
-  private Reply post(String path, String body) throws Exception {
-    return api.post("/v1/" + path, body.replace('\'', '"'));
+  private Reply post(String path, String singleQuoted) throws Exception {
+    return api.post("/v1/" + path, singleQuoted.replace('\'', '"'));
   }
 
   private static JsonNode ok(Reply reply) {

@@ -3,6 +3,7 @@ package io.sealift.coordinator.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.copy.KeyReference;
@@ -26,7 +27,7 @@ final class FollowedListTest {
     api = new ApiFixture(directory);
     rpc = new RpcClient(api);
     for (int i = 1; i <= 5; i++) {
-      api.cluster.image("" + i, TestCluster.ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT);
+      api.cluster.image("" + i, TestCluster.ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
     }
   }
 

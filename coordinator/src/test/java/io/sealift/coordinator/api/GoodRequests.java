@@ -6,6 +6,7 @@ import static io.sealift.coordinator.api.TestCluster.NOW;
 import static io.sealift.coordinator.api.TestCluster.WEST;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
 import io.sealift.coordinator.alibaba.ecs.EcsServices;
@@ -86,15 +87,15 @@ final class GoodRequests {
   }
 
   static void seed(TestCluster cluster) {
-    cluster.image("1", ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT, "web");
+    cluster.image("1", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT, "web");
     cluster.put(
         cluster.snapshot("s-alone", ALICE, KeyReference.DEFAULT, Snapshot.Status.AVAILABLE));
     cluster.job(
         "j-made", ALICE, JobKind.IMPORT, JobState.SUCCEEDED, new TargetState.Available(NOW, 0));
     cluster.job("j-runs", ALICE, JobKind.COPY, JobState.RUNNING, new TargetState.Creating(NOW));
-    cluster.put(copied(cluster.image("runs", ALICE, Image.Status.CREATING, KeyReference.DEFAULT)));
+    cluster.put(copied(cluster.image("runs", ALICE, ImageStatus.CREATING, KeyReference.DEFAULT)));
     cluster.job("j-reads", ALICE, JobKind.IMPORT, JobState.RUNNING, new TargetState.Creating(NOW));
-    cluster.image("reads", ALICE, Image.Status.CREATING, KeyReference.DEFAULT, "reads");
+    cluster.image("reads", ALICE, ImageStatus.CREATING, KeyReference.DEFAULT, "reads");
     cluster.key("key-1", Optional.of(ALICE));
     cluster.put(new RegionKey(goingKey()));
     cluster.put(new KeyAlias(EAST, ALICE, "alias/old", new KeyId("key-1")));

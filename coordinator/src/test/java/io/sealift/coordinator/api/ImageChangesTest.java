@@ -4,8 +4,8 @@ import static io.sealift.coordinator.api.TestCluster.ALICE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.api.ApiFixture.Reply;
-import io.sealift.coordinator.state.Image;
 import io.sealift.copy.KeyReference;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
@@ -146,7 +146,7 @@ final class ImageChangesTest {
 
   @Test
   void anImageUnderTheServiceKeyIsNotShared() throws Exception {
-    api.cluster.image("s", ALICE, Image.Status.AVAILABLE, KeyReference.SERVICE, "sealed");
+    api.cluster.image("s", ALICE, ImageStatus.AVAILABLE, KeyReference.SERVICE, "sealed");
 
     Reply reply = api.post("/v1/images/m-s/share", "{\"addAccounts\":[\"bob\"]}");
 
@@ -156,7 +156,7 @@ final class ImageChangesTest {
 
   @Test
   void copiesAreFoundByTheirSourceAndSealedOnesByTheirKey() throws Exception {
-    api.cluster.image("s", ALICE, Image.Status.AVAILABLE, KeyReference.SERVICE, "sealed");
+    api.cluster.image("s", ALICE, ImageStatus.AVAILABLE, KeyReference.SERVICE, "sealed");
 
     assertThat(found("sourceImageId=m-source")).containsExactly("m-runs");
     assertThat(found("sourceImageId=m-1")).isEmpty();

@@ -5,6 +5,7 @@ import static io.sealift.coordinator.api.TestCluster.BOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
 import io.sealift.coordinator.api.ApiFixture.Reply;
@@ -35,11 +36,11 @@ final class ListPagesTest {
     image("a", "Web", Map.of("env", "prod"), Optional.of("rg-1"));
     image("b", "db", Map.of("Owner", "team-web"), Optional.empty());
     image("c", "cache", Map.of(), Optional.empty());
-    api.cluster.image("d", BOB, Image.Status.AVAILABLE, KeyReference.DEFAULT, "web-of-bob");
+    api.cluster.image("d", BOB, ImageStatus.AVAILABLE, KeyReference.DEFAULT, "web-of-bob");
   }
 
   private void image(String id, String name, Map<String, String> tags, Optional<String> group) {
-    Image image = api.cluster.image(id, ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT, name);
+    Image image = api.cluster.image(id, ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT, name);
     api.cluster.put(
         image.withAttributes(new Image.Attributes(name, Optional.empty(), group, tags)));
   }

@@ -3,6 +3,7 @@ package io.sealift.coordinator.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.SnapshotProfile;
@@ -42,7 +43,7 @@ final class ListTagResourcesTest {
 
   private void image(String id, Optional<String> group, Map<String, String> tags) {
     Image image =
-        api.cluster.image(id, TestCluster.ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT);
+        api.cluster.image(id, TestCluster.ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
     api.cluster.put(
         image.withAttributes(
             new Image.Attributes(image.attributes().name(), Optional.empty(), group, tags)));

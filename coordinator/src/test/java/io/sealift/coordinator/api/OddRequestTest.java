@@ -3,8 +3,8 @@ package io.sealift.coordinator.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.api.ApiFixture.Reply;
-import io.sealift.coordinator.state.Image;
 import io.sealift.copy.KeyReference;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -161,7 +161,7 @@ final class OddRequestTest extends UnwantedRequests {
   @Test
   void aSignatureInTheQueryLendsNothingToTheOneInTheHead() throws Exception {
     api.cluster.image(
-        "alices", TestCluster.ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT, "alices");
+        "alices", TestCluster.ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT, "alices");
     Map<String, String> hers =
         RpcClient.signed(
             ApiFixture.ALICE_KEY,

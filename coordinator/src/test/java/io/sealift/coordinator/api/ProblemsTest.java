@@ -10,10 +10,11 @@ import static io.sealift.coordinator.api.TestCluster.WEST;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.KeyRingCondition;
-import io.sealift.api.KeyPermission;
-import io.sealift.api.AccountRole;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.AccountRole;
+import io.sealift.api.ImageStatus;
+import io.sealift.api.KeyPermission;
+import io.sealift.api.KeyRingCondition;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.coordinator.state.AccessScope;
@@ -110,7 +111,7 @@ final class ProblemsTest {
 
   /** Alice's rule for web cannot copy to the west, because that store is unknown. */
   private void stuckRule() {
-    Image web = api.cluster.image("web", ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT);
+    Image web = api.cluster.image("web", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
     ReplicationRule all =
         new ReplicationRule(true, List.of(), List.of(), empty(), 0, false, empty());
     api.cluster.put(new Family(web.version().family(), 1, Optional.of(all)));
@@ -150,7 +151,7 @@ final class ProblemsTest {
   @Test
   void aKeyWithAScopeSeesOnlyItsRegionsAndNames() throws Exception {
     stuckRule();
-    api.cluster.image("gone", ALICE, Image.Status.LOST, KeyReference.DEFAULT);
+    api.cluster.image("gone", ALICE, ImageStatus.LOST, KeyReference.DEFAULT);
 
     assertThat(listed(scoped(KeyPermission.PULL, EAST, "m-web"))).isEmpty();
     assertThat(listed(scoped(KeyPermission.PUSH, EAST, "mail"))).isEmpty();
@@ -162,7 +163,7 @@ final class ProblemsTest {
 
   @Test
   void damagedAndLostImagesAreHiddenFromOtherAccounts() throws Exception {
-    api.cluster.image("gone", ALICE, Image.Status.LOST, KeyReference.DEFAULT);
+    api.cluster.image("gone", ALICE, ImageStatus.LOST, KeyReference.DEFAULT);
     api.cluster.put(
         api.cluster.snapshot("s-bad", ALICE, KeyReference.DEFAULT, Snapshot.Status.DAMAGED));
 

@@ -8,11 +8,11 @@ import static io.sealift.coordinator.api.TestCluster.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
 import io.sealift.api.KeyRingCondition;
 import io.sealift.coordinator.TestAgents;
-import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.StoreKeys;
@@ -105,9 +105,9 @@ final class RegionsTest extends WithApi {
 
   @Test
   void aRegionWithVaultCountsOnesOwnOlderImages() throws Exception {
-    api.cluster.image("old", ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT);
-    api.cluster.image("new", ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT);
-    api.cluster.image("bobs", BOB, Image.Status.AVAILABLE, KeyReference.DEFAULT);
+    api.cluster.image("old", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
+    api.cluster.image("new", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
+    api.cluster.image("bobs", BOB, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
     Snapshot disk =
         api.cluster.snapshot("s-new", ALICE, KeyReference.DEFAULT, Snapshot.Status.AVAILABLE);
     api.cluster.put(

@@ -8,6 +8,7 @@ import static io.sealift.coordinator.api.TestCluster.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
 import io.sealift.api.Reason;
@@ -17,7 +18,6 @@ import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.engine.EngineUnavailableException;
-import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Snapshot;
@@ -42,7 +42,7 @@ final class RestRoutesTest extends WithApi {
 
   @Test
   void anImageShowsWhatItsOwnerGaveItAndItsDisks() throws Exception {
-    api.cluster.image("one", ALICE, Image.Status.AVAILABLE, KeyReference.SERVICE);
+    api.cluster.image("one", ALICE, ImageStatus.AVAILABLE, KeyReference.SERVICE);
     JsonNode image = api.get("/v1/images/m-one").json();
     assertThat(image.path("name").asText()).isEqualTo("web server");
     assertThat(image.path("progress").asInt()).isEqualTo(100);
@@ -55,7 +55,7 @@ final class RestRoutesTest extends WithApi {
 
   @Test
   void anUnencryptedImageShowsNoKey() throws Exception {
-    api.cluster.image("one", ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT);
+    api.cluster.image("one", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
     JsonNode image = api.get("/v1/images/m-one").json();
     assertThat(image.path("encrypted").asBoolean()).isFalse();
     assertThat(image.has("keyId")).isFalse();
@@ -63,8 +63,8 @@ final class RestRoutesTest extends WithApi {
 
   @Test
   void imagesAreFilteredByRegionAndName() throws Exception {
-    api.cluster.image("one", ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT, "first");
-    api.cluster.image("two", ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT, "se cond");
+    api.cluster.image("one", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT, "first");
+    api.cluster.image("two", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT, "se cond");
     assertThat(api.get("/v1/images").json().path("images")).hasSize(2);
     assertThat(api.get("/v1/images?region=west").json().path("images")).isEmpty();
     JsonNode named = api.get("/v1/images?name=se%20cond&region=east").json().path("images");
@@ -108,7 +108,7 @@ final class RestRoutesTest extends WithApi {
   }
 
   private void bobHasOneOfEach() {
-    api.cluster.image("bobs", BOB, Image.Status.AVAILABLE, KeyReference.DEFAULT);
+    api.cluster.image("bobs", BOB, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
     api.cluster.job("j-bobs", BOB, JobKind.IMPORT, JobState.RUNNING, new TargetState.Creating(NOW));
     api.cluster.key("key-bobs", Optional.of(BOB));
     api.cluster.put(operation("j-op", BOB));
@@ -127,7 +127,7 @@ final class RestRoutesTest extends WithApi {
   @Test
   void aHostileNameComesBackAsText() throws Exception {
     String hostile = "<script>\"\\\u0000\u001b[2J\u202e${jndi:ldap://x}\n";
-    api.cluster.image("one", ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT, hostile);
+    api.cluster.image("one", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT, hostile);
     Reply reply = api.get("/v1/images/m-one");
     assertThat(reply.json().path("name").asText()).isEqualTo(hostile);
     assertThat(reply.headers().get("content-type")).containsExactly("application/json");

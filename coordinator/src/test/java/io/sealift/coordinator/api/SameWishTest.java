@@ -2,6 +2,7 @@ package io.sealift.coordinator.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.Reason;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.command.Command.SubmitCopy;
@@ -261,7 +262,7 @@ final class SameWishTest {
             TestCluster.WEST,
             like.account(),
             new Image.Attributes("old", Optional.empty(), Optional.empty(), Map.of()),
-            Image.Status.AVAILABLE,
+            ImageStatus.AVAILABLE,
             like.keyReference(),
             List.of(OLD_DISK),
             like.jobId(),

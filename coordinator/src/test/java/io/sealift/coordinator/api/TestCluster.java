@@ -1,6 +1,7 @@
 package io.sealift.coordinator.api;
 
 import io.sealift.api.AccountRole;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
 import io.sealift.coordinator.TestAgents;
@@ -63,11 +64,11 @@ final class TestCluster {
     put(new Account(id, role, List.of(keys), NOW));
   }
 
-  Image image(String id, AccountId owner, Image.Status status, KeyReference key) {
+  Image image(String id, AccountId owner, ImageStatus status, KeyReference key) {
     return image(id, owner, status, key, "web server");
   }
 
-  Image image(String id, AccountId owner, Image.Status status, KeyReference key, String name) {
+  Image image(String id, AccountId owner, ImageStatus status, KeyReference key, String name) {
     Image image =
         new Image(
             new ImageId("m-" + id),

@@ -7,12 +7,12 @@ import static io.sealift.coordinator.api.TestCluster.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
 import io.sealift.api.TransferApi.UploadedDisk;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.CopyJobId;
@@ -54,7 +54,7 @@ final class TransferRoutesTest extends WithApi {
         api.cluster.snapshot("s-up", ALICE, KeyReference.DEFAULT, Snapshot.Status.CREATING));
     api.cluster.target("j-up", ALICE, JobKind.IMPORT, new TargetState.Creating(NOW));
     api.cluster.sealed("s-up", 2, MIB);
-    api.cluster.image("old", ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT);
+    api.cluster.image("old", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
     Reply upload = api.post("/v1/imports/j-up/upload", "");
     assertThat(upload.json().path("endpoint").asText()).isEqualTo("127.0.0.1:7002");
     JsonNode disk = upload.json().path("disks").path(0);
@@ -87,7 +87,7 @@ final class TransferRoutesTest extends WithApi {
 
   @Test
   void anAvailableImageIsDownloadedFromTheIdlestAgent() throws Exception {
-    api.cluster.image("one", ALICE, Image.Status.AVAILABLE, KeyReference.DEFAULT);
+    api.cluster.image("one", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
     assertThat(api.post("/v1/images/m-one/download", "").status()).isEqualTo(503);
     api.agents.heard(TestCluster.agent("east-1", EAST, 2), NOW);
     JsonNode offer = api.post("/v1/images/m-one/download", "").json();
@@ -100,7 +100,7 @@ final class TransferRoutesTest extends WithApi {
 
   @Test
   void aDownloadTicketRestsOnTheAccessKeyTheImageAndItsKeyHoweverItWasAskedFor() throws Exception {
-    api.cluster.image("one", ALICE, Image.Status.AVAILABLE, new KeyReference("key-9"));
+    api.cluster.image("one", ALICE, ImageStatus.AVAILABLE, new KeyReference("key-9"));
     api.agents.heard(TestCluster.agent("east-1", EAST, 2), NOW);
     String token = api.post("/v1/tokens", "").json().path("token").asText();
 
@@ -124,7 +124,7 @@ final class TransferRoutesTest extends WithApi {
 
   @Test
   void anImageThatIsNotAvailableIsNotDownloaded() throws Exception {
-    api.cluster.image("one", ALICE, Image.Status.CREATING, KeyReference.DEFAULT);
+    api.cluster.image("one", ALICE, ImageStatus.CREATING, KeyReference.DEFAULT);
     Reply reply = api.post("/v1/images/m-one/download", "");
     assertThat(reply.status()).isEqualTo(409);
     assertThat(reply.message())

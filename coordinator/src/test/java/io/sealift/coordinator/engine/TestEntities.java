@@ -1,6 +1,7 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.api.AccountRole;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
 import io.sealift.api.OperationState;
@@ -212,7 +213,7 @@ final class TestEntities {
         SOUTH,
         ACCOUNT,
         new Image.Attributes("web", text, text, Map.of("team", "web")),
-        Image.Status.CREATE_FAILED,
+        ImageStatus.CREATE_FAILED,
         KeyReference.of(KEY),
         List.of(TARGET),
         JOB,

@@ -3,6 +3,7 @@ package io.sealift.coordinator.gauge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.Image;
@@ -49,7 +50,7 @@ class RuleGaugesTest {
             version.family().account(),
             new Image.Attributes(
                 version.family().name(), Optional.empty(), Optional.empty(), Map.of()),
-            Image.Status.AVAILABLE,
+            ImageStatus.AVAILABLE,
             KeyReference.DEFAULT,
             List.of(),
             new CopyJobId("j-1"),

@@ -7,6 +7,7 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobState;
 import io.sealift.api.OperationState;
 import io.sealift.coordinator.command.Command;
@@ -58,7 +59,7 @@ class ArchiveTest {
     assertThat(cluster.state.job(target.jobId())).isEmpty();
     assertThat(cluster.state.target(target.id())).isEmpty();
     assertThat(cluster.state.find(TargetHistory.KIND + target.id())).isEmpty();
-    assertThat(cluster.image(target).status()).isEqualTo(Image.Status.AVAILABLE);
+    assertThat(cluster.image(target).status()).isEqualTo(ImageStatus.AVAILABLE);
     ArchivedWork archived =
         cluster.last.archived().stream()
             .filter(work -> work.key().equals("job/acme/" + target.jobId()))

@@ -7,12 +7,12 @@ import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.FamilyJson;
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.rules.ImageReference;
-import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.view.CatalogReader;
 import io.sealift.coordinator.view.FamilyQuery;
@@ -59,7 +59,7 @@ class ComingVersionTest {
     web.stores.complete(upload);
     cluster.fail(cluster.take(TaskMessage.CommitTarget.class), FailureCode.NO_SPACE);
 
-    assertThat(cluster.image(upload).status()).isEqualTo(Image.Status.CREATE_FAILED);
+    assertThat(cluster.image(upload).status()).isEqualTo(ImageStatus.CREATE_FAILED);
     assertThat(notice()).isEmpty();
   }
 

@@ -8,6 +8,7 @@ import static io.sealift.coordinator.job.TestCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.AccountRole;
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.command.CatalogCommand.CancelCopy;
 import io.sealift.coordinator.command.CatalogCommand.ImageChange;
@@ -344,7 +345,7 @@ class CopyImageErrorsTest {
 
     refused(ACME, cancel(copy), 400, "IncorrectImageStatus", "The image copy has completed.");
     assertThat(image(copy.imageId().value()).orElseThrow().status())
-        .isEqualTo(Image.Status.AVAILABLE);
+        .isEqualTo(ImageStatus.AVAILABLE);
   }
 
   @Test

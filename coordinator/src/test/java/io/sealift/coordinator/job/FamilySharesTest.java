@@ -7,6 +7,8 @@ import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.ImageStatus;
+import io.sealift.api.VersionApi.RuleChange;
 import io.sealift.api.VersionApi.RuleTarget;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
@@ -48,23 +50,24 @@ class FamilySharesTest {
   private void replicate(int keep) {
     web.run(
         new FamilyCommand.Replicate(
-            "web",
-            empty(),
-            Optional.of(List.of(new RuleTarget(SOUTH.value(), empty()))),
-            empty(),
-            Optional.of(keep),
-            empty(),
-            Optional.of(0L),
-            empty(),
-            Optional.empty()));
+            new RuleChange(
+                "web",
+                empty(),
+                Optional.of(List.of(new RuleTarget(SOUTH.value(), empty()))),
+                empty(),
+                Optional.of(keep),
+                empty(),
+                Optional.of(0L),
+                empty(),
+                Optional.empty(),
+                Optional.empty())));
   }
 
   private List<Integer> seenIn(RegionId region) {
     return cluster
         .state
         .images()
-        .seenBy(
-            BOLD, region, Set.of(ImageIndex.Relation.SHARED), EnumSet.allOf(ImageIndex.Stage.class))
+        .seenBy(BOLD, region, Set.of(ImageIndex.Relation.SHARED), EnumSet.allOf(ImageStatus.class))
         .stream()
         .map(image -> image.version().number())
         .sorted()

@@ -7,6 +7,7 @@ import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
@@ -105,7 +106,7 @@ class HoldsTest {
     web.run(new Command.ControlJob(copy.jobId(), Optional.empty(), Command.Action.CANCEL));
 
     Image failed = web.image(1, SOUTH);
-    assertThat(failed).isEqualTo(copy.withStatus(Image.Status.CREATE_FAILED));
+    assertThat(failed).isEqualTo(copy.withStatus(ImageStatus.CREATE_FAILED));
     assertThat(ReadSource.of(cluster.state, failed, source -> false)).isEqualTo(first);
     web.run(detach);
     assertThatThrownBy(() -> ReadSource.of(cluster.state, failed, source -> false))

@@ -8,6 +8,7 @@ import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.AccountRole;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.KeyRingCondition;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.job.batch.Changes;
@@ -16,7 +17,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageIndex;
-import io.sealift.coordinator.state.ImageIndex.Stage;
+import io.sealift.coordinator.state.ImageStatuses;
 import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
@@ -163,20 +164,20 @@ class KeyRingTest {
   }
 
   /** Also checks that lists agree, in the live state and after replays in both directions. */
-  private void assertStages(Stage... expected) {
+  private void assertStatuses(ImageStatus... expected) {
     List<ImageId> ids = Stream.of(plain, first, second).map(Image::imageId).toList();
     ClusterState forward = new ClusterState();
     ClusterState backward = new ClusterState();
     cluster.state.entities().forEach(forward::apply);
     cluster.state.entities().descendingMap().forEach(backward::apply);
     for (ClusterState state : List.of(cluster.state, forward, backward)) {
-      assertThat(ids.stream().map(id -> Stage.of(state, state.image(id).orElseThrow())))
+      assertThat(ids.stream().map(id -> ImageStatuses.of(state, state.image(id).orElseThrow())))
           .containsExactly(expected);
-      for (Stage stage : Stage.values()) {
+      for (ImageStatus status : ImageStatus.values()) {
         assertThat(
-                state.images().seenBy(ACME, NORTH, Set.of(ImageIndex.Relation.OWN), Set.of(stage)))
-            .allMatch(image -> Stage.of(state, image) == stage)
-            .hasSize(Collections.frequency(List.of(expected), stage));
+                state.images().seenBy(ACME, NORTH, Set.of(ImageIndex.Relation.OWN), Set.of(status)))
+            .allMatch(image -> ImageStatuses.of(state, image) == status)
+            .hasSize(Collections.frequency(List.of(expected), status));
       }
     }
   }
@@ -185,7 +186,7 @@ class KeyRingTest {
   void anOutdatedRingAffectsOnlyTheImagesOfItsMissingVersionsUntilTheNewestIsBack() {
     report(AGENT, outdated());
 
-    assertStages(Stage.AVAILABLE, Stage.AVAILABLE, Stage.KEY_MISSING);
+    assertStatuses(ImageStatus.AVAILABLE, ImageStatus.AVAILABLE, ImageStatus.KEY_MISSING);
     assertThat(cluster.refusal(ACME, new Command.SubmitCopy(copy("t", second, to(SOUTH)))))
         .endsWith("KEY_MISSING: the key ring of region north-1 is outdated and lacks its key");
     assertThat(
@@ -201,7 +202,7 @@ class KeyRingTest {
 
     report(AGENT, IN_ORDER);
 
-    assertStages(Stage.AVAILABLE, Stage.AVAILABLE, Stage.AVAILABLE);
+    assertStatuses(ImageStatus.AVAILABLE, ImageStatus.AVAILABLE, ImageStatus.AVAILABLE);
   }
 
   @Test
@@ -227,7 +228,7 @@ class KeyRingTest {
     report(AGENT, ring(new KeyRingId("kr-2")));
 
     assertThat(known().ringId()).contains(RING);
-    assertStages(Stage.KEY_MISSING, Stage.KEY_MISSING, Stage.KEY_MISSING);
+    assertStatuses(ImageStatus.KEY_MISSING, ImageStatus.KEY_MISSING, ImageStatus.KEY_MISSING);
   }
 
   @Test
@@ -261,7 +262,7 @@ class KeyRingTest {
         .endsWith(
             "version 2 of key %s of account acme would be lost".formatted(key),
             "image %s (web:3) of account acme would be lost".formatted(second.imageId()));
-    assertStages(Stage.AVAILABLE, Stage.AVAILABLE, Stage.KEY_MISSING);
+    assertStatuses(ImageStatus.AVAILABLE, ImageStatus.AVAILABLE, ImageStatus.KEY_MISSING);
 
     accept(Effect.ADD);
     cluster.report(
@@ -275,7 +276,7 @@ class KeyRingTest {
             Optional.empty(),
             false));
 
-    assertStages(Stage.AVAILABLE, Stage.AVAILABLE, Stage.LOST);
+    assertStatuses(ImageStatus.AVAILABLE, ImageStatus.AVAILABLE, ImageStatus.LOST);
     assertThat(known().condition()).as("after a late report").isEqualTo(KeyRingCondition.IN_ORDER);
     assertThat(cluster.key(key).orElseThrow().lostVersions()).containsExactly(2);
   }
@@ -288,7 +289,7 @@ class KeyRingTest {
     accept(Effect.ADD);
     report(AGENT, ring(new KeyRingId("kr-2")));
 
-    assertStages(Stage.LOST, Stage.LOST, Stage.LOST);
+    assertStatuses(ImageStatus.LOST, ImageStatus.LOST, ImageStatus.LOST);
     assertThat(cluster.key(key)).isEmpty();
     assertThat(cluster.target(running, SOUTH).state()).isInstanceOf(TargetState.CreateFailed.class);
     assertThat(known().ringId()).contains(new KeyRingId("kr-2"));
@@ -313,7 +314,7 @@ class KeyRingTest {
             ACME, new Command.ChangeKey(key.value(), KeyAction.DISABLE, Optional.empty()));
     cluster.work();
 
-    assertStages(Stage.AVAILABLE, Stage.KEY_DISABLED, Stage.LOST);
+    assertStatuses(ImageStatus.AVAILABLE, ImageStatus.KEY_DISABLED, ImageStatus.LOST);
     assertThat(cluster.operation(operation).result().orElseThrow())
         .contains("2 images cannot be used");
     assertThat(cluster.refusal(ACME, new Command.VerifyImage(first.imageId())))
@@ -344,7 +345,7 @@ class KeyRingTest {
     report(AGENT, new KeyRingFindings(RING, List.of(), List.of(key), List.of()));
     report(AGENT, newer(KeyState.DISABLED, 9));
 
-    assertStages(Stage.AVAILABLE, Stage.KEY_MISSING, Stage.KEY_MISSING);
+    assertStatuses(ImageStatus.AVAILABLE, ImageStatus.KEY_MISSING, ImageStatus.KEY_MISSING);
     assertThat(known().condition()).isEqualTo(KeyRingCondition.IN_ORDER);
     assertThat(
             cluster.refusal(

@@ -10,6 +10,7 @@ import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobState;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
@@ -71,13 +72,13 @@ class LifecycleTest {
     assertThat(cluster.target(job, SOUTH).state()).isInstanceOf(TargetState.Creating.class);
     cluster.perform(cluster.take(TaskMessage.CopySegment.class));
     assertThat(cluster.target(job, SOUTH).state()).isInstanceOf(TargetState.Committing.class);
-    assertThat(cluster.image(cluster.target(job, SOUTH)).status()).isEqualTo(Image.Status.CREATING);
+    assertThat(cluster.image(cluster.target(job, SOUTH)).status()).isEqualTo(ImageStatus.CREATING);
 
     cluster.perform(cluster.take(TaskMessage.CommitTarget.class));
 
     TargetCopy target = cluster.target(job, SOUTH);
     assertThat(target.state()).isInstanceOf(TargetState.Available.class);
-    assertThat(cluster.image(target).status()).isEqualTo(Image.Status.AVAILABLE);
+    assertThat(cluster.image(target).status()).isEqualTo(ImageStatus.AVAILABLE);
     assertThat(cluster.snapshot(target).status()).isEqualTo(Snapshot.Status.AVAILABLE);
     assertThat(cluster.job(job).state()).isEqualTo(JobState.SUCCEEDED);
     assertThat(cluster.state.all(CopyTask.class, CopyTask.KIND)).isEmpty();
@@ -186,7 +187,7 @@ class LifecycleTest {
     assertThat(cluster.image(after).snapshots()).isEqualTo(after.snapshots());
     assertThat(cluster.job(after.jobId()).state()).isEqualTo(JobState.RUNNING);
     cluster.work();
-    assertThat(cluster.image(after).status()).isEqualTo(Image.Status.AVAILABLE);
+    assertThat(cluster.image(after).status()).isEqualTo(ImageStatus.AVAILABLE);
     assertThat(cluster.job(after.jobId()).state()).isEqualTo(JobState.SUCCEEDED);
   }
 

@@ -8,6 +8,7 @@ import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.AccountRole;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobState;
 import io.sealift.api.Refusal;
 import io.sealift.coordinator.command.Command;
@@ -95,7 +96,7 @@ class QuotaTest {
           .contains("a quota of 4.1 KiB", "delete images");
     }
     assertThat(cluster.image(TestCluster.BOLD, "other", Optional.empty(), 0, 1).status())
-        .isEqualTo(Image.Status.AVAILABLE);
+        .isEqualTo(ImageStatus.AVAILABLE);
   }
 
   @Test

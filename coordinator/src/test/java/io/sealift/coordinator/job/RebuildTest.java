@@ -10,11 +10,11 @@ import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.AccountRole;
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.job.batch.Policy;
-import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
@@ -42,13 +42,12 @@ import org.junit.jupiter.api.Test;
 /** A rebuild corrects the catalogue from a region's store. */
 class RebuildTest {
   private static final AccountId ROOT = new AccountId("root");
-
   private final TestCluster cluster = new TestCluster();
   private final TestStores stores = new TestStores(cluster);
-  private final Account root = TestAccounts.account(ROOT, AccountRole.ADMINISTRATOR);
 
   @BeforeEach
   void start() {
+    Entity root = TestAccounts.account(ROOT, AccountRole.ADMINISTRATOR);
     cluster.state.apply(root.key(), root);
     List.of(NORTH, SOUTH, WEST).forEach(region -> cluster.agents(region, 4, 4));
   }
@@ -155,7 +154,7 @@ class RebuildTest {
     loseJournal();
     rebuild(NORTH, Effect.ADD);
 
-    assertThat(copied(image, to(WEST)).status()).isEqualTo(Image.Status.AVAILABLE);
+    assertThat(copied(image, to(WEST)).status()).isEqualTo(ImageStatus.AVAILABLE);
   }
 
   @Test
@@ -166,7 +165,7 @@ class RebuildTest {
 
     rebuild(NORTH, Effect.ADD);
 
-    assertThat(now(image)).contains(image.withStatus(Image.Status.LOST));
+    assertThat(now(image)).contains(image.withStatus(ImageStatus.LOST));
   }
 
   @Test
@@ -228,7 +227,7 @@ class RebuildTest {
 
     assertThat(lines(rebuild(NORTH, Effect.ADD)))
         .containsExactly(image.words() + " is lost: the store does not have it");
-    assertThat(now(image)).contains(image.withStatus(Image.Status.LOST));
+    assertThat(now(image)).contains(image.withStatus(ImageStatus.LOST));
 
     stores.putBack(NORTH, manifest);
     assertThat(lines(rebuild(NORTH, Effect.ADD)))
@@ -246,7 +245,7 @@ class RebuildTest {
     stores.delete(image.snapshots().get(0));
     rebuild(NORTH, Effect.ADD);
 
-    assertThat(now(image)).contains(image.withStatus(Image.Status.DAMAGED));
+    assertThat(now(image)).contains(image.withStatus(ImageStatus.DAMAGED));
   }
 
   @Test
@@ -255,11 +254,11 @@ class RebuildTest {
     Snapshot disk = cluster.state.snapshot(image.snapshots().get(0)).orElseThrow();
     cluster.state.apply(
         disk.key(), disk.damaged(new Snapshot.Damage("a flipped bit", cluster.now)).lost());
-    cluster.state.apply(image.key(), image.withStatus(Image.Status.LOST));
+    cluster.state.apply(image.key(), image.withStatus(ImageStatus.LOST));
 
     rebuild(NORTH, Effect.ADD);
 
-    assertThat(now(image)).contains(image.withStatus(Image.Status.DAMAGED));
+    assertThat(now(image)).contains(image.withStatus(ImageStatus.DAMAGED));
   }
 
   @Test
@@ -271,7 +270,7 @@ class RebuildTest {
 
     assertThat(lines(rebuild(NORTH, Effect.ADD)))
         .containsExactly(image.words() + " is damaged: segment 0 is missing");
-    assertThat(now(image)).contains(image.withStatus(Image.Status.DAMAGED));
+    assertThat(now(image)).contains(image.withStatus(ImageStatus.DAMAGED));
   }
 
   @Test
@@ -283,7 +282,7 @@ class RebuildTest {
 
     listed.forEach(cluster::report);
 
-    assertThat(cluster.image(upload).status()).isEqualTo(Image.Status.AVAILABLE);
+    assertThat(cluster.image(upload).status()).isEqualTo(ImageStatus.AVAILABLE);
   }
 
   @Test

@@ -8,6 +8,7 @@ import static io.sealift.coordinator.job.TestCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.AccountRole;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobState;
 import io.sealift.api.OperationState;
 import io.sealift.coordinator.command.CatalogCommand;
@@ -73,7 +74,7 @@ class RepairTest {
     cluster.work();
     Image repaired = world.now(image);
     assertThat(repaired)
-        .isEqualTo(image.withStatus(Image.Status.AVAILABLE).withSnapshots(repaired.snapshots()));
+        .isEqualTo(image.withStatus(ImageStatus.AVAILABLE).withSnapshots(repaired.snapshots()));
     assertThat(cluster.state.snapshot(disk)).isEmpty();
     assertThat(cluster.state.all(Repair.class, Repair.KIND)).isEmpty();
   }
@@ -191,7 +192,7 @@ class RepairTest {
     cluster.fail(second, FailureCode.NO_SPACE);
 
     assertNoRepairWithin(Duration.ofSeconds(119));
-    assertThat(world.now(image)).isEqualTo(image.withStatus(Image.Status.DAMAGED));
+    assertThat(world.now(image)).isEqualTo(image.withStatus(ImageStatus.DAMAGED));
     assertThat(cluster.control(first.head().jobId(), Command.Action.RETRY).refusal()).isPresent();
     world.pass(Duration.ofSeconds(1));
     assertThat(source(started())).isEqualTo(source(first));
@@ -227,7 +228,7 @@ class RepairTest {
     cluster.work();
 
     assertRepaired();
-    assertThat(world.now(copy).status()).isEqualTo(Image.Status.AVAILABLE);
+    assertThat(world.now(copy).status()).isEqualTo(ImageStatus.AVAILABLE);
   }
 
   @Test
@@ -250,7 +251,7 @@ class RepairTest {
     cluster.control(started().head().jobId(), Command.Action.CANCEL);
 
     assertNoRepairWithin(Duration.ofHours(23));
-    assertThat(world.now(image)).isEqualTo(image.withStatus(Image.Status.DAMAGED));
+    assertThat(world.now(image)).isEqualTo(image.withStatus(ImageStatus.DAMAGED));
     world.pass(Duration.ofHours(1));
     assertRepaired();
   }

@@ -10,6 +10,7 @@ import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.AccountRole;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobState;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
@@ -89,7 +90,7 @@ class RestoreTest {
     stores.work();
   }
 
-  private Image.Status status(Image image) {
+  private ImageStatus status(Image image) {
     return cluster.state.image(image.imageId()).orElseThrow().status();
   }
 
@@ -107,7 +108,7 @@ class RestoreTest {
     assertThat(cluster.image(target)).isEqualTo(moved);
     assertThat(cluster.job(target.jobId()).state()).isEqualTo(JobState.SUCCEEDED);
     assertThat(stores.has(moved)).isTrue();
-    assertThat(status(source)).isEqualTo(Image.Status.LOST);
+    assertThat(status(source)).isEqualTo(ImageStatus.LOST);
   }
 
   @Test
@@ -119,7 +120,7 @@ class RestoreTest {
 
     restoreAndCompare();
 
-    assertThat(cluster.image(upload).status()).isEqualTo(Image.Status.AVAILABLE);
+    assertThat(cluster.image(upload).status()).isEqualTo(ImageStatus.AVAILABLE);
     assertThat(cluster.state.byPrefix(SealedSegment.KIND)).isEmpty();
   }
 
@@ -166,7 +167,7 @@ class RestoreTest {
 
     restoreAndCompare();
 
-    assertThat(status(image)).isEqualTo(Image.Status.AVAILABLE);
+    assertThat(status(image)).isEqualTo(ImageStatus.AVAILABLE);
     Operation comparison =
         cluster.operation(Restore.of(cluster.state).orElseThrow().comparisonOf(NORTH));
     assertThat(((Operation.Rebuild) comparison.kind()).tally().lines())
@@ -265,7 +266,7 @@ class RestoreTest {
     stores.perform(comparison);
     stores.work();
 
-    assertThat(cluster.image(target).status()).isEqualTo(Image.Status.AVAILABLE);
+    assertThat(cluster.image(target).status()).isEqualTo(ImageStatus.AVAILABLE);
   }
 
   @Test
@@ -297,7 +298,7 @@ class RestoreTest {
     stores.work();
 
     assertThat(stores.has(finished)).isTrue();
-    assertThat(status(finished)).isEqualTo(Image.Status.AVAILABLE);
+    assertThat(status(finished)).isEqualTo(ImageStatus.AVAILABLE);
   }
 
   @Test
@@ -359,7 +360,7 @@ class RestoreTest {
     stores.work();
     agents(SOUTH);
     stores.work();
-    assertThat(status(finished)).isEqualTo(Image.Status.CREATE_FAILED);
+    assertThat(status(finished)).isEqualTo(ImageStatus.CREATE_FAILED);
 
     stores.problems.clear();
     cluster.done(

@@ -6,6 +6,7 @@ import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.AccountRole;
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CopyTask;
@@ -144,7 +145,7 @@ class ScrubTest {
     world.pass(MONTH);
     finishPass();
 
-    assertThat(world.now(image).status()).isEqualTo(Image.Status.AVAILABLE);
+    assertThat(world.now(image).status()).isEqualTo(ImageStatus.AVAILABLE);
   }
 
   @Test
@@ -158,7 +159,7 @@ class ScrubTest {
         .containsExactly("io.sealift.snapshot.damaged");
     world.damage(image);
     assertThat(cluster.last.events()).isEmpty();
-    assertThat(world.now(image).status()).isEqualTo(Image.Status.DAMAGED);
+    assertThat(world.now(image).status()).isEqualTo(ImageStatus.DAMAGED);
 
     cluster.accepted(ACME, new Command.VerifyImage(image.imageId()));
     cluster.work();
@@ -176,7 +177,7 @@ class ScrubTest {
 
     cluster.perform(early);
 
-    assertThat(world.now(image).status()).isEqualTo(Image.Status.DAMAGED);
+    assertThat(world.now(image).status()).isEqualTo(ImageStatus.DAMAGED);
     assertThat(cluster.operation(verification).failure().orElseThrow()).contains("verify it again");
   }
 
@@ -191,7 +192,7 @@ class ScrubTest {
 
     cluster.work();
 
-    assertThat(world.now(image).status()).isEqualTo(Image.Status.AVAILABLE);
+    assertThat(world.now(image).status()).isEqualTo(ImageStatus.AVAILABLE);
   }
 
   @Test

@@ -9,6 +9,7 @@ import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.AccountRole;
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.command.CatalogCommand.ChangeTags;
 import io.sealift.coordinator.command.CatalogCommand.Removed;
 import io.sealift.coordinator.command.CatalogCommand.Resource;
@@ -58,7 +59,7 @@ class SharedCopyTest {
     assertThat(cluster.image(target).account()).isEqualTo(BOLD);
     assertThat(cluster.image(target).attributes().tags()).isEmpty();
     cluster.work();
-    assertThat(cluster.image(target).status()).isEqualTo(Image.Status.AVAILABLE);
+    assertThat(cluster.image(target).status()).isEqualTo(ImageStatus.AVAILABLE);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.api.ImageStatus.AVAILABLE;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.BOLD;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
@@ -175,8 +176,7 @@ class StackTest {
     assertThat(stack(stack.stackId())).isPresent();
     cluster.done(ACME, new DeleteStack(NORTH.value(), stack.stackId(), Kept.ALL));
     assertThat(stack(stack.stackId()).map(Stack::isDeleted)).contains(true);
-    assertThat(cluster.image(cluster.target(stack.jobId(), SOUTH)).status())
-        .isEqualTo(Image.Status.AVAILABLE);
+    assertThat(cluster.image(cluster.target(stack.jobId(), SOUTH)).status()).isEqualTo(AVAILABLE);
   }
 
   private void cancel(Stack stack, RegionId region) {
@@ -202,8 +202,7 @@ class StackTest {
     Stack stack = created(request("everywhere", to(SOUTH), to(WEST)));
     fail(stack, WEST);
     cluster.work();
-    assertThat(cluster.image(cluster.target(stack.jobId(), SOUTH)).status())
-        .isEqualTo(Image.Status.AVAILABLE);
+    assertThat(cluster.image(cluster.target(stack.jobId(), SOUTH)).status()).isEqualTo(AVAILABLE);
 
     cluster.pass(Duration.ofMinutes(1));
     cluster.pass(Duration.ofHours(1));

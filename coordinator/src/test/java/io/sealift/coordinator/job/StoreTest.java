@@ -7,6 +7,7 @@ import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.AccountRole;
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
@@ -16,7 +17,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageIndex.Stage;
+import io.sealift.coordinator.state.ImageStatuses;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Snapshot;
@@ -125,18 +126,18 @@ class StoreTest {
 
     // Another agent still works with the store.
     offer(NORTH, store("st-empty"));
-    assertThat(Stage.of(cluster.state, image)).isEqualTo(Stage.AVAILABLE);
+    assertThat(ImageStatuses.of(cluster.state, image)).isEqualTo(ImageStatus.AVAILABLE);
 
     cluster.pass(Duration.ofMinutes(1));
     offer(NORTH, store("st-empty"));
-    assertThat(Stage.of(cluster.state, image)).isEqualTo(Stage.UNREACHABLE);
+    assertThat(ImageStatuses.of(cluster.state, image)).isEqualTo(ImageStatus.UNREACHABLE);
     assertThat(cluster.state.images().count(ACME, NORTH)).isEqualTo(1);
 
     offer(NORTH, Optional.empty());
-    assertThat(Stage.of(cluster.state, image)).isEqualTo(Stage.UNREACHABLE);
+    assertThat(ImageStatuses.of(cluster.state, image)).isEqualTo(ImageStatus.UNREACHABLE);
 
     offer(NORTH, store("st-1"));
-    assertThat(Stage.of(cluster.state, image)).isEqualTo(Stage.AVAILABLE);
+    assertThat(ImageStatuses.of(cluster.state, image)).isEqualTo(ImageStatus.AVAILABLE);
   }
 
   @Test
@@ -188,7 +189,7 @@ class StoreTest {
             "image %s (web:1) of account acme is lost".formatted(image.imageId()),
             "image %s (web:2) of account acme is lost".formatted(copied.imageId()));
     assertThat(known(NORTH).storeId()).isEqualTo(new StoreId("st-new"));
-    assertThat(Stage.of(cluster.state, now(image))).isEqualTo(Stage.LOST);
+    assertThat(ImageStatuses.of(cluster.state, now(image))).isEqualTo(ImageStatus.LOST);
     assertThat(cluster.again(away).state())
         .isInstanceOfSatisfying(
             TargetState.CreateFailed.class,
@@ -229,7 +230,7 @@ class StoreTest {
   @Test
   void deletingALostImageKeepsItsAvailableSnapshots() {
     Image image = cluster.image(0);
-    cluster.state.apply(image.key(), image.withStatus(Image.Status.LOST));
+    cluster.state.apply(image.key(), image.withStatus(ImageStatus.LOST));
 
     cluster.done(
         ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.DELETE));

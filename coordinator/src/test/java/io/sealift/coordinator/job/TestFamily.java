@@ -7,6 +7,7 @@ import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.AccountRole;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.ImportRequest;
 import io.sealift.api.Refusal;
 import io.sealift.api.TargetJson;
@@ -242,7 +243,7 @@ final class TestFamily {
   }
 
   List<Integer> availableIn(RegionId region) {
-    return numbers(region, image -> image.status() == Image.Status.AVAILABLE && stores.has(image));
+    return numbers(region, image -> image.status() == ImageStatus.AVAILABLE && stores.has(image));
   }
 
   List<Integer> copiedTo(RegionId region) {
@@ -268,7 +269,7 @@ final class TestFamily {
         .flatMap(record -> record.getValue().stream())
         .filter(Image.class::isInstance)
         .map(Image.class::cast)
-        .filter(image -> image.region().equals(region) && image.status() == Image.Status.AVAILABLE)
+        .filter(image -> image.region().equals(region) && image.status() == ImageStatus.AVAILABLE)
         .map(image -> image.version().number())
         .distinct()
         .toList();

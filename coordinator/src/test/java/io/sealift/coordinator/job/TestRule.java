@@ -2,6 +2,7 @@ package io.sealift.coordinator.job;
 
 import static java.util.Optional.empty;
 
+import io.sealift.api.VersionApi.RuleChange;
 import io.sealift.api.VersionApi.RuleTarget;
 import io.sealift.coordinator.command.FamilyCommand.Replicate;
 import io.sealift.copy.RegionId;
@@ -69,14 +70,16 @@ final class TestRule {
 
   Replicate command() {
     return new Replicate(
-        name,
-        all,
-        Optional.of(List.copyOf(targets)).filter(named -> !named.isEmpty()),
-        optional,
-        keep,
-        empty(),
-        graceSeconds,
-        manual,
-        transfer);
+        new RuleChange(
+            name,
+            all,
+            Optional.of(List.copyOf(targets)).filter(named -> !named.isEmpty()),
+            optional,
+            keep,
+            empty(),
+            graceSeconds,
+            manual,
+            transfer,
+            Optional.empty()));
   }
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.AccountRole;
 import io.sealift.api.RestoreJson;
+import io.sealift.api.VersionApi.RuleChange;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.FamilyCommand.Replicate;
 import io.sealift.coordinator.command.FamilyCommand.VersionAction;
@@ -97,15 +98,17 @@ class VersionRestoreTest {
     web.imported();
     web.run(
         new Replicate(
-            "web",
-            empty(),
-            empty(),
-            empty(),
-            Optional.of(1),
-            empty(),
-            Optional.of(3_600L),
-            empty(),
-            Optional.empty()));
+            new RuleChange(
+                "web",
+                empty(),
+                empty(),
+                empty(),
+                Optional.of(1),
+                empty(),
+                Optional.of(3_600L),
+                empty(),
+                Optional.empty(),
+                Optional.empty())));
     web.stores.backUp();
     restore();
     web.pass(Duration.ofDays(2));
@@ -188,15 +191,17 @@ class VersionRestoreTest {
     web.imported(ACME, web.request("db", empty(), empty(), empty()));
     web.run(
         new Replicate(
-            "db",
-            Optional.of(true),
-            empty(),
-            empty(),
-            empty(),
-            empty(),
-            empty(),
-            empty(),
-            Optional.empty()));
+            new RuleChange(
+                "db",
+                Optional.of(true),
+                empty(),
+                empty(),
+                empty(),
+                empty(),
+                empty(),
+                empty(),
+                Optional.empty(),
+                Optional.empty())));
     Image other = web.imported(ACME, web.request("db", empty(), empty(), empty()));
 
     assertThat(Version.of(cluster.state, other.version()).status())

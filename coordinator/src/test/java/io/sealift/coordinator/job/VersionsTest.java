@@ -8,6 +8,7 @@ import static io.sealift.coordinator.job.TestCluster.WEST;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobState;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
@@ -16,7 +17,7 @@ import io.sealift.coordinator.command.FamilyCommand.VersionAction;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageIndex.Relation;
-import io.sealift.coordinator.state.ImageIndex.Stage;
+import io.sealift.coordinator.state.ImageStatuses;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.VersionId;
@@ -332,7 +333,7 @@ class VersionsTest {
     Image second = web.imported();
 
     web.run(VersionAction.ROLLBACK, "web:2");
-    assertThat(Stage.listed(cluster.state, second)).isEqualTo(Stage.DEPRECATED);
+    assertThat(ImageStatuses.listed(cluster.state, second)).isEqualTo(ImageStatus.DEPRECATED);
     assertThat(deprecated()).containsExactly(second);
 
     web.run(modify(second, empty(), Optional.of("Available"), empty()));
@@ -344,7 +345,7 @@ class VersionsTest {
     return cluster
         .state
         .images()
-        .seenBy(ACME, NORTH, List.of(Relation.OWN), List.of(Stage.DEPRECATED));
+        .seenBy(ACME, NORTH, List.of(Relation.OWN), List.of(ImageStatus.DEPRECATED));
   }
 
   @Test

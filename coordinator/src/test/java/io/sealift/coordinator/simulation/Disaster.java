@@ -3,6 +3,7 @@ package io.sealift.coordinator.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.AccountRole;
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
@@ -208,7 +209,7 @@ final class Disaster {
 
   private void check(Map<String, Optional<Entity>> records) {
     for (Optional<Entity> record : records.values()) {
-      if (record.orElse(null) instanceof Image image && image.status() == Image.Status.AVAILABLE) {
+      if (record.orElse(null) instanceof Image image && image.status() == ImageStatus.AVAILABLE) {
         everAvailable.put(image.imageId(), image);
       } else if (record.orElse(null) instanceof Garbage unwanted
           && everAvailable.values().stream()

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.simulation;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Family;
@@ -82,11 +83,11 @@ record FamilyFacts(
   boolean has(RegionId region, int number) {
     return images(number)
         .anyMatch(
-            image -> image.region().equals(region) && image.status() == Image.Status.AVAILABLE);
+            image -> image.region().equals(region) && image.status() == ImageStatus.AVAILABLE);
   }
 
   boolean isAnywhere(int number) {
-    return images(number).anyMatch(image -> image.status() == Image.Status.AVAILABLE);
+    return images(number).anyMatch(image -> image.status() == ImageStatus.AVAILABLE);
   }
 
   List<RegionId> covered(List<RegionId> all) {
@@ -117,7 +118,7 @@ record FamilyFacts(
   /** Whether the image is released, and its region has no newer released one. */
   boolean isLastResort(Image image, FamilyFacts later) {
     int number = image.version().number();
-    return image.status() == Image.Status.AVAILABLE
+    return image.status() == ImageStatus.AVAILABLE
         && released().contains(number)
         && later.released().stream()
             .noneMatch(other -> other > number && later.has(image.region(), other));

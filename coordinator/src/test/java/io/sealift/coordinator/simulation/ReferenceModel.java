@@ -1,5 +1,6 @@
 package io.sealift.coordinator.simulation;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobState;
 import io.sealift.api.OperationState;
 import io.sealift.api.Refusal;
@@ -83,10 +84,7 @@ final class ReferenceModel {
     }
   }
 
-  /**
-   * A restore turns time back, so the rules about one history end here. {@link Disaster} checks the
-   * rest.
-   */
+  /** A restore turns time back, so these checks end here. {@link Disaster} checks the rest. */
   void restored() {
     restored = true;
   }
@@ -158,7 +156,7 @@ final class ReferenceModel {
       audit.requireSealed(sealed);
     } else if (after.get() instanceof Snapshot snapshot) {
       checkSnapshot(before.map(Snapshot.class::cast), snapshot);
-    } else if (after.get() instanceof Image image && image.status() == Image.Status.AVAILABLE) {
+    } else if (after.get() instanceof Image image && image.status() == ImageStatus.AVAILABLE) {
       image.snapshots().forEach(audit::requireWhole);
     } else if (after.get() instanceof CommandOutcome outcome) {
       checkOutcome(before, outcome);
@@ -342,8 +340,8 @@ final class ReferenceModel {
         .forEach(
             image ->
                 require(
-                    image.status() == Image.Status.AVAILABLE
-                        || image.status() == Image.Status.CREATE_FAILED,
+                    image.status() == ImageStatus.AVAILABLE
+                        || image.status() == ImageStatus.CREATE_FAILED,
                     "R4: unfinished image",
                     image));
     all(CopyJob.class, CopyJob.KIND).forEach(this::checkJob);

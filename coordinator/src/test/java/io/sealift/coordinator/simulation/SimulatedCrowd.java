@@ -1,5 +1,6 @@
 package io.sealift.coordinator.simulation;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.ImportRequest;
 import io.sealift.api.JobState;
 import io.sealift.coordinator.command.CatalogCommand.CreateImage;
@@ -150,7 +151,7 @@ final class SimulatedCrowd {
             .model
             .all(Image.class, Image.KIND)
             .filter(image -> image.account().equals(CROWD))
-            .filter(image -> image.status() == Image.Status.AVAILABLE)
+            .filter(image -> image.status() == ImageStatus.AVAILABLE)
             .findFirst();
   }
 

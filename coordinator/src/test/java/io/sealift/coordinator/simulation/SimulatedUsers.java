@@ -1,5 +1,6 @@
 package io.sealift.coordinator.simulation;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.ImportRequest;
 import io.sealift.api.TransferApi.UploadedDisk;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
@@ -275,7 +276,7 @@ final class SimulatedUsers {
             .model
             .all(Image.class, Image.KIND)
             .filter(i -> i.account().equals(account))
-            .filter(i -> !choosy || i.status() == Image.Status.AVAILABLE)
+            .filter(i -> !choosy || i.status() == ImageStatus.AVAILABLE)
             .toList());
   }
 

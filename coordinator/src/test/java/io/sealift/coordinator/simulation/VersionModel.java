@@ -1,5 +1,6 @@
 package io.sealift.coordinator.simulation;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.FamilyCommand;
@@ -91,7 +92,7 @@ final class VersionModel {
           before.images().stream()
               .filter(
                   image ->
-                      image.status() == Image.Status.AVAILABLE
+                      image.status() == ImageStatus.AVAILABLE
                           && state.image(image.imageId()).isEmpty())
               .forEach(image -> checkRetention(state, image, now, before, after));
         }

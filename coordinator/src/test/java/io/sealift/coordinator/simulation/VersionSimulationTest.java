@@ -2,8 +2,8 @@ package io.sealift.coordinator.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.SnapshotId;
 import java.util.EnumSet;
@@ -80,7 +80,7 @@ class VersionSimulationTest {
     Map<SnapshotId, VersionId> wanted = new TreeMap<>();
     VersionUsers.FAMILIES.stream()
         .flatMap(id -> FamilyFacts.of(view, id).images().stream())
-        .filter(image -> image.status() == Image.Status.AVAILABLE)
+        .filter(image -> image.status() == ImageStatus.AVAILABLE)
         .forEach(image -> image.snapshots().forEach(disk -> wanted.put(disk, image.version())));
     wanted.keySet().forEach(cluster.model.audit::requireWhole);
     Map<SnapshotId, VersionId> stored = model.inStores();

@@ -2,6 +2,7 @@ package io.sealift.coordinator.simulation;
 
 import io.sealift.api.ImportRequest;
 import io.sealift.api.JobState;
+import io.sealift.api.VersionApi.RuleChange;
 import io.sealift.api.VersionApi.RuleTarget;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
@@ -139,15 +140,17 @@ final class VersionUsers {
     cluster.command(
         id.account(),
         new Replicate(
-            id.name(),
-            maybe(25, true),
-            maybe(85, targets),
-            maybe(70, someRegions(25).stream().map(RegionId::value).toList()),
-            keep,
-            keep.isPresent() ? Optional.empty() : maybe(50, true),
-            Optional.of(scheduler.pick(List.of(0L, 0L, 15L))),
-            maybe(70, scheduler.chance(25)),
-            Optional.empty()));
+            new RuleChange(
+                id.name(),
+                maybe(25, true),
+                maybe(85, targets),
+                maybe(70, someRegions(25).stream().map(RegionId::value).toList()),
+                keep,
+                keep.isPresent() ? Optional.empty() : maybe(50, true),
+                Optional.of(scheduler.pick(List.of(0L, 0L, 15L))),
+                maybe(70, scheduler.chance(25)),
+                Optional.empty(),
+                Optional.empty())));
   }
 
   private Optional<String> key(AccountId account, RegionId region) {
@@ -280,15 +283,17 @@ final class VersionUsers {
       cluster.command(
           family.id().account(),
           new Replicate(
-              family.id().name(),
-              Optional.empty(),
-              Optional.empty(),
-              Optional.empty(),
-              Optional.empty(),
-              Optional.empty(),
-              Optional.of(rule.graceSeconds() == 1 ? 2L : 1L),
-              Optional.empty(),
-              Optional.empty()));
+              new RuleChange(
+                  family.id().name(),
+                  Optional.empty(),
+                  Optional.empty(),
+                  Optional.empty(),
+                  Optional.empty(),
+                  Optional.empty(),
+                  Optional.of(rule.graceSeconds() == 1 ? 2L : 1L),
+                  Optional.empty(),
+                  Optional.empty(),
+                  Optional.empty())));
     }
   }
 }

@@ -1,9 +1,10 @@
 package io.sealift.coordinator.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.state.ImageIndex.Relation;
-import io.sealift.coordinator.state.ImageIndex.Stage;
 import io.sealift.coordinator.state.ImageProfile.Share;
 import io.sealift.coordinator.state.ImageProfile.Status;
 import io.sealift.coordinator.state.ImageProfile.Traits;
@@ -41,7 +42,7 @@ class ImageIndexTest {
     state.apply(entity.key(), entity);
   }
 
-  private static Image image(int number, AccountId account, RegionId region, Image.Status status) {
+  private static Image image(int number, AccountId account, RegionId region, ImageStatus status) {
     return new Image(
         new ImageId("m-%03d".formatted(number)),
         region,
@@ -61,8 +62,8 @@ class ImageIndexTest {
     return new ImageProfile(new ImageId("m-%03d".formatted(number)), status, Traits.NONE, shares);
   }
 
-  private List<String> ids(AccountId viewer, Relation relation, Stage... stages) {
-    return state.images().seenBy(viewer, EAST, Set.of(relation), List.of(stages)).stream()
+  private List<String> ids(AccountId viewer, Relation relation, ImageStatus... statuses) {
+    return state.images().seenBy(viewer, EAST, Set.of(relation), List.of(statuses)).stream()
         .map(image -> image.imageId().value())
         .toList();
   }
@@ -70,30 +71,31 @@ class ImageIndexTest {
   @Test
   void theNewestComesFirstAndIdsSettleTheRest() {
     for (int number : List.of(3, 0, 5, 1, 4, 2)) {
-      put(image(number, ALICE, EAST, Image.Status.AVAILABLE));
+      put(image(number, ALICE, EAST, ImageStatus.AVAILABLE));
     }
 
-    assertThat(ids(ALICE, Relation.OWN, Stage.AVAILABLE))
+    assertThat(ids(ALICE, Relation.OWN, ImageStatus.AVAILABLE))
         .containsExactly("m-004", "m-005", "m-002", "m-003", "m-000", "m-001");
     assertThat(state.images().count(ALICE, EAST)).isEqualTo(6);
   }
 
   @Test
   void anImageStandsAtTheStageThatItsProfileSays() {
-    put(image(1, ALICE, EAST, Image.Status.AVAILABLE));
+    put(image(1, ALICE, EAST, ImageStatus.AVAILABLE));
     put(profile(1, Status.DEPRECATED, List.of(new Share(BOB, NOON))));
 
-    assertThat(ids(ALICE, Relation.OWN, Stage.AVAILABLE)).isEmpty();
-    assertThat(ids(ALICE, Relation.OWN, Stage.DEPRECATED)).containsExactly("m-001");
-    assertThat(ids(BOB, Relation.SHARED, Stage.DEPRECATED)).containsExactly("m-001");
+    assertThat(ids(ALICE, Relation.OWN, ImageStatus.AVAILABLE)).isEmpty();
+    assertThat(ids(ALICE, Relation.OWN, ImageStatus.DEPRECATED)).containsExactly("m-001");
+    assertThat(ids(BOB, Relation.SHARED, ImageStatus.DEPRECATED)).containsExactly("m-001");
 
     state.apply(ImageProfile.KIND + "m-001", null);
-    assertThat(ids(ALICE, Relation.OWN, Stage.AVAILABLE)).containsExactly("m-001");
-    assertThat(ids(BOB, Relation.SHARED, Stage.values())).isEmpty();
+    assertThat(ids(ALICE, Relation.OWN, ImageStatus.AVAILABLE)).containsExactly("m-001");
+    assertThat(ids(BOB, Relation.SHARED, ImageStatus.values())).isEmpty();
   }
 
   /** What a look at every image says. */
-  private List<Image> scan(AccountId viewer, RegionId region, Set<Relation> why, Set<Stage> at) {
+  private List<Image> scan(
+      AccountId viewer, RegionId region, Set<Relation> why, Set<ImageStatus> at) {
     List<Image> found = new ArrayList<>();
     for (Image image : state.all(Image.class, Image.KIND)) {
       boolean own = image.account().equals(viewer);
@@ -104,7 +106,7 @@ class ImageIndexTest {
                   || FamilyShare.of(state, image.version().family()).stream()
                       .anyMatch(share -> share.account().equals(viewer) && share.covers(1)));
       if (image.region().equals(region)
-          && at.contains(Stage.of(state, image))
+          && at.contains(ImageStatuses.of(state, image))
           && ((own && why.contains(Relation.OWN)) || (shared && why.contains(Relation.SHARED)))) {
         found.add(image.seenBy(viewer));
       }
@@ -116,7 +118,7 @@ class ImageIndexTest {
   private void change(Random random) {
     int number = random.nextInt(40);
     AccountId account = ACCOUNTS.get(number % 2);
-    List<Image.Status> statuses = List.of(Image.Status.values());
+    List<ImageStatus> statuses = List.copyOf(ImageStatuses.RECORDED);
     Image image =
         image(
             number,
@@ -145,6 +147,12 @@ class ImageIndexTest {
     }
   }
 
+  @Test
+  void aDerivedStatusIsNeverRecorded() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> image(1, ALICE, EAST, ImageStatus.KEY_DISABLED));
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
   void itSaysWhatALookAtEveryImageSays(long seed) {
@@ -153,15 +161,16 @@ class ImageIndexTest {
       change(random);
       AccountId viewer = ACCOUNTS.get(random.nextInt(2));
       RegionId region = REGIONS.get(random.nextInt(2));
-      Set<Stage> stages = EnumSet.allOf(Stage.class);
-      stages.removeIf(stage -> random.nextBoolean());
+      Set<ImageStatus> statuses = EnumSet.allOf(ImageStatus.class);
+      statuses.removeIf(status -> random.nextBoolean());
       Set<Relation> relations = EnumSet.allOf(Relation.class);
       relations.removeIf(relation -> random.nextInt(3) == 0);
-      assertThat(state.images().seenBy(viewer, region, relations, stages))
-          .isEqualTo(scan(viewer, region, relations, stages));
+      assertThat(state.images().seenBy(viewer, region, relations, statuses))
+          .isEqualTo(scan(viewer, region, relations, statuses));
 
       SnapshotId snapshot = new SnapshotId("s-1");
-      List<Image> own = scan(viewer, region, EnumSet.of(Relation.OWN), EnumSet.allOf(Stage.class));
+      List<Image> own =
+          scan(viewer, region, EnumSet.of(Relation.OWN), EnumSet.allOf(ImageStatus.class));
       assertThat(state.images().count(viewer, region)).isEqualTo(own.size());
       assertThat(state.images().named(viewer, region, "name1"))
           .containsExactlyInAnyOrderElementsOf(

@@ -4,6 +4,7 @@ import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
 import io.sealift.coordinator.progress.LiveAgents;
@@ -105,7 +106,7 @@ class PageCostTest {
             region,
             ALICE,
             new Image.Attributes("web", empty(), empty(), Map.of()),
-            runs ? Image.Status.CREATING : Image.Status.CREATE_FAILED,
+            runs ? ImageStatus.CREATING : ImageStatus.CREATE_FAILED,
             KeyReference.DEFAULT,
             List.of(disk),
             job,

@@ -2,6 +2,7 @@ package io.sealift.coordinator.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
 import io.sealift.coordinator.state.ClusterState;
@@ -188,7 +189,7 @@ class PastCopiesTest {
             target.region(),
             target.account(),
             new Image.Attributes("web", Optional.empty(), Optional.empty(), Map.of()),
-            Image.Status.AVAILABLE,
+            ImageStatus.AVAILABLE,
             target.keyReference(),
             target.snapshots(),
             job.jobId(),

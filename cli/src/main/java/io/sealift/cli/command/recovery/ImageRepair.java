@@ -3,6 +3,7 @@ package io.sealift.cli.command.recovery;
 import io.sealift.api.ImageApi;
 import io.sealift.api.ImageApi.RepairAccepted;
 import io.sealift.api.ImageJson;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobJson;
 import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.argument.ObjectArgument;
@@ -10,7 +11,6 @@ import io.sealift.cli.command.FollowingCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
-import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.copy.CopyJobId;
@@ -56,7 +56,7 @@ public final class ImageRepair extends FollowingCommand {
       throws IOException, InterruptedException, CommandFailure {
     ImageJson found = broken(image.image(client));
     ImageId imageId = found.imageId();
-    if (found.status().is(ImageJson.Status.AVAILABLE)) {
+    if (found.status().is(ImageStatus.AVAILABLE)) {
       // The region's own repair may have been faster.
       printout.result(new Result(imageId, List.of(), false));
       printout.line(
@@ -89,7 +89,7 @@ public final class ImageRepair extends FollowingCommand {
     }
     List<ImageJson> broken =
         found.copies().stream()
-            .filter(copy -> copy.status().isAnyOf(ImageJson.Status.DAMAGED, ImageJson.Status.LOST))
+            .filter(copy -> copy.status().isAnyOf(ImageStatus.DAMAGED, ImageStatus.LOST))
             .toList();
     if (broken.size() > 1) {
       throw new CommandFailure(

@@ -2,10 +2,10 @@ package io.sealift.cli.command.version;
 
 import io.sealift.api.FamilyJson;
 import io.sealift.api.FamilyJson.RuleRegion;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.Open;
 import io.sealift.api.ShareJson;
 import io.sealift.api.VersionJson;
-import io.sealift.api.VersionJson.CopyState;
 import io.sealift.api.VersionJson.VersionCopy;
 import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.terminal.Printout;
@@ -142,13 +142,13 @@ final class FamilyTable {
   }
 
   private static String cell(VersionCopy copy) {
-    if (copy.state().is(CopyState.AVAILABLE)) {
+    if (copy.state().is(ImageStatus.AVAILABLE)) {
       return "ok";
     }
-    if (copy.state().is(CopyState.CREATING)) {
+    if (copy.state().is(ImageStatus.CREATING)) {
       return copy.paused().orElse(false) ? "paused" : copy.progress() + " %";
     }
-    return copy.state().is(CopyState.MISSING) ? "waiting" : Wording.constant(copy.state());
+    return copy.state().is(ImageStatus.MISSING) ? "waiting" : Wording.constant(copy.state());
   }
 
   private static String summary(Row row) {

@@ -3,6 +3,7 @@ package io.sealift.coordinator.alibaba.ecs;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
 import io.sealift.coordinator.alibaba.rpc.Fields;
@@ -15,7 +16,7 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageIndex.Stage;
+import io.sealift.coordinator.state.ImageStatuses;
 import io.sealift.copy.RegionId;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -119,7 +120,7 @@ record DescribeImageActions(EcsServices services) {
                 return family
                     .latestIn(region)
                     .filter(call.identity()::covers)
-                    .filter(image -> Stage.of(state, image) == Stage.AVAILABLE)
+                    .filter(image -> ImageStatuses.of(state, image) == ImageStatus.AVAILABLE)
                     .map(image -> fields(state, call).of(image).put("ImageFamily", name));
               })
           .ifPresent(image -> answer.put("Image", image));

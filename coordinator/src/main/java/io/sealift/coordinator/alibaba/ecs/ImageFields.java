@@ -1,13 +1,14 @@
 package io.sealift.coordinator.alibaba.ecs;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageIndex.Stage;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.ImageStatuses;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.copy.AccountId;
@@ -22,15 +23,15 @@ import java.util.stream.Stream;
 /** Shows an image in the format of the interface. */
 record ImageFields(ClusterState state, ProgressAggregator progress, AccountId viewer, Instant now) {
   private static final long GIB = 1L << 30;
-  static final Set<Stage> USABLE = EnumSet.of(Stage.AVAILABLE, Stage.DEPRECATED);
+  static final Set<ImageStatus> USABLE = EnumSet.of(ImageStatus.AVAILABLE, ImageStatus.DEPRECATED);
 
-  static String status(Stage stage) {
-    return switch (stage) {
+  static String status(ImageStatus status) {
+    return switch (status) {
       case WAITING -> "Waiting";
       case CREATING -> "Creating";
       case AVAILABLE -> "Available";
       case DEPRECATED -> "Deprecated";
-      case UNREACHABLE, KEY_DISABLED, KEY_MISSING, DAMAGED, LOST -> "UnAvailable";
+      case MISSING, UNREACHABLE, KEY_DISABLED, KEY_MISSING, DAMAGED, LOST -> "UnAvailable";
       case CREATE_FAILED -> "CreateFailed";
     };
   }
@@ -67,7 +68,7 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
         .put("ProductCode", "")
         .put("Usage", "none")
         .put("CreationTime", image.createdAt())
-        .put("Status", status(Stage.listed(state, image)))
+        .put("Status", status(ImageStatuses.listed(state, image)))
         .put("Progress", percent + "%")
         .put("Size", size(image))
         .put("IsSelfShared", own && !state.shares().of(image).isEmpty() ? "True" : "False")
@@ -77,7 +78,7 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
         .put("IsSupportCloudinit", false)
         .put("IsSupportIoOptimized", true)
         .put("LoginAsNonRootSupported", false)
-        .put("Usable", USABLE.contains(Stage.of(state, image)))
+        .put("Usable", USABLE.contains(ImageStatuses.of(state, image)))
         .list("DiskDeviceMappings", "DiskDeviceMapping", disks(image, percent, making))
         .tags(image.attributes().tags())
         .put(
@@ -88,7 +89,7 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
   }
 
   private Optional<TargetProgress> making(Image image) {
-    return image.status() == Image.Status.AVAILABLE
+    return image.status() == ImageStatus.AVAILABLE
         ? Optional.empty()
         : state
             .target(new TargetId(image.jobId(), image.region()))
@@ -97,7 +98,7 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
 
   // Only images that can be used show 100 percent.
   private static int percent(Image image, Optional<TargetProgress> making) {
-    return image.status() == Image.Status.AVAILABLE
+    return image.status() == ImageStatus.AVAILABLE
         ? 100
         : Math.min(99, making.map(TargetProgress::percent).orElse(0));
   }

@@ -1,14 +1,15 @@
 package io.sealift.coordinator.alibaba.ecs;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.state.ImageIndex.Relation;
-import io.sealift.coordinator.state.ImageIndex.Stage;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.ImageStatuses;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import java.time.Instant;
@@ -22,7 +23,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
- * Selects images for {@code DescribeImages}. The index already lists images by relation and stage.
+ * Selects images for {@code DescribeImages}. The index already lists images by relation and status.
  * Only the other conditions need a test of each image.
  */
 final class ImageFilter {
@@ -35,7 +36,7 @@ final class ImageFilter {
   private final RegionId region;
   private final List<String> ids;
   private final Set<Relation> relations = EnumSet.allOf(Relation.class);
-  private final Set<Stage> stages = EnumSet.allOf(Stage.class);
+  private final Set<ImageStatus> statuses = EnumSet.allOf(ImageStatus.class);
   private final List<BiPredicate<ClusterState, Image>> tests = new ArrayList<>();
 
   /** The name or family that is searched without naming an owner. */
@@ -76,7 +77,7 @@ final class ImageFilter {
           .sorted(ImageIndex.NEWEST_FIRST)
           .toList();
     }
-    List<Image> seen = state.images().seenBy(viewer, region, searched(state), stages);
+    List<Image> seen = state.images().seenBy(viewer, region, searched(state), statuses);
     return tests.isEmpty() ? seen : seen.stream().filter(image -> passes(state, image)).toList();
   }
 
@@ -93,7 +94,7 @@ final class ImageFilter {
 
   private boolean isSeen(ClusterState state, Image image) {
     return image.region().equals(region)
-        && stages.contains(Stage.listed(state, image))
+        && statuses.contains(ImageStatuses.listed(state, image))
         && state.images().relation(viewer, image).filter(relations::contains).isPresent();
   }
 
@@ -151,10 +152,10 @@ final class ImageFilter {
       wanted.add("Available");
     }
     if (!wanted.isEmpty() && !wanted.contains("ALL")) {
-      stages.removeIf(stage -> !wanted.contains(ImageFields.status(stage)));
+      statuses.removeIf(status -> !wanted.contains(ImageFields.status(status)));
     }
     usable.ifPresent(
-        value -> stages.removeIf(stage -> ImageFields.USABLE.contains(stage) != value));
+        value -> statuses.removeIf(status -> ImageFields.USABLE.contains(status) != value));
   }
 
   private void names(RpcParameters given) {

@@ -3,6 +3,7 @@ package io.sealift.coordinator.alibaba.ecs;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
 import io.sealift.coordinator.alibaba.rpc.Fields;
@@ -313,7 +314,7 @@ record TagActions(EcsServices services) {
                 call.account(),
                 wanted.region(),
                 List.of(ImageIndex.Relation.OWN),
-                List.of(ImageIndex.Stage.values()));
+                List.of(ImageStatus.values()));
     return wanted
         .of(own, state::image)
         .filter(image -> image.account().equals(call.account()))

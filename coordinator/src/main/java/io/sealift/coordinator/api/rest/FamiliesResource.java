@@ -93,37 +93,27 @@ public record FamiliesResource(
   /** Sets or changes the replication rule of a name. */
   private CompletionStage<Response> replicateFamily(Call call) {
     RuleChange body = call.body(RuleChange.class);
-    FamilyCommand.Replicate request =
-        new FamilyCommand.Replicate(
-            body.name(),
-            body.allRegions(),
-            body.targets(),
-            body.optional(),
-            body.keep(),
-            body.keepAll(),
-            body.graceSeconds(),
-            body.manual(),
-            body.transfer());
-    audit(view, call, request.name(), FamiliesResource::newest);
+
+    audit(view, call, body.name(), FamiliesResource::newest);
     if (body.dryRun().orElse(false)) {
       ReplicationPlan planned =
           view.read(
               state ->
                   plan(
                       state,
-                      new ReplicationRules(state, families.policy(), call.account()).check(request),
+                      new ReplicationRules(state, families.policy(), call.account()).check(body),
                       List.of()));
       return CompletableFuture.completedFuture(Response.ok(planned));
     }
     List<Version> before =
         view.read(
             state ->
-                ImageReference.find(state, call.account(), request.name()).stream()
+                ImageReference.find(state, call.account(), body.name()).stream()
                     .flatMap(found -> found.family().newestFirst())
                     .toList());
     return commands.send(
         call,
-        request,
+        new FamilyCommand.Replicate(body),
         name -> {
           ReplicationPlan planned =
               view.read(

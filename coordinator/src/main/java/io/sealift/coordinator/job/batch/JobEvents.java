@@ -1,6 +1,7 @@
 package io.sealift.coordinator.job.batch;
 
 import io.sealift.api.AccountApi.StorageUsage;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.ImportedFrom;
 import io.sealift.api.KeyRingCondition;
 import io.sealift.coordinator.state.ClusterState;
@@ -153,7 +154,7 @@ public record JobEvents(IdSource ids) {
         "images",
         family
             .images(version.id())
-            .filter(image -> image.status() == Image.Status.AVAILABLE)
+            .filter(image -> image.status() == ImageStatus.AVAILABLE)
             .collect(
                 Collectors.toMap(
                     image -> image.region().value(),

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job.lifecycle;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.job.batch.Changes;
@@ -81,7 +82,7 @@ public record HoldDecider(Changes changes, TargetLifecycle lifecycle, IdSource i
     if (Hold.on(state(), image.imageId()).isEmpty()) {
       lifecycle.forget(image.imageId());
     } else {
-      changes.put(image.withStatus(Image.Status.CREATE_FAILED));
+      changes.put(image.withStatus(ImageStatus.CREATE_FAILED));
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job.lifecycle;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
 import io.sealift.api.RefusedException;
@@ -12,7 +13,6 @@ import io.sealift.coordinator.rules.QuotaRules;
 import io.sealift.coordinator.rules.RuleRetry;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageIndex.Stage;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
@@ -81,9 +81,7 @@ public record JobControl(
     }
     return RefusedException.conflict(
         "jobId",
-        job.state() == JobState.CANCELLED
-            ? text + "; it was cancelled, so start a new one"
-            : text);
+        job.state() == JobState.CANCELLED ? text + "; it was cancelled, so start a new one" : text);
   }
 
   private List<TargetCopy> chosen(CopyJob job, Optional<RegionId> region) {
@@ -180,7 +178,7 @@ public record JobControl(
       throw RefusedException.conflict(
           "jobId",
           "source image %s is not available but %s"
-              .formatted(deprecated.get().imageId(), Stage.DEPRECATED));
+              .formatted(deprecated.get().imageId(), ImageStatus.DEPRECATED));
     }
   }
 
@@ -212,7 +210,7 @@ public record JobControl(
         .imageId()
         .flatMap(changes.state()::image)
         .ifPresent(
-            image -> changes.put(image.withStatus(Image.Status.WAITING).withSnapshots(snapshots)));
+            image -> changes.put(image.withStatus(ImageStatus.WAITING).withSnapshots(snapshots)));
     TargetState waiting = new TargetState.Waiting(now);
     lifecycle.move(
         target

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job.lifecycle;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
 import io.sealift.api.Reason;
@@ -248,7 +249,7 @@ public final class JobFactory {
             target.region(),
             job.account(),
             target.attributes(),
-            Image.Status.WAITING,
+            ImageStatus.WAITING,
             target.keyReference(),
             snapshots,
             job.jobId(),

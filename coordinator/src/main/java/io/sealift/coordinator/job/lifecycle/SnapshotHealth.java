@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job.lifecycle;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.JobEvents;
 import io.sealift.coordinator.state.ClusterState;
@@ -102,14 +103,14 @@ public record SnapshotHealth(Changes changes, IdSource ids, Instant now) {
                 id ->
                     changes.state().snapshot(id).map(Snapshot::status).orElse(Snapshot.Status.LOST))
             .toList();
-    Image.Status status = Image.Status.AVAILABLE;
+    ImageStatus status = ImageStatus.AVAILABLE;
     if (disks.contains(Snapshot.Status.LOST)) {
-      status = Image.Status.LOST;
+      status = ImageStatus.LOST;
     } else if (disks.contains(Snapshot.Status.DAMAGED)) {
-      status = Image.Status.DAMAGED;
+      status = ImageStatus.DAMAGED;
     }
     changes.ensure(image.withStatus(status));
-    if (image.status() == Image.Status.LOST && status != Image.Status.LOST) {
+    if (image.status() == ImageStatus.LOST && status != ImageStatus.LOST) {
       changes.renewRights(image);
     }
   }

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job.lifecycle;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobState;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.job.batch.Changes;
@@ -9,7 +10,6 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Garbage;
-import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Restore;
@@ -73,7 +73,7 @@ public final class TargetLifecycle {
       move(target, new TargetState.Preflight(now));
       start(target.id(), new CopyTask.Prepare());
     }
-    imageStatus(target, Image.Status.CREATING);
+    imageStatus(target, ImageStatus.CREATING);
   }
 
   /** Starts copying or uploading segments. The target has its data keys. */
@@ -150,7 +150,7 @@ public final class TargetLifecycle {
     move(
         target,
         new TargetState.Available(now, state().segments().transferredBytes(target.snapshots())));
-    imageStatus(target, Image.Status.AVAILABLE);
+    imageStatus(target, ImageStatus.AVAILABLE);
     target.imageId().flatMap(state()::image).ifPresent(versions()::finished);
     Rebuilding.finished(changes, target);
     for (SnapshotId id : target.snapshots()) {
@@ -190,7 +190,7 @@ public final class TargetLifecycle {
     target
         .imageId()
         .flatMap(state()::image)
-        .ifPresent(image -> changes.put(image.withStatus(Image.Status.CREATE_FAILED)));
+        .ifPresent(image -> changes.put(image.withStatus(ImageStatus.CREATE_FAILED)));
     evaluateJob(target.jobId());
   }
 
@@ -326,7 +326,7 @@ public final class TargetLifecycle {
     List.copyOf(state().work().tasksOf(id)).forEach(task -> changes.remove(task.key()));
   }
 
-  private void imageStatus(TargetCopy target, Image.Status status) {
+  private void imageStatus(TargetCopy target, ImageStatus status) {
     target
         .imageId()
         .flatMap(state()::image)

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.job.region;
 
 import io.sealift.api.AccountRole;
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.lifecycle.SnapshotHealth;
 import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
@@ -203,7 +204,7 @@ record CatalogAdditions(
             region,
             snapshot.account(),
             described.attributes(),
-            Image.Status.LOST,
+            ImageStatus.LOST,
             snapshot.keyReference(),
             described.snapshots(),
             described.jobId(),
@@ -239,7 +240,7 @@ record CatalogAdditions(
     boolean isTaken =
         family
                 .images(described.version())
-                .anyMatch(image -> image.status() != Image.Status.CREATE_FAILED)
+                .anyMatch(image -> image.status() != ImageStatus.CREATE_FAILED)
             && !family.descendsFrom(described.version(), origins);
     return !isTaken
         ? described.version()

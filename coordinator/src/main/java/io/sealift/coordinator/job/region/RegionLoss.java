@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job.region;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.lifecycle.SnapshotHealth;
 import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
@@ -73,7 +74,7 @@ record RegionLoss(Changes changes, TargetLifecycle lifecycle, IdSource ids, Inst
     }
     List<Image> before =
         state.images().in(region).stream()
-            .filter(image -> image.status() != Image.Status.LOST)
+            .filter(image -> image.status() != ImageStatus.LOST)
             .toList();
     List<Snapshot> snapshots =
         state.snapshots().in(region).stream()
@@ -84,7 +85,7 @@ record RegionLoss(Changes changes, TargetLifecycle lifecycle, IdSource ids, Inst
     return new Losses(
         before.stream()
             .filter(
-                image -> state.image(image.imageId()).orElseThrow().status() == Image.Status.LOST)
+                image -> state.image(image.imageId()).orElseThrow().status() == ImageStatus.LOST)
             .toList(),
         snapshots.size());
   }

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job.scrub;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.JobState;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.HealthCommand;
@@ -94,7 +95,7 @@ public record Repairs(
             .requireImage(Optional.empty(), request.imageId().value());
     Optional<RegionId> from =
         request.from().map(region -> FieldRules.region("from", region, state().regions()));
-    if (image.status() != Image.Status.DAMAGED && image.status() != Image.Status.LOST) {
+    if (image.status() != ImageStatus.DAMAGED && image.status() != ImageStatus.LOST) {
       throw refusal(image, "it is neither damaged nor lost");
     }
     if (!SnapshotChecks.mayRun(state(), image.region())) {

@@ -2,6 +2,7 @@ package io.sealift.coordinator.job.version;
 
 import io.sealift.api.JobState;
 import io.sealift.api.RefusedException;
+import io.sealift.api.VersionApi.RuleChange;
 import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.lifecycle.ImageRemoval;
@@ -38,7 +39,7 @@ public record VersionDecider(
   /** Carries out a command and returns its outcome. */
   public String decide(FamilyCommand command) {
     if (command instanceof FamilyCommand.Replicate replicate) {
-      return replicate(replicate);
+      return replicate(replicate.change());
     } else if (command instanceof FamilyCommand.StopReplication stop) {
       return stop(own(stop.name()).family());
     } else if (command instanceof FamilyCommand.ChangeVersion change) {
@@ -59,7 +60,7 @@ public record VersionDecider(
     return new Releases(changes, lifecycle.versions(), family);
   }
 
-  private String replicate(FamilyCommand.Replicate request) {
+  private String replicate(RuleChange request) {
     Family wanted = new ReplicationRules(state(), policy, account).check(request);
     FamilyVersions family = new FamilyVersions(state(), wanted.id());
     if (!wanted.rule().equals(family.rule())) {

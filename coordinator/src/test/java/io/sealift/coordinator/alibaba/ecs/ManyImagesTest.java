@@ -3,6 +3,7 @@ package io.sealift.coordinator.alibaba.ecs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.alibaba.rpc.Paging;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.state.ClusterState;
@@ -44,7 +45,7 @@ class ManyImagesTest {
               EAST,
               ALICE,
               new Image.Attributes("web" + i, Optional.empty(), Optional.empty(), Map.of()),
-              Image.Status.AVAILABLE,
+              ImageStatus.AVAILABLE,
               KeyReference.DEFAULT,
               List.of(new SnapshotId("s-1")),
               new CopyJobId("j-1"),

@@ -9,6 +9,8 @@ import com.sun.source.doctree.TextTree;
 import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.util.DocTrees;
 import com.sun.source.util.JavacTask;
+import io.sealift.api.ImageStatus;
+import io.sealift.coordinator.Coordinator;
 import java.io.File;
 import java.io.IOException;
 import java.net.JarURLConnection;
@@ -89,6 +91,11 @@ final class ApiSources {
       if (manifest.openConnection() instanceof JarURLConnection archive) {
         archives.add(Path.of(URI.create(archive.getJarFileURL().toString())).toString());
       }
+    }
+    // The generated builders of records are not among the sources.
+    for (Class<?> ofModule : List.of(Coordinator.class, ImageStatus.class)) {
+      URL classes = ofModule.getProtectionDomain().getCodeSource().getLocation();
+      archives.add(Path.of(URI.create(classes.toString())).toString());
     }
     return String.join(File.pathSeparator, archives);
   }

@@ -1,0 +1,49 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.api.ImageStatus;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.Set;
+
+/**
+ * Decides the status of an image. The journal records only what happened to the image's own data.
+ * The other statuses follow from its region, key and profile, so that a disabled key or a lost
+ * store does not rewrite every image.
+ */
+public final class ImageStatuses {
+  /** The values of {@link Image#status}. */
+  static final Set<ImageStatus> RECORDED =
+      Collections.unmodifiableSet(
+          EnumSet.of(
+              ImageStatus.WAITING,
+              ImageStatus.CREATING,
+              ImageStatus.AVAILABLE,
+              ImageStatus.CREATE_FAILED,
+              ImageStatus.DAMAGED,
+              ImageStatus.LOST));
+
+  private ImageStatuses() {}
+
+  public static ImageStatus of(ClusterState state, Image image) {
+    return Unusable.of(state, image)
+        .map(Unusable::status)
+        .orElseGet(() -> own(image, ImageProfile.of(state, image.imageId())));
+  }
+
+  /** For the ECS interface, which shows all images of a withdrawn version as deprecated. */
+  public static ImageStatus listed(ClusterState state, Image image) {
+    ImageStatus status = of(state, image);
+    return status == ImageStatus.AVAILABLE
+            && Version.of(state, image.version()).has(Version.Status.WITHDRAWN)
+        ? ImageStatus.DEPRECATED
+        : status;
+  }
+
+  /** Ignores the region and the key. */
+  static ImageStatus own(Image image, ImageProfile profile) {
+    return image.status() == ImageStatus.AVAILABLE
+            && profile.status() == ImageProfile.Status.DEPRECATED
+        ? ImageStatus.DEPRECATED
+        : image.status();
+  }
+}
