@@ -4,7 +4,6 @@ import io.sealift.api.JobJson;
 import io.sealift.cli.command.FollowingCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
-import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
