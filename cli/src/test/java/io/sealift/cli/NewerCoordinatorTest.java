@@ -180,6 +180,22 @@ class NewerCoordinatorTest extends WithTransfers {
   }
 
   @Test
+  void aKeyIsNotRotatedIntoOneWithoutTheUnknownLimitsOfItsScope() {
+    key = MemoryCoordinator.ADMINISTRATOR;
+    json("account create ci");
+    String first =
+        json("account key-create ci --allow pull --region south --image web")
+            .path("accessKeyId")
+            .asText();
+    String second = json("account key-rotate ci " + first).path("accessKeyId").asText();
+    addFields();
+
+    assertEnded(run("account key-rotate ci " + second), 4, "is from a newer release");
+    List<JsonNode> requests = proxy.bodies("POST /v1/accounts/ci/keys");
+    assertThat(requests).containsExactly(requests.get(0), requests.get(0));
+  }
+
+  @Test
   void anUnknownRefusalShowsItsMessage() {
     imported("web");
     proxy.alterRefusals(
