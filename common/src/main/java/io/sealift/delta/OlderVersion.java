@@ -18,9 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An older version of a disk, at the receiver. What did not change since then need not be sent.
- * Only here does damage mean "not there": more is sent, and the result is the same. Used by one
- * thread at a time.
+ * An older version of a disk, at the receiver. Unchanged data need not be sent. Only here does
+ * damage mean "not there": more is sent, and the result is the same. Used by one thread at a time.
  */
 public final class OlderVersion implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(OlderVersion.class);

@@ -1,6 +1,6 @@
 package io.sealift.protocol;
 
-/** What coordinators and their clients know about the numbers of versions. */
+/** The constants for version numbers that coordinators and clients share. */
 public final class VersionNumbers {
   /**
    * A restore skips this many version numbers, because sites may hold versions that the backup does

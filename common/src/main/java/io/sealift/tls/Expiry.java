@@ -9,7 +9,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
-/** The end of certificates, and the words for it. */
+/** Checks when certificates expire, and describes it in messages. */
 public final class Expiry {
   /** Users are warned this long before a certificate expires. */
   public static final Duration WARNING = Duration.ofDays(30);

@@ -27,7 +27,7 @@ public final class OwnCertificate {
     return new OwnCertificate(file, first);
   }
 
-  /** The same for a file that a process need not have. */
+  /** For an optional file. */
   public static Optional<OwnCertificate> open(Optional<Path> file, Instant now) throws IOException {
     return file.isPresent() ? Optional.of(open(file.get(), now)) : Optional.empty();
   }

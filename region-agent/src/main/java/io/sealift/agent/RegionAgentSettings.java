@@ -71,7 +71,7 @@ public record RegionAgentSettings(
     return storeLocation(storeDirectory, bucket, meters);
   }
 
-  /** The same for a command that has only these settings. */
+  /** For a command that has only these settings. */
   public static StoreLocation storeLocation(Path storeDirectory, Optional<BucketSettings> bucket)
       throws StoreException {
     return storeLocation(storeDirectory, bucket, new SimpleMeterRegistry());
@@ -85,7 +85,7 @@ public record RegionAgentSettings(
         : new DirectoryLocation(storeDirectory);
   }
 
-  /** The same without metrics, for benchmarks and tests. */
+  /** Counts no requests. For benchmarks and tests. */
   public StoreLocation storeLocation() throws StoreException {
     return storeLocation(new SimpleMeterRegistry());
   }

@@ -41,7 +41,7 @@ public interface SegmentStore {
   }
 
   /**
-   * Tells a damaged file from a store that is away.
+   * Distinguishes a damaged file from an unavailable store.
    *
    * @throws StoreException if the problem is an outage, or an error of a disk that takes no writes
    *     either
@@ -63,8 +63,8 @@ public interface SegmentStore {
    * While such a read lasts, reads of the snapshot's manifest or segments fail at once: with {@code
    * SOURCE_CORRUPT} if the store works, and otherwise, if there are several, with {@code STALLED}.
    *
-   * @param limit after which an attempt is given up, at least 2 s. A read is damage after half of
-   *     it
+   * @param limit after which an attempt is given up, at least 2 s. A read that hangs for half of
+   *     this time counts as damage
    * @param suspect gets the snapshot and segment of such a read, once. Must not block
    */
   default void watch(Duration limit, ObjIntConsumer<SnapshotId> suspect) {}

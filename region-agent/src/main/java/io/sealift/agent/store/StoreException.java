@@ -41,7 +41,7 @@ public final class StoreException extends FailureException {
     return of(what, "the region's store", cause);
   }
 
-  /** The same for another place than the store, which a message about a full disk names. */
+  /** For an error outside the store. A message about a full disk names this place. */
   public static StoreException of(String what, String place, IOException cause) {
     if (isFull(cause)) {
       return new StoreException(

@@ -53,7 +53,7 @@ public record AgentAuthenticator(
 
   /**
    * Returns the registration of an agent that was heard while its tickets can be valid. So the key
-   * of an agent that has left without a word is not accepted forever.
+   * of an agent that stopped without deregistering is not accepted forever.
    */
   private AgentRegistered registered(AgentName caller) throws TicketRefusedException {
     AgentRegistry.Heard heard =

@@ -12,8 +12,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A signed request to one agent's block port. Believes a refusal only if this agent signed it for
- * this request: the port has no TLS, and a refusal can fail a copy for good.
+ * A signed request to one agent's block port. Trusts a refusal only if this agent signed it for
+ * this request: the port has no TLS, and a refusal can fail a copy permanently.
  *
  * @param signature the value of {@link SignedCall#HEADER}
  */

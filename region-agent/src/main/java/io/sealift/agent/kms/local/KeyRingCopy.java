@@ -102,7 +102,7 @@ public final class KeyRingCopy {
     }
   }
 
-  /** The same, unless the agents know of a backup of this ring. */
+  /** Like {@link #noteBackup}, but does nothing if the agents know of a backup of this ring. */
   public void noteFirstBackup(KeyRingPlace place, Instant at) throws IOException {
     try {
       if (BackupNote.read(place.files(), ring).isEmpty()) {
