@@ -1,13 +1,9 @@
 package io.sealift.client;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
-import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
 import java.io.IOException;
 import java.net.URI;
@@ -25,13 +21,14 @@ import java.util.TreeMap;
  * contexts.json} in the user's configuration directory, which only the user can read.
  */
 public final class SavedContexts {
-  private static final String CURRENT = "current";
-  private static final String CONTEXTS = "contexts";
+
   private static final String TRIAL = "trial";
 
   private final Optional<Path> file;
   private final Optional<String> current;
   private final SortedMap<String, Map<String, String>> contexts;
+
+  private record Content(Optional<String> current, Map<String, Map<String, String>> contexts) {}
 
   private SavedContexts(
       Optional<Path> file,
@@ -49,24 +46,20 @@ public final class SavedContexts {
     if (file.isEmpty() || !Files.exists(file.get())) {
       return new SavedContexts(file, Optional.empty(), contexts);
     }
+    byte[] json;
     try {
-      JsonNode saved = StrictJson.mapper().readTree(Files.readAllBytes(file.get()));
-      for (Map.Entry<String, JsonNode> context : saved.path(CONTEXTS).properties()) {
-        Map<String, String> variables = new TreeMap<>();
-        context
-            .getValue()
-            .properties()
-            .forEach(variable -> variables.put(variable.getKey(), variable.getValue().asText()));
-        contexts.put(context.getKey(), variables);
-      }
-      String current = saved.path(CURRENT).asText("");
-      return new SavedContexts(
-          file, contexts.containsKey(current) ? Optional.of(current) : Optional.empty(), contexts);
-    } catch (JsonProcessingException e) {
-      throw new CommandFailure(
-          ExitCode.FAILED, "%s is damaged: delete it, and log in again".formatted(file.get()), e);
+      json = Files.readAllBytes(file.get());
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.FAILED, "cannot read " + file.get(), e);
+    }
+    try {
+      Content saved = ApiJson.decode(json, Content.class);
+      saved.contexts().forEach((name, variables) -> contexts.put(name, new TreeMap<>(variables)));
+      return new SavedContexts(
+          file, saved.current().filter(saved.contexts()::containsKey), contexts);
+    } catch (IOException e) {
+      throw new CommandFailure(
+          ExitCode.FAILED, "%s is damaged: delete it, and log in again".formatted(file.get()), e);
     }
   }
 
@@ -196,11 +189,9 @@ public final class SavedContexts {
             () ->
                 new CommandFailure(
                     ExitCode.USAGE, "HOME is not set: there is no place to save contexts"));
-    ObjectNode saved = StrictJson.mapper().createObjectNode();
-    chosen.ifPresent(name -> saved.put(CURRENT, name));
-    ObjectNode all = saved.putObject(CONTEXTS);
-    contexts.forEach((name, variables) -> variables.forEach(all.putObject(name)::put));
+
     Directories.createPrivate(Objects.requireNonNull(target.getParent()));
-    AtomicFile.writePrivate(target, saved.toPrettyString() + "\n");
+    AtomicFile.writePrivate(
+        target, ApiJson.tree(new Content(chosen, contexts)).toPrettyString() + "\n");
   }
 }

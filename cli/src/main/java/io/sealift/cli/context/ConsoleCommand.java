@@ -1,16 +1,17 @@
 package io.sealift.cli.context;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.AccountApi;
+import io.sealift.api.AccountApi.SignInLinkJson;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
+import io.sealift.copy.AccountId;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -26,7 +27,8 @@ public final class ConsoleCommand extends ClientCommand {
   @Option(names = "--no-browser", description = "Only print the link.")
   private boolean noBrowser;
 
-  /** Creates a command that finds its cluster and its browser in this environment. */
+  private record Link(AccountId accountId, Instant expiresAt, String url) {}
+
   public ConsoleCommand(Map<String, String> environment) {
     super(environment);
   }
@@ -34,27 +36,22 @@ public final class ConsoleCommand extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException {
-    JsonNode answer =
-        client.postRepeatable("/v1/sign-in-links", StrictJson.mapper().createObjectNode());
+    SignInLinkJson answer = client.call(AccountApi.CREATE_SIGN_IN_LINK);
     // Browsers do not send the part after #, so no proxy logs it.
     URI link =
         consoleAddress()
-            .resolve(
-                "#/link/"
-                    + URLEncoder.encode(answer.path("linkToken").asText(), StandardCharsets.UTF_8));
+            .resolve("#/link/" + URLEncoder.encode(answer.linkToken(), StandardCharsets.UTF_8));
     boolean isOpening = !noBrowser && !printout.asJson() && open(link);
     note(
         "%s this link within two minutes. It signs you in as %s, once."
             .formatted(
-                isOpening ? "If no browser shows the console, open" : "Open",
-                answer.path("accountId").asText()));
+                isOpening ? "If no browser shows the console, open" : "Open", answer.accountId()));
     client
         .authorities()
         .filter(any -> link.getScheme().equals("https"))
         .ifPresent(file -> note("Your browser warns until it trusts %s.".formatted(file)));
     printout.line(link.toString());
-    printout.result(
-        answer.<ObjectNode>deepCopy().retain("accountId", "expiresAt").put("url", link.toString()));
+    printout.result(new Link(answer.accountId(), answer.expiresAt(), link.toString()));
     return ExitCode.DONE;
   }
 

@@ -5,7 +5,6 @@ import io.sealift.client.ClusterFinder;
 import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -36,7 +35,6 @@ public final class ContextAction implements Callable<Integer> {
 
   @Mixin private Printout printout = new Printout();
 
-  /** Creates a command for the user with this environment. */
   public ContextAction(Map<String, String> environment, Action action) {
     this.environment = Map.copyOf(environment);
     this.action = action;
@@ -49,7 +47,7 @@ public final class ContextAction implements Callable<Integer> {
       case USE -> contexts.use(name);
       case DELETE -> contexts.delete(name);
     }
-    printout.result(StrictJson.mapper().createObjectNode().put("context", name));
+    printout.result(Map.of("context", name));
     printout.line(action.done.formatted(name));
     if (action == Action.USE) {
       new ClusterFinder(environment).overriding(name).ifPresent(printout::line);

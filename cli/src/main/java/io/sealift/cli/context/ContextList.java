@@ -1,12 +1,10 @@
 package io.sealift.cli.context;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +22,8 @@ public final class ContextList implements Callable<Integer> {
 
   @Mixin private Printout printout = new Printout();
 
-  /** Creates a command for the user with this environment. */
+  private record Entry(String name, boolean current, String endpoint, String accessKeyId) {}
+
   public ContextList(Map<String, String> environment) {
     this.environment = Map.copyOf(environment);
   }
@@ -32,7 +31,7 @@ public final class ContextList implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailure {
     SavedContexts contexts = SavedContexts.of(environment);
-    ObjectNode result = StrictJson.mapper().createObjectNode();
+    List<Entry> entries = new ArrayList<>();
     List<List<String>> rows = new ArrayList<>();
     contexts
         .all()
@@ -41,17 +40,10 @@ public final class ContextList implements Callable<Integer> {
               boolean isCurrent = contexts.current().filter(name::equals).isPresent();
               String endpoint = variables.getOrDefault(ClientSettings.ENDPOINT, "");
               String accessKey = variables.getOrDefault(ClientSettings.ACCESS_KEY_ID, "");
-              result
-                  .withArray("contexts")
-                  .addObject()
-                  .put("name", name)
-                  .put("current", isCurrent)
-                  .put("endpoint", endpoint)
-                  .put("accessKeyId", accessKey);
+              entries.add(new Entry(name, isCurrent, endpoint, accessKey));
               rows.add(List.of((isCurrent ? "* " : "  ") + name, endpoint, accessKey));
             });
-    result.withArray("contexts");
-    printout.result(result);
+    printout.result(Map.of("contexts", entries));
     if (rows.isEmpty()) {
       printout.line("No saved clusters. Save one with 'sealift login URL'.");
     } else {

@@ -1,6 +1,8 @@
 package io.sealift.cli.context;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.AccountApi;
+import io.sealift.api.AccountApi.SessionJson;
+import io.sealift.api.SiteApi;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
@@ -10,7 +12,7 @@ import io.sealift.client.RestFailure;
 import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
+import io.sealift.copy.AccountId;
 import io.sealift.signature.AccessKey;
 import io.sealift.tls.TrustedAuthorities;
 import java.io.BufferedInputStream;
@@ -74,6 +76,8 @@ public final class LoginCommand implements Callable<Integer> {
 
   @Mixin private Printout printout = new Printout();
 
+  private record Saved(String context, String endpoint, AccountId accountId, String role) {}
+
   /** Creates a command that reads a secret from this input when there is no terminal. */
   public LoginCommand(Map<String, String> environment, InputStream input) {
     this.environment = Map.copyOf(environment);
@@ -91,28 +95,23 @@ public final class LoginCommand implements Callable<Integer> {
     Optional<Path> trusted = ClientSettings.authorities("--ca", ca);
     requireServer(endpoint, trusted);
     ClientSettings settings = new ClientSettings(endpoint, accessKey(), trusted);
-    JsonNode session =
+    SessionJson session =
         new ApiClient(settings, TIMEOUT, note -> {})
             .withProxyOf(environment)
-            .get("/v1/sessions/current", Map.of());
+            .call(AccountApi.GET_SESSION);
     String name = context == null ? contexts.nameFor(settings) : context;
     Optional<String> replaced =
         contexts.accessKeyId(name).filter(id -> !id.equals(settings.accessKey().id()));
     contexts.save(name, settings);
-    String account = session.path("accountId").asText();
-    printout.result(
-        StrictJson.mapper()
-            .createObjectNode()
-            .put("context", name)
-            .put("endpoint", endpoint.toString())
-            .put("accountId", account)
-            .put("role", session.path("role").asText()));
+    AccountId account = session.accountId();
+    printout.result(new Saved(name, endpoint.toString(), account, session.role().text()));
     printout.line(
         "Logged in to %s as %s. Saved as context '%s'.".formatted(endpoint, account, name));
     new ClusterFinder(environment).overriding(name).ifPresent(printout::line);
-    if (session.has("scope")) {
-      printout.line("This access key can only %s.".formatted(Wording.scope(session.get("scope"))));
-    }
+    session
+        .scope()
+        .ifPresent(
+            scope -> printout.line("This access key can only %s.".formatted(Wording.scope(scope))));
     replaced.ifPresent(
         id ->
             printout.line(
@@ -129,10 +128,10 @@ public final class LoginCommand implements Callable<Integer> {
             ? Optional.of(TrustedAuthorities.context(trusted.get()))
             : Optional.empty();
     try {
-      JsonNode unused =
+      SiteApi.StatusJson unused =
           ApiClient.anonymous(endpoint, trust, Duration.ZERO)
               .withProxyOf(environment)
-              .get("/health/live", Map.of());
+              .call(SiteApi.LIVE);
     } catch (RestFailure e) {
       // A server answers. The next request shows whether it accepts the access key.
     }

@@ -61,6 +61,11 @@ public final class RegionAdd extends ClientCommand {
     note(done + " Run this as root on its machine. It works once, within an hour:");
     printout.result(token);
     printout.line(token.command());
+    if (token.url().startsWith("https://127.0.0.1:")) {
+      note(
+          "No other machine can reach this address. With 'sealift up', restart it with all regions"
+              + " in --regions.");
+    }
     return ExitCode.DONE;
   }
 }

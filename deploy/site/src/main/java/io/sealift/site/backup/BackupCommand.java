@@ -48,7 +48,6 @@ public final class BackupCommand implements Callable<Integer> {
   @Mixin private Printout printout = new Printout();
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** Creates a command that takes defaults from this environment. */
   public BackupCommand(Map<String, String> environment, InputStream input) {
     this.environment = Map.copyOf(environment);
     this.input = input;

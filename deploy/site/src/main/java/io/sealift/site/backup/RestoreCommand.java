@@ -1,6 +1,5 @@
 package io.sealift.site.backup;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.cli.terminal.Printout;
@@ -9,7 +8,6 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import io.sealift.file.Owners;
-import io.sealift.protocol.StrictJson;
 import io.sealift.site.backup.series.Backup;
 import io.sealift.site.backup.series.BackupSeries;
 import io.sealift.site.backup.series.Part;
@@ -69,7 +67,8 @@ public final class RestoreCommand implements Callable<Integer> {
   @Mixin private Printout printout = new Printout();
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** Creates a command that takes defaults from this environment. */
+  private record Listed(String part, Instant at, long bytes, boolean kept) {}
+
   public RestoreCommand(Map<String, String> environment, InputStream input) {
     this.environment = Map.copyOf(environment);
     this.input = input;
@@ -189,7 +188,7 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private int list(List<BackupSeries> all) throws IOException {
-    ObjectNode result = StrictJson.mapper().createObjectNode();
+    List<Listed> listed = new ArrayList<>();
     List<List<String>> rows = new ArrayList<>();
     for (BackupSeries series : all) {
       for (Backup backup : series.list()) {
@@ -200,17 +199,11 @@ public final class RestoreCommand implements Callable<Integer> {
                 backup.at().toString(),
                 Amounts.bytes(size),
                 backup.kept() ? "never deleted" : ""));
-        result
-            .withArray("backups")
-            .addObject()
-            .put("part", series.part())
-            .put("at", backup.at().toString())
-            .put("bytes", size)
-            .put("kept", backup.kept());
+        listed.add(new Listed(series.part(), backup.at(), size, backup.kept()));
       }
     }
     printout.table(List.of("PART", "TIME", "SIZE", "NOTE"), rows);
-    printout.result(result);
+    printout.result(Map.of("backups", listed));
     return ExitCode.DONE.value();
   }
 }

@@ -1,6 +1,5 @@
 package io.sealift.site.layout;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -154,16 +153,14 @@ public record SystemServices(MachineLayout layout) {
         == 0;
   }
 
-  /** Prints how to start the roles, and adds the commands to the result. */
-  public void printCommands(
-      String program, List<SettingsFile> roles, ObjectNode result, Printout printout) {
+  /** Prints how to start the roles, and returns the commands. */
+  public List<String> printCommands(String program, List<SettingsFile> roles, Printout printout) {
     printout.line(
         roles.size() == 1
             ? "Start the agent, or restart it if it runs:"
             : "Start these processes in this order, and keep them running:");
-    for (SettingsFile role : roles) {
-      result.withArray("start").add(command(program, role));
-      printout.line("  " + command(program, role));
-    }
+    List<String> commands = roles.stream().map(role -> command(program, role)).toList();
+    commands.forEach(command -> printout.line("  " + command));
+    return commands;
   }
 }

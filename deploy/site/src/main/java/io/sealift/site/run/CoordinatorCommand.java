@@ -4,7 +4,6 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.config.ConfigValues;
 import io.sealift.coordinator.Coordinator;
 import io.sealift.coordinator.CoordinatorSettings;
-import io.sealift.protocol.StrictJson;
 import io.sealift.site.layout.Role;
 import io.sealift.telemetry.Telemetry;
 import java.io.IOException;
@@ -31,11 +30,7 @@ public final class CoordinatorCommand extends RoleCommand {
       return new Started(
           coordinator,
           new CompletableFuture<>(),
-          StrictJson.mapper()
-              .createObjectNode()
-              .put("ready", true)
-              .put("port", coordinator.port())
-              .put("metricsPort", coordinator.metricsPort()),
+          Map.of("port", coordinator.port(), "metricsPort", coordinator.metricsPort()),
           "ready %s://%s:%d"
               .formatted(
                   settings.certificate().isPresent() ? "https" : "http",

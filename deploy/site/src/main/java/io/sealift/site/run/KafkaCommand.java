@@ -2,7 +2,6 @@ package io.sealift.site.run;
 
 import io.sealift.client.report.CommandFailure;
 import io.sealift.config.ConfigValues;
-import io.sealift.protocol.StrictJson;
 import io.sealift.site.broker.BrokerConfig;
 import io.sealift.site.broker.EmbeddedKafka;
 import io.sealift.site.layout.Role;
@@ -31,10 +30,7 @@ public final class KafkaCommand extends RoleCommand {
     return new Started(
         kafka,
         new CompletableFuture<>(),
-        StrictJson.mapper()
-            .createObjectNode()
-            .put("ready", true)
-            .put("kafka", kafka.bootstrapServers()),
+        Map.of("kafka", kafka.bootstrapServers()),
         "ready " + kafka.bootstrapServers());
   }
 

@@ -7,7 +7,6 @@ import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.config.ConfigValues;
-import io.sealift.protocol.StrictJson;
 import io.sealift.site.layout.Role;
 import io.sealift.telemetry.Telemetry;
 import java.io.IOException;
@@ -36,7 +35,7 @@ public final class RegionAgentCommand extends RoleCommand {
       return new Started(
           agent,
           agent.failure(),
-          StrictJson.mapper().createObjectNode().put("ready", true).put("management", management),
+          Map.of("management", management),
           "ready agent %s of region %s (management %s)"
               .formatted(settings.agentId(), settings.region(), management));
     } catch (StoreException | KmsException | IOException | IllegalStateException e) {

@@ -1,6 +1,5 @@
 package io.sealift.site.run;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -13,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +47,7 @@ abstract class RoleCommand implements Callable<Integer> {
    * @param failure completes with one line when the role cannot continue
    */
   record Started(
-      AutoCloseable role, CompletionStage<String> failure, JsonNode result, String line) {}
+      AutoCloseable role, CompletionStage<String> failure, Map<String, ?> result, String line) {}
 
   /** Starts the role. Returns when it is ready. */
   abstract Started start(ConfigValues values)
@@ -65,7 +65,7 @@ abstract class RoleCommand implements Callable<Integer> {
         "sealift.log.format", values.get(LogFormat.SETTING).name().toLowerCase(Locale.ROOT));
     Foreground.logTo("logback-role.xml");
     Started started = start(values);
-    printout.result(started.result());
+    printout.result(Map.of("ready", true), new TreeMap<>(started.result()));
     printout.line(started.line());
     Foreground.run(started.role(), started.failure(), spec.commandLine().getErr());
     return ExitCode.DONE.value();

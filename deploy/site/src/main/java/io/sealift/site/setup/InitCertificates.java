@@ -1,6 +1,5 @@
 package io.sealift.site.setup;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.authority.CertificateDirectory;
 import io.sealift.authority.RoleCertificate;
 import io.sealift.cli.argument.RegionOption;
@@ -9,7 +8,6 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Principals;
-import io.sealift.protocol.StrictJson;
 import io.sealift.tls.Expiry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -212,13 +211,11 @@ public final class InitCertificates implements Callable<Integer> {
   }
 
   private void print(CertificateDirectory certificates, List<String> names) throws IOException {
-    ObjectNode result = StrictJson.mapper().createObjectNode();
-    certificates.done().forEach(result.putArray("done")::add);
-    ObjectNode expiry = result.putObject("expiresAt");
+    Map<String, Instant> expiry = new LinkedHashMap<>();
     for (String name : names) {
-      expiry.put(name, certificates.role(name).expiresAt().toString());
+      expiry.put(name, certificates.role(name).expiresAt());
     }
-    printout.result(result);
+    printout.result(Map.of("done", certificates.done()), Map.of("expiresAt", expiry));
     certificates.done().forEach(printout::line);
     if (certificates.done().isEmpty()) {
       printout.line("nothing to do: all %d certificates exist".formatted(names.size()));

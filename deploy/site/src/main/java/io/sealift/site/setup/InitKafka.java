@@ -1,6 +1,5 @@
 package io.sealift.site.setup;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.report.CommandFailure;
@@ -8,11 +7,11 @@ import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.ClusterProvisioner;
 import io.sealift.kafka.Principals;
-import io.sealift.protocol.StrictJson;
 import io.sealift.site.broker.KafkaOptions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -97,7 +96,7 @@ public final class InitKafka implements Callable<Integer> {
         kept.isEmpty()
             ? new ClusterProvisioner.Outcome(List.of(), List.of(), List.of(), List.of())
             : provisioner.provision(kept, agents, (short) replicas);
-    ObjectNode result = StrictJson.mapper().createObjectNode();
+    Map<String, List<String>> result = new LinkedHashMap<>();
     List<String> lines = new ArrayList<>();
     report("topics", "created topic ", outcome.topics(), result, lines);
     report("rules", "created rule: ", outcome.rules(), result, lines);
@@ -114,8 +113,12 @@ public final class InitKafka implements Callable<Integer> {
   }
 
   private static void report(
-      String field, String words, List<String> names, ObjectNode result, List<String> lines) {
-    names.forEach(result.putArray(field)::add);
+      String field,
+      String words,
+      List<String> names,
+      Map<String, List<String>> result,
+      List<String> lines) {
+    result.put(field, names);
     names.forEach(name -> lines.add(words + name));
   }
 }

@@ -1,11 +1,12 @@
 package io.sealift.site.setup;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.AgentJson;
+import io.sealift.api.SiteApi;
+import io.sealift.api.SiteApi.JoinStatusJson;
 import io.sealift.authority.JoinToken;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import io.sealift.tls.Pem;
 import io.sealift.tls.ShownCertificate;
 import io.sealift.tls.TlsCertificate;
@@ -30,7 +31,6 @@ import java.util.Optional;
  */
 record JoinClient(ApiClient server, JoinToken token, TlsCertificate key) {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final String AUTHORITY = "/v1/authority";
 
   /** Fetches the server's authority, and refuses one that the token does not name. */
   static JoinClient connect(
@@ -76,8 +76,7 @@ record JoinClient(ApiClient server, JoinToken token, TlsCertificate key) {
   private static List<X509Certificate> authorities(ApiClient server)
       throws IOException, InterruptedException {
     return Pem.certificates(
-        server.endpoint().toString(),
-        server.get(AUTHORITY, Map.of()).path("certificates").asText());
+        server.endpoint().toString(), server.call(SiteApi.GET_AUTHORITY).certificates());
   }
 
   /** All authorities that the cluster trusts. */
@@ -86,36 +85,25 @@ record JoinClient(ApiClient server, JoinToken token, TlsCertificate key) {
   }
 
   /** Checks the token without using it up. */
-  JsonNode status() throws IOException, InterruptedException {
-    return post("/v1/join/status");
+  JoinStatusJson status() throws IOException, InterruptedException {
+    return server.call(SiteApi.GET_JOIN_STATUS, request());
   }
 
   /** Uses the token. Can be repeated with the same key. */
   TlsCertificate certificate() throws IOException, InterruptedException {
     return new TlsCertificate(
         Pem.certificates(
-            server.endpoint().toString(), post("/v1/join").path("certificate").asText()),
+            server.endpoint().toString(), server.call(SiteApi.JOIN, request()).certificate()),
         key.key());
   }
 
-  private JsonNode post(String path) throws IOException, InterruptedException {
-    return server.postRepeatable(
-        path,
-        StrictJson.mapper()
-            .createObjectNode()
-            .put("token", token.text())
-            .put(
-                "publicKey",
-                Base64.getEncoder().encodeToString(key.certificate().getPublicKey().getEncoded())));
+  private SiteApi.Joining request() {
+    byte[] publicKey = key.certificate().getPublicKey().getEncoded();
+    return new SiteApi.Joining(token.text(), Base64.getEncoder().encodeToString(publicKey));
   }
 
-  /** Whether the {@code agents} of an answer have this one, alive. */
-  static boolean runs(JsonNode answer, String agentId) {
-    return answer
-        .path("agents")
-        .valueStream()
-        .anyMatch(
-            agent ->
-                agent.path("alive").asBoolean() && agent.path("agentId").asText().equals(agentId));
+  static boolean runs(List<AgentJson> agents, String agentId) {
+    return agents.stream()
+        .anyMatch(agent -> agent.alive() && agent.agentId().value().equals(agentId));
   }
 }

@@ -1,7 +1,7 @@
 package io.sealift.site.setup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.LinkJson;
+import io.sealift.api.SiteApi.JoinStatusJson;
 import io.sealift.authority.JoinToken;
 import io.sealift.authority.RoleCertificate;
 import io.sealift.cli.command.region.LinkTable;
@@ -12,7 +12,6 @@ import io.sealift.client.report.ExitCode;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaRoute;
-import io.sealift.protocol.StrictJson;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.site.layout.MachineLayout;
@@ -29,6 +28,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -92,6 +92,14 @@ public final class JoinCommand implements Callable<Integer> {
   @Mixin private Printout printout = new Printout();
   @Spec private CommandSpec spec = CommandSpec.create();
 
+  private record Joined(
+      String region,
+      String agentId,
+      String host,
+      boolean running,
+      Optional<List<LinkJson>> links,
+      Optional<List<String>> start) {}
+
   /** Creates a command that uses the proxy of this environment. */
   public JoinCommand(Map<String, String> environment, InputStream input) {
     this.environment = Map.copyOf(environment);
@@ -137,12 +145,11 @@ public final class JoinCommand implements Callable<Integer> {
     }
     SiteKey key = SiteKey.of(new RoleCertificate(directory), token);
     JoinClient client = JoinClient.connect(server, token, key.key(), environment);
-    JsonNode status = client.status();
+    JoinStatusJson status = client.status();
     key.certify(client);
-    printout.result(status.<ObjectNode>deepCopy().retain("region", "kafka"));
+    printout.result(Map.of("region", status.region()), Map.of("kafka", status.kafka()));
     printout.line(
-        "%s has a certificate for the agents of region %s."
-            .formatted(directory, status.path("region").asText()));
+        "%s has a certificate for the agents of region %s.".formatted(directory, status.region()));
   }
 
   private void join(URI server, JoinToken token)
@@ -156,8 +163,8 @@ public final class JoinCommand implements Callable<Integer> {
     StoreSetup store = StoreSetup.of(layout, agent, options.given(), environment);
     SiteKey key = SiteKey.of(layout.agentCertificate(), token);
     JoinClient client = JoinClient.connect(server, token, key.key(), environment);
-    JsonNode status = client.status();
-    requireSameCluster(layout, agent, status.path("region").asText(), client.authorities());
+    JoinStatusJson status = client.status();
+    requireSameCluster(layout, agent, status.region().value(), client.authorities());
     configure(agent, status, token);
     agent.requireFreePorts();
     List<String> lost = store.check(1, new RegionFit(agent, status, force)::lostParts);
@@ -190,11 +197,11 @@ public final class JoinCommand implements Callable<Integer> {
     }
   }
 
-  private void configure(SettingsFile agent, JsonNode status, JoinToken token)
+  private void configure(SettingsFile agent, JoinStatusJson status, JoinToken token)
       throws IOException, CommandFailure {
-    RegionId region = new RegionId(status.path("region").asText());
+    RegionId region = status.region();
     if (!options.given().has(SettingsFile.KAFKA)) {
-      agent.set(SettingsFile.KAFKA, status.path("kafka").asText());
+      agent.set(SettingsFile.KAFKA, status.kafka());
     }
     agent.nameAgent(
         region,
@@ -208,45 +215,41 @@ public final class JoinCommand implements Callable<Integer> {
     String region = agent.get(SettingsFile.REGION);
     String agentId = agent.get(SettingsFile.AGENT_ID);
     boolean runs = services.canStart() && lost.isEmpty();
-    ObjectNode result =
-        StrictJson.mapper()
-            .createObjectNode()
-            .put("region", region)
-            .put("agentId", agentId)
-            .put("host", agent.get(SettingsFile.HOST))
-            .put("running", runs);
+    Optional<List<LinkJson>> links = Optional.empty();
+    Optional<List<String>> start = Optional.empty();
     if (services.canStart()) {
       printout.line("Starting the agent ...");
-      services.run("restart", agent, () -> !runs || JoinClient.runs(client.status(), agentId));
+      services.run(
+          "restart", agent, () -> !runs || JoinClient.runs(client.status().agents(), agentId));
     }
     printout.line(
         "This machine has joined region %s, as agent %s at %s."
             .formatted(region, agentId, agent.get(SettingsFile.HOST)));
     if (runs) {
-      result.set("links", printLinks(client, region));
+      links = Optional.of(printLinks(client, region));
     } else if (!services.canStart()) {
-      services.printCommands(spec.root().name(), List.of(agent), result, printout);
+      start = Optional.of(services.printCommands(spec.root().name(), List.of(agent), printout));
     }
     for (String part : lost) {
       printout.line(
           "The agent stops until the %s is back, or an administrator gives it up: sealift region accept-%s %s"
               .formatted(part.replace('-', ' '), part, region));
     }
-    printout.result(result);
+    printout.result(new Joined(region, agentId, agent.get(SettingsFile.HOST), runs, links, start));
   }
 
-  private JsonNode printLinks(JoinClient client, String region)
+  private List<LinkJson> printLinks(JoinClient client, String region)
       throws IOException, InterruptedException {
     Retries retries = new Retries(Backoff.REQUEST, LINK_TIMEOUT);
-    JsonNode links = client.status().path("links");
-    while (links.findValuesAsText("state").contains("UNKNOWN") && !retries.isOver()) {
+    List<LinkJson> links = client.status().links();
+    while (links.stream().anyMatch(link -> link.state().is(LinkJson.LinkState.UNKNOWN))
+        && !retries.isOver()) {
       retries.pause();
-      links = client.status().path("links");
+      links = client.status().links();
     }
     LinkTable.print(links, printout);
-    if (links
-        .valueStream()
-        .anyMatch(link -> link.has("problem") && link.path("source").asText().equals(region))) {
+    if (links.stream()
+        .anyMatch(link -> link.problem().isPresent() && link.source().value().equals(region))) {
       printout.line(
           "Closed ports of %s matter only for copies from it, not for copies to it."
               .formatted(region));

@@ -1,18 +1,23 @@
 package io.sealift.site.setup;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.AgentJson;
+import io.sealift.api.SiteApi.JoinStatusJson;
+import io.sealift.api.StoreJson;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
+import io.sealift.protocol.KeyProtection;
+import io.sealift.protocol.StoreStatus;
 import io.sealift.site.layout.SettingsFile;
 import io.sealift.site.layout.StoreAndKeySettings;
 import io.sealift.site.run.KeyRingPart;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Checks that a joining machine has the store and the keys of its region.
@@ -20,7 +25,7 @@ import java.util.Map;
  * @param status the coordinator's answer to the token
  * @param force whether the user says that they are lost
  */
-record RegionFit(SettingsFile agent, JsonNode status, boolean force) {
+record RegionFit(SettingsFile agent, JoinStatusJson status, boolean force) {
   /**
    * Returns {@code store} and {@code key-ring} if the region has them, and this machine does not.
    * Refuses that without --force.
@@ -29,14 +34,13 @@ record RegionFit(SettingsFile agent, JsonNode status, boolean force) {
     requireRoom(settings);
     Path ring = Path.of(agent.get(SettingsFile.KEY_RING));
     KeyRingPart own =
-        KeyRingPart.of(
-            new RegionId(region()), settings, ring, Path.of(agent.get(SettingsFile.STORE)));
+        KeyRingPart.of(region(), settings, ring, Path.of(agent.get(SettingsFile.STORE)));
     Map<String, String> lost = new LinkedHashMap<>();
-    if (status.hasNonNull("storeId") && !own.hasStore(status.get("storeId").asText())) {
+    if (status.storeId().isPresent() && !own.hasStore(status.storeId().get().value())) {
       requireNoBucket(own.store());
       lost.put("store", notMounted(own.store(), "store"));
     }
-    if (status.hasNonNull("keyRingId") && !hasRing(own)) {
+    if (status.keyRingId().isPresent() && !hasRing(own)) {
       lost.put("key-ring", notMounted(ring, "key-ring"));
     }
     if (!lost.isEmpty() && !mayBeLost()) {
@@ -46,15 +50,20 @@ record RegionFit(SettingsFile agent, JsonNode status, boolean force) {
   }
 
   private void requireRoom(StoreAndKeySettings settings) throws IOException, CommandFailure {
-    List<String> others = new ArrayList<>(status.path("agents").findValuesAsText("agentId"));
-    others.remove(agent.get(SettingsFile.AGENT_ID));
-    JsonNode single = status.at("/store/singleAgentReason");
-    if (!others.isEmpty() && single.isTextual()) {
+    String own = agent.get(SettingsFile.AGENT_ID);
+    List<AgentId> others =
+        status.agents().stream()
+            .map(AgentJson::agentId)
+            .filter(id -> !id.value().equals(own))
+            .toList();
+    Optional<String> single = status.store().flatMap(StoreJson::singleAgentReason);
+    if (!others.isEmpty() && single.isPresent()) {
       throw refused(
           "region %s can have only one agent: %s; agent %s runs already"
-              .formatted(region(), single.asText(), others.get(0)));
+              .formatted(region(), single.get(), others.get(0)));
     }
-    boolean usesVault = status.at("/keyProtection/kind").asText().equals("VAULT");
+    boolean usesVault =
+        status.keyProtection().filter(keys -> keys.kind().is(KeyProtection.Kind.VAULT)).isPresent();
     if (usesVault && !settings.hasVault()) {
       throw refused(
           "region %s uses Vault: add its keys.vault.* settings with --set".formatted(region()));
@@ -69,13 +78,15 @@ record RegionFit(SettingsFile agent, JsonNode status, boolean force) {
   /** Refuses a wrong store if either side is a bucket, which cannot be mounted. */
   private void requireNoBucket(Path directory) throws IOException, CommandFailure {
     String url = agent.get(StoreAndKeySettings.URL);
-    if (!mayBeLost() && (!url.isEmpty() || status.at("/store/kind").asText().equals("S3"))) {
+    if (!mayBeLost()
+        && (!url.isEmpty()
+            || status.store().filter(store -> store.kind().is(StoreStatus.Kind.S3)).isPresent())) {
       throw refused(
           "%s is not the store of region %s: give --store %s, on the region's own server%s"
               .formatted(
                   url.isEmpty() ? directory : url,
                   region(),
-                  status.at("/store/location").asText("with its store"),
+                  status.store().flatMap(StoreJson::location).orElse("with its store"),
                   ifLost()));
     }
   }
@@ -88,7 +99,7 @@ record RegionFit(SettingsFile agent, JsonNode status, boolean force) {
   /** A ring that does not open counts as lost only with --force. */
   private boolean hasRing(KeyRingPart own) throws CommandFailure {
     try {
-      return own.hasRing(status.get("keyRingId").asText());
+      return own.hasRing(status.keyRingId().orElseThrow().value());
     } catch (IOException e) {
       if (mayBeLost()) {
         return false;
@@ -97,12 +108,12 @@ record RegionFit(SettingsFile agent, JsonNode status, boolean force) {
     }
   }
 
-  private String region() {
-    return status.path("region").asText();
+  private RegionId region() {
+    return status.region();
   }
 
   private boolean isInUse() {
-    return !status.path("agents").isEmpty();
+    return !status.agents().isEmpty();
   }
 
   private boolean mayBeLost() {

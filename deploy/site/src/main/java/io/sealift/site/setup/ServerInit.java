@@ -1,7 +1,8 @@
 package io.sealift.site.setup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.AgentJson;
+import io.sealift.api.RegionApi;
+import io.sealift.api.SiteApi;
 import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
@@ -15,7 +16,6 @@ import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.file.Owners;
 import io.sealift.kafka.KafkaRoute;
-import io.sealift.protocol.StrictJson;
 import io.sealift.site.broker.BrokerConfig;
 import io.sealift.site.layout.MachineLayout;
 import io.sealift.site.layout.SettingsFile;
@@ -26,6 +26,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -72,6 +73,9 @@ public final class ServerInit implements Callable<Integer> {
   @Mixin private SetupOptions options = new SetupOptions();
   @Mixin private Printout printout = new Printout();
   @Spec private CommandSpec spec = CommandSpec.create();
+
+  private record SetUp(
+      String region, String endpoint, boolean running, Optional<List<String>> start) {}
 
   /** Creates a command that saves the login for the user of this environment. */
   public ServerInit(Map<String, String> environment) {
@@ -153,12 +157,7 @@ public final class ServerInit implements Callable<Integer> {
       SystemServices services, ServerSetup server, ClientSettings first, ClientSettings login)
       throws IOException, InterruptedException, CommandFailure {
     String program = spec.root().name();
-    ObjectNode result =
-        StrictJson.mapper()
-            .createObjectNode()
-            .put("region", region)
-            .put("endpoint", server.url())
-            .put("running", services.canStart());
+    Optional<List<String>> start = Optional.empty();
     String who =
         login.accessKey().id().equals(first.accessKey().id())
             ? "You are logged in as administrator."
@@ -172,7 +171,7 @@ public final class ServerInit implements Callable<Integer> {
       printout.line("Region %s is running. %s".formatted(region, who));
     } else {
       printout.line("Region %s is set up. %s".formatted(region, who));
-      services.printCommands(program, server.roles(), result, printout);
+      start = Optional.of(services.printCommands(program, server.roles(), printout));
     }
     if (newAuthority) {
       printout.line(
@@ -183,7 +182,7 @@ public final class ServerInit implements Callable<Integer> {
     new ClusterFinder(environment)
         .overriding(SavedContexts.of(environment).nameFor(login))
         .ifPresent(printout::line);
-    printout.result(result);
+    printout.result(new SetUp(region, server.url(), services.canStart(), start));
   }
 
   private void start(SystemServices services, ServerSetup server, ApiClient client, ApiClient first)
@@ -194,19 +193,18 @@ public final class ServerInit implements Callable<Integer> {
     printout.line("Starting Kafka ...");
     services.run(verb, server.kafka(), () -> !KafkaRoute.ownAddress(broker).isEmpty());
     printout.line("Starting the coordinator ...");
-    services.run(
-        verb, server.coordinator(), () -> client.get("/health/ready", Map.of()).has("status"));
+    services.run(verb, server.coordinator(), () -> !client.call(SiteApi.READY).status().isEmpty());
     printout.line("Starting the agent ...");
     services.run(verb, server.agent(), () -> JoinClient.runs(agents(client, first), agentId));
   }
 
   /** The saved key may lack the right, or be from before a restore. Then the first key is tried. */
-  private static JsonNode agents(ApiClient saved, ApiClient first)
+  private static List<AgentJson> agents(ApiClient saved, ApiClient first)
       throws IOException, InterruptedException {
     try {
-      return saved.get("/v1/agents", Map.of());
+      return saved.call(RegionApi.LIST_AGENTS).agents();
     } catch (IOException e) {
-      return first.get("/v1/agents", Map.of());
+      return first.call(RegionApi.LIST_AGENTS).agents();
     }
   }
 }

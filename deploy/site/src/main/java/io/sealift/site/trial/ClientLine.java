@@ -1,12 +1,12 @@
 package io.sealift.site.trial;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -31,16 +31,16 @@ final class ClientLine {
   }
 
   /**
-   * Runs one command without printing it, and returns its JSON object.
+   * Runs one command without printing it, and returns its result.
    *
    * @throws CommandFailure if the command fails
    */
-  JsonNode ask(String... arguments) throws IOException, CommandFailure {
+  <T> T ask(Class<T> type, String... arguments) throws IOException, CommandFailure {
     StringWriter result = new StringWriter();
     execute(
         new PrintWriter(result),
         Stream.concat(Stream.of(arguments), Stream.of("--json")).toArray(String[]::new));
-    return StrictJson.mapper().readTree(result.toString());
+    return ApiJson.decode(result.toString().getBytes(StandardCharsets.UTF_8), type);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.sealift.site.trial;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.RegionApi;
 import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.context.StatusCommand;
 import io.sealift.client.ApiClient;
@@ -20,9 +21,11 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -134,11 +137,12 @@ final class ClusterStart {
     ApiClient client = client(cluster);
     Retries retries = new Retries(Backoff.NEARBY, AGENTS_TIMEOUT);
     while (!retries.isOver()) {
-      int able = 0;
-      for (JsonNode region : client.get("/v1/regions", Map.of()).path("regions")) {
-        able += region.path("agents").asInt() >= settings.agentsPerRegion() ? 1 : 0;
-      }
-      if (able >= settings.regions().size() - cluster.stoppedRegions().size()) {
+      Set<RegionId> missing = new HashSet<>(settings.regions());
+      missing.removeAll(cluster.stoppedRegions());
+      client.call(RegionApi.LIST_REGIONS).regions().stream()
+          .filter(region -> region.agents() >= settings.agentsPerRegion())
+          .forEach(region -> missing.remove(region.region()));
+      if (missing.isEmpty()) {
         return;
       }
       retries.pause();

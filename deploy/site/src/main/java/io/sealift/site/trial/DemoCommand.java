@@ -16,7 +16,6 @@ import io.sealift.client.report.ProgressDisplay;
 import io.sealift.copy.RegionId;
 import io.sealift.disk.image.ImageFormat;
 import io.sealift.file.Directories;
-import io.sealift.protocol.StrictJson;
 import io.sealift.site.run.Foreground;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -150,7 +149,7 @@ public final class DemoCommand implements Callable<Integer> {
                 spec.commandLine().getErr());
         try {
           DemoStory.Outcome outcome = play(cluster, root, own, story);
-          printout.result(StrictJson.mapper().valueToTree(outcome));
+          printout.result(outcome);
           left = keep;
           return left ? Optional.of(cluster) : Optional.empty();
         } finally {

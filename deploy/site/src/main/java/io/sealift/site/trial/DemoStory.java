@@ -1,6 +1,7 @@
 package io.sealift.site.trial;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.FamilyJson;
+import io.sealift.api.VersionJson;
 import io.sealift.client.input.RawDisk;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
@@ -41,6 +42,8 @@ final class DemoStory {
     this.story = story;
   }
 
+  private record Listed(List<FamilyJson> families) {}
+
   /** An export that was equal to the source of this version. */
   record Export(String region, int version) {}
 
@@ -80,12 +83,13 @@ final class DemoStory {
         "Week 2: %s of the disk have changed. One command does the rest"
             .formatted(Amounts.bytes(DemoImage.change(second))));
     importDisk(second, format.map(stated -> ImageFormat.RAW), "--wait");
-    JsonNode newest = line.ask("image", "list", NAME).at("/families/0/versions/0");
+    VersionJson newest =
+        line.ask(Listed.class, "image", "list", NAME).families().get(0).versions().get(0);
     line.show("image", "list");
     export(WEST, exported, 2, new RawDisk(second, first.sizeBytes()));
 
     heading("Version 2 has a bug. A rollback moves no byte");
-    line.show("image", "rollback", NAME + ":" + newest.path("version").asInt());
+    line.show("image", "rollback", NAME + ":" + newest.version());
     line.show("image", "list");
     export(WEST, exported, 1, first);
     Files.delete(exported);
@@ -113,16 +117,14 @@ final class DemoStory {
     line.show(command.toArray(String[]::new));
   }
 
-  private static List<Copy> copies(JsonNode version) {
-    return version
-        .path("regions")
-        .valueStream()
+  private static List<Copy> copies(VersionJson version) {
+    return version.regions().stream()
         .map(
             copy ->
                 new Copy(
-                    copy.path("region").asText(),
-                    copy.path("bytesTotal").asLong(),
-                    copy.path("bytesTransferred").asLong()))
+                    copy.region().value(),
+                    copy.bytesTotal().orElse(0L),
+                    copy.bytesTransferred().orElse(0L)))
         .toList();
   }
 

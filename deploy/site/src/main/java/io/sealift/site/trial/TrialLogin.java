@@ -1,12 +1,14 @@
 package io.sealift.site.trial;
 
 import io.sealift.client.ClientSettings;
+import io.sealift.client.ClusterFinder;
 import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ShellWord;
 import io.sealift.site.layout.TrialAccess;
 import io.sealift.site.layout.TrialLayout;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -31,8 +33,13 @@ final class TrialLogin {
   /** From now on, commands wait for the start, and do not go to the previous cluster. */
   void begin() {
     save(Map.of());
-    if (context.isPresent()) {
-      new TrialAccess(trial).mark(environment).ifPresent(notices);
+    if (context.isEmpty()) {
+      return;
+    }
+    new TrialAccess(trial).mark(environment).ifPresent(notices);
+    Optional<Path> named = ClusterFinder.namedDirectory(environment).map(Path::toAbsolutePath);
+    if (!named.equals(Optional.of(trial.root().toAbsolutePath()))) {
+      new ClusterFinder(environment).overriding(context.get()).ifPresent(notices);
     }
   }
 

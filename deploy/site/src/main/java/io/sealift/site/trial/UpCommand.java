@@ -1,6 +1,5 @@
 package io.sealift.site.trial;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.argument.ByteCount;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
@@ -11,7 +10,6 @@ import io.sealift.config.ByteSize;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaRoute;
 import io.sealift.kafka.KafkaSettings;
-import io.sealift.protocol.StrictJson;
 import io.sealift.site.layout.Role;
 import io.sealift.site.layout.TrialAccess;
 import io.sealift.site.layout.TrialLayout;
@@ -91,7 +89,15 @@ public final class UpCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** Creates a command that takes defaults from this environment. */
+  /** Scripts wait for a line that starts with the first field. */
+  private record Ready(
+      boolean ready,
+      String endpoint,
+      String tlsEndpoint,
+      String metrics,
+      String kafka,
+      String dir) {}
+
   public UpCommand(Map<String, String> environment) {
     this.environment = Map.copyOf(environment);
   }
@@ -130,14 +136,14 @@ public final class UpCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     TrialLogin login = new TrialLogin(environment, layout, ClusterStart.notices(err));
     TrialCluster cluster = ClusterStart.start(settings, environment, Optional.of(login), err);
-    ObjectNode ready = StrictJson.mapper().createObjectNode();
-    ready
-        .put("ready", true)
-        .put("endpoint", cluster.endpoint())
-        .put("tlsEndpoint", cluster.login().endpoint().toString().replaceFirst("/$", ""))
-        .put("metrics", cluster.metrics())
-        .put("kafka", cluster.kafkaServers());
-    printout.result(ready.put("dir", root.toString()));
+    printout.result(
+        new Ready(
+            true,
+            cluster.endpoint(),
+            "https://" + cluster.login().endpoint().getAuthority(),
+            cluster.metrics(),
+            cluster.kafkaServers(),
+            root.toString()));
     List<RegionId> running =
         settings.regions().stream()
             .filter(region -> !cluster.stoppedRegions().contains(region))

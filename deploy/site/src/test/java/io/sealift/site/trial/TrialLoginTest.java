@@ -62,6 +62,18 @@ class TrialLoginTest {
   }
 
   @Test
+  void aVariableThatNamesAnotherClusterIsPointedOut() throws IOException {
+    Map<String, String> user =
+        Map.of("HOME", home.toString(), "SEALIFT_DIR", home.resolve("one").toString());
+    up(user, "one");
+    assertThat(notices).isEmpty();
+
+    up(user, "two");
+
+    assertThat(notices).last().asString().contains("still use SEALIFT_DIR", "--context trial-2");
+  }
+
+  @Test
   void aUserWithoutAHomeGetsOneLine() throws IOException {
     assertThat(up(Map.of(), ".sealift")).isEmpty();
 

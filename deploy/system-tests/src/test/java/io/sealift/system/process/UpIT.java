@@ -91,6 +91,7 @@ class UpIT {
             HttpRequest.newBuilder(URI.create(endpoint + "/v1/sessions"))
                 .header("content-type", "application/json")
                 .header("x-sealift-console", "test")
+                .header("origin", endpoint)
                 .POST(
                     HttpRequest.BodyPublishers.ofString(
                         "{\"linkToken\":\"%s\"}".formatted(link.replaceFirst(".*/", ""))))

@@ -1,25 +1,30 @@
 package io.sealift.site.backup.series;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Prints what a backup or a restore did to each part. Confined to one thread. */
 public final class Report {
   private final Printout printout;
   private final PrintWriter err;
-  private final ObjectNode result = StrictJson.mapper().createObjectNode();
+  private final Map<String, List<Object>> result = new LinkedHashMap<>();
   private boolean changed;
   private ExitCode exitCode = ExitCode.DONE;
   private boolean needsConfirmation;
+
+  private record Outcome(String part, boolean changed, String text) {}
+
+  private record Failure(String part, String text) {}
 
   /** Work on one part. */
   @FunctionalInterface
@@ -67,17 +72,16 @@ public final class Report {
 
   public void failed(String part, ExitCode code, String text) {
     exitCode = code;
-    result.withArray("problems").addObject().put("part", part).put("text", text);
+    add("problems", new Failure(part, text));
     CommandFailures.print(err, part + ": " + text);
   }
 
+  private void add(String field, Object item) {
+    result.computeIfAbsent(field, any -> new ArrayList<>()).add(item);
+  }
+
   private void say(String part, boolean isChange, String text) {
-    result
-        .withArray("parts")
-        .addObject()
-        .put("part", part)
-        .put("changed", isChange)
-        .put("text", text);
+    add("parts", new Outcome(part, isChange, text));
     printout.line(part + ": " + text);
   }
 
@@ -105,7 +109,7 @@ public final class Report {
       printout.line("Next:");
     }
     for (String step : next) {
-      result.withArray("next").add(step);
+      add("next", step);
       printout.line("  " + step);
     }
     printout.result(result);
