@@ -3,11 +3,13 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.client.ApiJson;
 import io.sealift.coordinator.api.MemoryCoordinator;
 import io.sealift.coordinator.job.MemoryEngine;
 import io.sealift.copy.AccountId;
 import io.sealift.protocol.Transfer;
 import io.sealift.signature.AccessKey;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +80,11 @@ public abstract class WithCoordinator {
     CliRun run = run(line + " --json");
     assertThat(run.exitCode()).as(run.err()).isZero();
     return run.json();
+  }
+
+  /** Runs a command that must succeed, and returns a part of its result as a record. */
+  protected <T> T decoded(String line, String pointer, Class<T> type) throws IOException {
+    return ApiJson.decode(json(line).at(pointer), type);
   }
 
   /** Gives alice the next version of a name, in the first region. Returns the image's id. */
