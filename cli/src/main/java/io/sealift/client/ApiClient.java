@@ -2,6 +2,7 @@ package io.sealift.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.ApiRoute;
+import io.sealift.api.ErrorJson;
 import io.sealift.api.ListFilter;
 import io.sealift.protocol.StrictJson;
 import io.sealift.schedule.Backoff;
@@ -354,24 +355,17 @@ public final class ApiClient {
           ? StrictJson.mapper().createObjectNode()
           : StrictJson.mapper().readTree(answer);
     }
+    ErrorJson error;
     try {
-      JsonNode error = StrictJson.mapper().readTree(answer);
-      if (error.isObject() && error.hasNonNull("code")) {
-        throw new RestFailure(status, error);
-      }
-    } catch (com.fasterxml.jackson.core.JsonProcessingException e) {
-      // Not one of our answers: the status alone has to do.
+      error = ApiJson.decode(answer, ErrorJson.class);
+    } catch (IOException notFromCoordinator) {
+      throw new RestFailure(
+          status,
+          status == PROXY_UNAUTHORIZED
+              ? Proxies.REFUSED
+              : "the server answered with status " + status);
     }
-    throw new RestFailure(
-        status,
-        StrictJson.mapper()
-            .createObjectNode()
-            .put("code", "Http" + status)
-            .put(
-                "message",
-                status == PROXY_UNAUTHORIZED
-                    ? Proxies.REFUSED
-                    : "the server answered with status " + status));
+    throw new RestFailure(status, error);
   }
 
   private static String queryText(List<Map.Entry<String, String>> parameters) {

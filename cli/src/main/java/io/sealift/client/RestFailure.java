@@ -1,33 +1,44 @@
 package io.sealift.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ErrorJson;
 import io.sealift.api.Reason;
+import io.sealift.api.Refusal;
+import io.sealift.api.Remedy;
+import io.sealift.client.report.Advised;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.Set;
 
 /** A coordinator's refusal, with the stable code and the line for people that it sent. */
-public final class RestFailure extends IOException {
+public final class RestFailure extends IOException implements Advised {
   private static final int FIRST_SERVER_ERROR = 500;
   private static final int TOO_MANY = 429;
   private static final Set<Integer> RIGHTS_OR_RATE = Set.of(401, 403, TOO_MANY);
 
   private final int status;
-  private final transient JsonNode error;
+  private final transient Optional<ErrorJson> error;
 
-  RestFailure(int status, JsonNode error) {
-    super(error.path("message").asText("no reason given"));
+  RestFailure(int status, ErrorJson error) {
+    super(error.message());
     this.status = status;
-    this.error = error;
+    this.error = Optional.of(error);
+  }
+
+  /** For an answer that is not a coordinator's, such as a proxy's error. */
+  RestFailure(int status, String message) {
+    super(message);
+    this.status = status;
+    this.error = Optional.empty();
   }
 
   /** Whether the coordinator has named this reason. It names only the published ones. */
   public boolean is(Reason reason) {
-    return error.path("reason").asText().equals(reason.name());
+    return error.flatMap(ErrorJson::reason).equals(Optional.of(reason.name()));
   }
 
   /** The job that makes the refused copy already. Empty for other reasons. */
   public String jobId() {
-    return error.path("jobId").asText();
+    return error.flatMap(ErrorJson::jobId).orElse("");
   }
 
   /** The HTTP status. */
@@ -47,12 +58,12 @@ public final class RestFailure extends IOException {
 
   /** The field or header that caused the refusal. Empty if it names none. */
   public String field() {
-    return error.path("field").asText();
+    return error.flatMap(ErrorJson::field).orElse("");
   }
 
   /** The machine-readable reason. */
   public String code() {
-    return error.path("code").asText();
+    return error.map(known -> known.code().text()).orElse("Http" + status);
   }
 
   /**
@@ -62,14 +73,18 @@ public final class RestFailure extends IOException {
   public boolean isDecision() {
     return refused()
         && status != TOO_MANY
-        && !Set.of("Http" + status, "SUSPENDED").contains(code())
+        && error.filter(known -> !known.code().is(Refusal.Code.SUSPENDED)).isPresent()
         && !field().startsWith("x-acs-");
   }
 
-  /**
-   * The line for people without the request's field, for a request that the user has not written.
-   */
+  /** The reason in words, without the request's field and without the remedy. */
+  @Override
   public String reason() {
-    return String.valueOf(getMessage()).replaceFirst("^\\w+: ", "");
+    return error.map(ErrorJson::text).orElse(String.valueOf(getMessage()));
+  }
+
+  @Override
+  public Optional<Remedy> remedy() {
+    return error.flatMap(ErrorJson::remedy);
   }
 }

@@ -1,8 +1,11 @@
 package io.sealift.client;
 
+import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.protocol.StrictJson;
+import io.sealift.api.ErrorJson;
+import io.sealift.api.Open;
+import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,11 +23,14 @@ class RestFailureTest {
   })
   void onlyARefusalOfTheCallerFailsTheReadsOfAVm(
       int status, String code, String field, boolean isDecision) {
-    assertThat(
-            new RestFailure(
-                    status,
-                    StrictJson.mapper().createObjectNode().put("code", code).put("field", field))
-                .isDecision())
-        .isEqualTo(isDecision);
+    RestFailure failure =
+        code.startsWith("Http")
+            ? new RestFailure(status, "from a proxy")
+            : new RestFailure(
+                status,
+                new ErrorJson(
+                    new Open<>(code), empty(), empty(), Optional.of(field), "", empty(), "", ""));
+
+    assertThat(failure.isDecision()).isEqualTo(isDecision);
   }
 }

@@ -20,12 +20,17 @@ import java.util.Optional;
 public record Problem(
     String code,
     String subject,
-    Severity severity,
+    Open<Severity> severity,
     String message,
     Instant since,
     Optional<Remedy> remedy,
     Optional<RegionId> region,
     Optional<String> image) {
+
+  /** A severity of a later release counts as urgent, so that it is not overlooked. */
+  public boolean needsPerson() {
+    return !severity.is(Severity.WARNING);
+  }
 
   /** How urgent a problem is. */
   public enum Severity {

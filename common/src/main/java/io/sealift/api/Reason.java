@@ -38,7 +38,7 @@ public enum Reason {
   OUT_OF_TIME(Code.UNAUTHENTICATED, "more than 15 minutes from this server's clock"),
   NONCE_USED(Code.UNAUTHENTICATED, "used before"),
   NOT_PERMITTED(Code.FORBIDDEN, "%s"),
-  READ_ONLY_ACCOUNT(Code.FORBIDDEN, "is read-only, ask an administrator"),
+  READ_ONLY_ACCOUNT(Code.FORBIDDEN, "the account is read-only; ask an administrator"),
   OUT_OF_SCOPE(Code.FORBIDDEN, "this access key may only %s; use another key"),
   NOT_ADMINISTRATOR(Code.FORBIDDEN, "only an administrator may do this"),
 

@@ -13,7 +13,8 @@ public final class RegionApi {
       ApiRoute.get("/v1/agents", AgentsJson.class);
   public static final ApiRoute<ListFilter, LinksJson> LIST_LINKS =
       ApiRoute.get("/v1/links", LinksJson.class);
-  public static final ApiRoute<Empty, ProblemsJson> LIST_PROBLEMS = ApiRoute.get("/v1/problems", ProblemsJson.class);
+  public static final ApiRoute<Empty, ProblemsJson> LIST_PROBLEMS =
+      ApiRoute.get("/v1/problems", ProblemsJson.class);
   public static final ApiRoute<NewRegion, AddedRegion> ADD_REGION =
       ApiRoute.post("/v1/regions", AddedRegion.class);
   public static final ApiRoute<RegionsChange, Empty> CHANGE_REGIONS =
@@ -27,6 +28,9 @@ public final class RegionApi {
    * @param maxTargets how many regions one copy request may name
    */
   public record RegionsJson(List<RegionJson> regions, int maxTargets) {}
+
+  /** The problems that need a person are first. */
+  public record ProblemsJson(List<Problem> problems) {}
 
   public record AgentsJson(List<AgentJson> agents) {}
 

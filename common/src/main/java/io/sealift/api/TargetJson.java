@@ -55,5 +55,11 @@ public record TargetJson(
   public record TargetDisk(SnapshotId snapshotId, long bytesTotal, long bytesDone) {}
 
   /** Why the target failed or does not continue, and what to do about it. */
-  public record FailureJson(Open<FailureCode> code, String message, String advice) {}
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  public record FailureJson(
+      Open<FailureCode> code, String message, String advice, Optional<Remedy> remedy) {
+    public FailureJson(Open<FailureCode> code, String message, String advice) {
+      this(code, message, advice, Optional.empty());
+    }
+  }
 }

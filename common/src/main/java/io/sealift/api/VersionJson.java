@@ -70,6 +70,7 @@ public record VersionJson(
       int progress,
       Optional<String> keyName,
       Optional<String> reason,
+      Optional<Remedy> remedy,
       Optional<Boolean> paused,
       Optional<Long> bytesTotal,
       Optional<Long> bytesTransferred) {}

@@ -1,7 +1,9 @@
 package io.sealift.cli.command;
 
+import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.RestFailure;
 import io.sealift.client.download.Address;
+import io.sealift.client.report.Advised;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.ForeignText;
@@ -34,10 +36,14 @@ public final class CommandFailures
 
   /** Prints the failure, and returns the exit code. */
   static int report(Exception problem, CommandLine command) {
-    String message =
-        problem instanceof RestFailure refusal
-            ? FieldNames.of(command.getParseResult()).translate(message(refusal))
-            : message(problem);
+    String message = message(problem);
+    if (problem instanceof Advised advised) {
+      String text =
+          problem instanceof RestFailure refusal
+              ? FieldNames.of(command.getParseResult()).describe(refusal.field(), refusal.reason())
+              : advised.reason();
+      message = ProgramName.of(command.getCommandSpec()).after(text, advised.remedy());
+    }
     message.lines().forEach(line -> print(command.getErr(), line));
     return exitCode(problem).value();
   }

@@ -11,13 +11,12 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * Replaces the API's field at the start of a refusal by the option that the user typed, with its
- * value. For example, {@code targets[1].keyId} becomes {@code --to west=backup}.
+ * Names the option that the user typed for the field of a refusal, with its value. For example,
+ * {@code targets[1].keyId} becomes {@code --to west=backup}.
  */
-public final class FieldNames {
-  private static final Pattern REFUSAL =
-      Pattern.compile(
-          "(?:targets\\[([0-9]+)]\\.?)?([A-Za-z]*)(?: key| value)?: (.*)", Pattern.DOTALL);
+public record FieldNames(ParseResult parsed) {
+  private static final Pattern FIELD =
+      Pattern.compile("(?:targets\\[([0-9]+)]\\.?)?([A-Za-z]*)(?: key| value)?");
   private static final String TARGETS = "--to";
   private static final Set<String> OF_TARGET = Set.of("", "region", "keyId");
   private static final String ENCRYPT = "encrypt";
@@ -46,30 +45,24 @@ public final class FieldNames {
 
   private static final int MOST_SHOWN_CHARACTERS = 60;
 
-  private final ParseResult parsed;
-
-  private FieldNames(ParseResult parsed) {
-    this.parsed = parsed;
-  }
-
-  /** The names for a command line. */
   public static FieldNames of(ParseResult parsed) {
     return new FieldNames(parsed);
   }
 
-  /** The refusal in the words of the command line. */
-  public String translate(String refusal) {
-    Matcher matcher = REFUSAL.matcher(refusal);
-    if (!matcher.matches()) {
+  /** Returns the refusal's text after the argument that caused it, or else after its field. */
+  public String describe(String path, String reason) {
+    String refusal = path.isEmpty() ? reason : path + ": " + reason;
+    Matcher matcher = FIELD.matcher(path);
+    if (path.isEmpty() || !matcher.matches()) {
       return refusal;
     }
     String field = matcher.group(2);
-    String reason = matcher.group(3);
     if (matcher.group(1) != null) {
       String target = target(Integer.parseInt(matcher.group(1)));
       if (field.equals(ENCRYPT)) {
         // All data is encrypted. The API means a key other than the default one.
-        return "%1$s %2$s: %3$s: %1$s %2$s=KEY".formatted(TARGETS, target, reason);
+        return "%1$s %2$s: %3$s: %1$s %4$s=KEY"
+            .formatted(TARGETS, target, reason, target.split("=", -1)[0]);
       }
       if (OF_TARGET.contains(field)) {
         return target.isEmpty() ? reason : named(TARGETS, target, reason);
@@ -79,7 +72,7 @@ public final class FieldNames {
       return TARGETS + ": " + reason;
     }
     if (DROPPED.contains(field)) {
-      return reason.startsWith("is ") ? "the %s %s".formatted(field, reason) : reason;
+      return reason;
     }
     String name =
         OPTIONS.getOrDefault(

@@ -1,10 +1,13 @@
 package io.sealift.client.report;
 
-/** Ends a command with one line for its user and an exit code. */
-public final class CommandFailure extends Exception {
-  private final ExitCode exitCode;
+import io.sealift.api.Remedy;
+import java.util.Optional;
 
-  /** Creates a failure that the message explains in full. */
+/** Ends a command with one line for its user and an exit code. */
+public final class CommandFailure extends Exception implements Advised {
+  private final ExitCode exitCode;
+  private transient Optional<Remedy> remedy = Optional.empty();
+
   public CommandFailure(ExitCode exitCode, String message) {
     super(message);
     this.exitCode = exitCode;
@@ -16,7 +19,27 @@ public final class CommandFailure extends Exception {
     this.exitCode = exitCode;
   }
 
-  /** The exit code of the process. */
+  /** Adds a command that helps. The message never contains one itself. */
+  public CommandFailure with(Remedy command) {
+    remedy = Optional.of(command);
+    return this;
+  }
+
+  @Override
+  public String reason() {
+    return String.valueOf(super.getMessage());
+  }
+
+  @Override
+  public Optional<Remedy> remedy() {
+    return remedy;
+  }
+
+  @Override
+  public String getMessage() {
+    return remedy.map(command -> command.after(reason())).orElse(reason());
+  }
+
   public ExitCode exitCode() {
     return exitCode;
   }

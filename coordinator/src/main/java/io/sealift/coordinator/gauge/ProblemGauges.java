@@ -24,7 +24,7 @@ public final class ProblemGauges {
       for (Problem.Severity severity : Problem.Severity.values()) {
         long count =
             problems.stream()
-                .filter(one -> one.code().equals(code.name()) && one.severity() == severity)
+                .filter(one -> one.code().equals(code.name()) && one.severity().is(severity))
                 .count();
         rows.add(Row.of(Tags.of("code", code.name(), "severity", severity.name()), count));
       }

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.problem;
 
 import io.sealift.api.AccountRole;
+import io.sealift.api.Open;
 import io.sealift.api.Problem;
 import io.sealift.api.Problem.Severity;
 import io.sealift.api.Remedy;
@@ -92,8 +93,9 @@ final class Finding {
     return new Problem(
         code.name(),
         subject,
-        severity,
-        ForeignText.printable(caller.role() == AccountRole.ADMINISTRATOR ? message + detail : message),
+        Open.of(severity),
+        ForeignText.printable(
+            caller.role() == AccountRole.ADMINISTRATOR ? message + detail : message),
         since,
         remedy.map(own -> other.map(account -> runBy(account, own)).orElse(own)),
         region,

@@ -1,11 +1,11 @@
 package io.sealift.coordinator.problem;
 
 import io.sealift.api.Problem;
+import io.sealift.api.RegionJson;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.view.ClusterView;
-import io.sealift.api.RegionJson;
 import io.sealift.coordinator.view.RegionReader;
 import io.sealift.coordinator.view.RuleScan;
 import io.sealift.schedule.Schedule;
@@ -54,7 +54,7 @@ public final class ProblemList implements AutoCloseable {
     return check().stream()
         .filter(finding -> finding.isShownTo(caller))
         .map(finding -> finding.seenBy(caller))
-        .sorted(Comparator.comparing(Problem::severity))
+        .sorted(Comparator.comparing(problem -> !problem.needsPerson()))
         .toList();
   }
 

@@ -4,6 +4,7 @@ import io.sealift.api.FamilyJson;
 import io.sealift.api.ImageJson;
 import io.sealift.api.ImageStatus;
 import io.sealift.api.Open;
+import io.sealift.api.Remedy;
 import io.sealift.api.VersionJson;
 import io.sealift.api.VersionJson.VersionCopy;
 import io.sealift.api.VersionJson.VersionState;
@@ -11,6 +12,7 @@ import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.rules.RuleCopies;
+import io.sealift.coordinator.rules.RuleCopies.Blocked;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyId;
@@ -20,6 +22,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
@@ -189,7 +192,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
     List<VersionCopy> shown = new ArrayList<>();
     for (RegionId region : regions) {
       Optional<Image> image = family.in(version.id(), region);
-      Optional<String> reason =
+      Optional<Blocked> reason =
           wanted
               .filter(copies -> copies.rule().covers(region))
               .flatMap(copies -> waiting(copies, version.id(), region))
@@ -198,7 +201,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
                       deleteAt
                           .flatMap(at -> image)
                           .flatMap(found -> KeptVersions.protection(family, found))
-                          .map(why -> "not deleted: " + why));
+                          .map(why -> new Blocked("not deleted: " + why, false)));
       shown.add(
           image
               .map(found -> copy(family, found, reason, now))
@@ -211,7 +214,8 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
                           version.copyTo(region).map(Version.Copy::jobId),
                           0,
                           Optional.empty(),
-                          reason,
+                          reason.map(Blocked::reason),
+                          reason.flatMap(Blocked::remedy),
                           Optional.empty(),
                           Optional.empty(),
                           Optional.empty())));
@@ -252,33 +256,38 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
   }
 
   /** Returns why the rule has not started a copy. */
-  private static Optional<String> waiting(RuleCopies copies, VersionId version, RegionId region) {
+  private static Optional<Blocked> waiting(RuleCopies copies, VersionId version, RegionId region) {
     RuleCopies.Step step = copies.step(version, region);
-    if (step instanceof RuleCopies.Blocked blocked) {
-      return Optional.of(
-          blocked.remedy().map(remedy -> remedy.after(blocked.reason())).orElse(blocked.reason()));
+    if (step instanceof Blocked blocked) {
+      return Optional.of(blocked);
     }
     return step instanceof RuleCopies.Start
         ? Optional.of(
             copies.hasAgent().test(region)
-                ? behindPaused(copies.family(), region).orElse("waits for its turn")
-                : "the region has no running agent")
+                ? behindPaused(copies.family(), region)
+                    .orElse(new Blocked("waits for its turn", false))
+                : new Blocked("the region has no running agent", false))
         : Optional.empty();
   }
 
   /** A region takes one version at a time, so a paused copy holds up the others. */
-  private static Optional<String> behindPaused(FamilyVersions family, RegionId region) {
+  private static Optional<Blocked> behindPaused(FamilyVersions family, RegionId region) {
     return family
         .newestFirst()
         .flatMap(version -> version.copyTo(region).stream())
         .flatMap(copy -> family.state().target(new TargetId(copy.jobId(), region)).stream())
         .filter(target -> target.state() instanceof TargetState.Paused)
-        .map(target -> "waits for a paused copy; to continue: sealift job resume " + target.jobId())
+        .map(target -> new Blocked("waits for a paused copy", false, Optional.of(resume(target))))
         .findFirst();
   }
 
+  private static Remedy resume(TargetCopy paused) {
+    return Remedy.of("to continue", "job resume", paused.jobId());
+  }
+
   private VersionCopy copy(
-      FamilyVersions family, Image image, Optional<String> ofRule, Instant now) {
+      FamilyVersions family, Image image, Optional<Blocked> blocked, Instant now) {
+    Optional<String> ofRule = blocked.map(Blocked::reason);
     ClusterState state = family.state();
     ImageJson shown = catalog.image(state, family.viewer(), image.imageId(), now).orElseThrow();
     Optional<String> reason =
@@ -306,6 +315,11 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
         sent > 0
             || disks.stream().anyMatch(disk -> disk.base().isPresent())
             || state.job(image.jobId()).isPresent();
+    Optional<TargetCopy> paused =
+        shown
+            .jobId()
+            .flatMap(job -> state.target(new TargetId(job, image.region())))
+            .filter(target -> target.state() instanceof TargetState.Paused);
     return new VersionCopy(
         image.region(),
         shown.status(),
@@ -314,11 +328,8 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
         shown.progress(),
         shown.keyName(),
         reason,
-        shown
-            .jobId()
-            .flatMap(job -> state.target(new TargetId(job, image.region())))
-            .filter(target -> target.state() instanceof TargetState.Paused)
-            .map(target -> true),
+        paused.map(FamilyReader::resume).or(() -> blocked.flatMap(Blocked::remedy)),
+        paused.map(target -> true),
         total,
         total.filter(bytes -> isKnown).map(bytes -> sent));
   }

@@ -256,14 +256,7 @@ public final class JobReader {
 
   private static Optional<FailureJson> failure(ClusterState state, TargetCopy target) {
     return target.state() instanceof TargetState.CreateFailed failed
-        ? state
-            .job(target.jobId())
-            .map(
-                job ->
-                    new FailureJson(
-                        Open.of(failed.code()),
-                        failed.reason(),
-                        FailureAdvice.of(failed.code(), job.kind())))
+        ? state.job(target.jobId()).map(job -> FailureAdvice.of(job, target.region(), failed))
         : Optional.empty();
   }
 

@@ -72,6 +72,7 @@ public record ScopedFamilies(AccessScope scope) {
             whole.progress(),
             Optional.empty(),
             whole.reason(),
+            Optional.empty(),
             whole.paused(),
             whole.bytesTotal(),
             whole.bytesTransferred());

@@ -91,7 +91,10 @@ class ComingVersionTest {
         reader.families(cluster.state, ACME, empty(), all, cluster.now).shown().get(0);
 
     assertThat(family.versions().get(0).regions())
-        .flatMap(copy -> copy.reason().stream().toList())
+        .flatMap(
+            copy ->
+                copy.remedy().map(remedy -> remedy.after(copy.reason().orElseThrow())).stream()
+                    .toList())
         .contains("waits for a paused copy; to continue: sealift job resume " + job);
   }
 }

@@ -147,7 +147,7 @@ public final class CopyCommand extends FollowingCommand {
     if (target.problem().isPresent()) {
       TargetProblem problem = target.problem().get();
       return FieldNames.of(spec().commandLine().getParseResult())
-          .translate("%s: %s".formatted(problem.field(), problem.message()));
+          .describe(problem.field(), problem.message());
     }
     if (target.present()) {
       return "up to date";

@@ -1,9 +1,8 @@
 package io.sealift.coordinator.api.http;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.sealift.api.Reason;
+import io.sealift.api.ErrorJson;
 import io.sealift.api.Refusal;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Authenticator.Effect;
@@ -44,25 +43,6 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
       Set<String> query,
       String action,
       boolean forAgent) {}
-
-  /**
-   * The JSON body of an error.
-   *
-   * @param reason narrows some codes: NO_SUCH_IMAGE, NOT_IN_REGION, NOT_AT_HUB,
-   *     VERSION_HAS_OTHER_KEY or COPY_RUNNING
-   * @param jobId the job that makes the copy, with COPY_RUNNING
-   * @param field the field that causes the error, if it is one field
-   * @param message one line: the field and the reason
-   * @param requestId also in the coordinator's log and in the header {@code sealift-request-id}
-   */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
-  private record ErrorJson(
-      Refusal.Code code,
-      Optional<String> reason,
-      Optional<String> jobId,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) String field,
-      String message,
-      String requestId) {}
 
   void handle(
       HttpServerRequest request,
@@ -211,15 +191,7 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
     int status = status(refusal.code());
     return new Response.Json(
         status,
-        new ErrorJson(
-            refusal.code(),
-            refusal.reason().publishedName(),
-            refusal.reason() == Reason.COPY_RUNNING
-                ? refusal.details().stream().findFirst()
-                : Optional.empty(),
-            refusal.field(),
-            refusal.message(),
-            exchange.requestId()),
+        ErrorJson.of(refusal, exchange.requestId()),
         status == 401 ? Map.of("www-authenticate", "ACS3-HMAC-SHA256, Bearer") : Map.of());
   }
 

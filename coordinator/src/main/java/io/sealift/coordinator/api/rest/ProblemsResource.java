@@ -1,7 +1,7 @@
 package io.sealift.coordinator.api.rest;
 
 import io.sealift.api.RegionApi;
-import io.sealift.api.ProblemsJson;
+import io.sealift.api.RegionApi.ProblemsJson;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;

@@ -59,7 +59,7 @@ public final class OpenApiPage {
 
   /** Adds an answer for each status that {@code EndpointHandler} gives to a code. */
   private void addErrors() {
-    ObjectNode error = schemas.of(sources.type(HTTP + "EndpointHandler.ErrorJson").asType());
+    ObjectNode error = schemas.of(sources.type("io.sealift.api.ErrorJson").asType());
     ObjectNode answers = document.withObjectProperty("components").putObject("responses");
     Map<String, Element> codes = new TreeMap<>();
     for (Element code : sources.type("io.sealift.api.Refusal.Code").getEnclosedElements()) {

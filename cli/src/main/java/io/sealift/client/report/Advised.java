@@ -1,0 +1,35 @@
+package io.sealift.client.report;
+
+import io.sealift.api.Remedy;
+import java.io.IOException;
+import java.util.Optional;
+
+/** A failure that may know a command that helps. Only the command line knows how to print that. */
+public interface Advised {
+  /** The message without the remedy. */
+  String reason();
+
+  Optional<Remedy> remedy();
+
+  /** For code that can throw only an {@link IOException}. */
+  final class IoFailure extends IOException implements Advised {
+    private final String text;
+    private final transient Remedy remedy;
+
+    public IoFailure(String text, Remedy remedy, Throwable cause) {
+      super(remedy.after(text), cause);
+      this.text = text;
+      this.remedy = remedy;
+    }
+
+    @Override
+    public String reason() {
+      return text;
+    }
+
+    @Override
+    public Optional<Remedy> remedy() {
+      return Optional.of(remedy);
+    }
+  }
+}
