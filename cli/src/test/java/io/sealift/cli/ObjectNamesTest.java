@@ -110,8 +110,7 @@ class ObjectNamesTest extends WithCoordinator {
     CliRun run = run("image export web --output x.raw");
 
     assertThat(run.exitCode()).isEqualTo(3);
-    assertThat(run.err())
-        .isEqualTo("sealift: no image \"web\"; to see all, run sealift image list\n");
+    assertThat(run.err()).isEqualTo("sealift: no image \"web\"; to see all: sealift image list\n");
   }
 
   @Test

@@ -7,7 +7,6 @@ import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.Waits;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
-import io.sealift.client.ApiClient;
 import io.sealift.coordinator.api.MemoryCoordinator;
 import java.net.URI;
 import java.time.Duration;
@@ -106,13 +105,18 @@ class VersionCommandsTest extends WithCoordinator {
   }
 
   @Test
-  void statusWarnsOfAVersionThatNeedsItsUser() {
+  void statusFailsWhileAVersionNeedsItsUser() {
     imported("web");
     engine.hold("south");
     json("image replicate web --to south");
     json("job cancel " + json("job list --state running").findValue("jobId").asText());
 
-    assertThat(run("status").out()).contains("Warning: the replication of web:1 needs you.");
+    CliRun text = run("status");
+    CliRun json = run("status --json");
+
+    assertThat(text.out()).contains("Problem: The rule cannot bring web:1 to ");
+    assertThat(json.out()).contains("\"code\":\"RULE_STUCK\"", "The rule cannot bring web:1 to ");
+    assertThat(text.exitCode()).isEqualTo(json.exitCode()).isEqualTo(1);
   }
 
   @Test

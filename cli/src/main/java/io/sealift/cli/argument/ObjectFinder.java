@@ -6,6 +6,7 @@ import io.sealift.api.KeyApi;
 import io.sealift.api.KeyJson;
 import io.sealift.api.ListFilter;
 import io.sealift.api.Reason;
+import io.sealift.api.Remedy;
 import io.sealift.api.SnapshotJson;
 import io.sealift.api.VersionApi;
 import io.sealift.api.VersionApi.ImageFound;
@@ -175,11 +176,11 @@ public record ObjectFinder(ApiClient client) {
     String where = region.map(id -> " in region " + id).orElse("");
     String advice =
         kind == Kind.JOB
-            ? "an archived job needs its whole id, as does another account's; for recent jobs,"
-                + " run sealift job list"
-            : "to see all, run sealift %s list".formatted(kind.noun);
+            ? "an archived job needs its whole id, as does another account's; for recent jobs"
+            : "to see all";
     return new CommandFailure(
-        ExitCode.NOT_FOUND, "no %s \"%s\"%s; %s".formatted(kind.noun, given, where, advice));
+            ExitCode.NOT_FOUND, "no %s \"%s\"%s".formatted(kind.noun, given, where))
+        .with(Remedy.of(advice, kind.noun + " list"));
   }
 
   private Optional<FoundObject> byId(Kind kind, String id)

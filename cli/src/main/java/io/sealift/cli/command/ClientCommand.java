@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.ProgramName;
 import io.sealift.cli.terminal.ProgressBars;
 import io.sealift.cli.terminal.ProgressLines;
 import io.sealift.cli.terminal.TerminalWidth;
@@ -142,6 +143,11 @@ public abstract class ClientCommand implements Callable<Integer> {
   /** The environment variables of the command. */
   protected final Map<String, String> environment() {
     return environment;
+  }
+
+  /** Writes command lines that the user can paste. */
+  protected final ProgramName program() {
+    return printout.program();
   }
 
   /** The command as picocli knows it. */

@@ -75,8 +75,9 @@ public abstract class FollowingCommand extends ClientCommand {
   private JobJson follow(ApiClient client, String jobId, Predicate<String> regions)
       throws IOException, InterruptedException {
     onEarlyEnd(
-        "still running: %1$s job watch %2$s, or %1$s job cancel %2$s"
-            .formatted(spec().root().name(), jobId));
+        "still running: %s, or %s"
+            .formatted(
+                program().command("job watch", jobId), program().command("job cancel", jobId)));
     try (ProgressDisplay display = progress()) {
       return new JobWatcher(client, jobId, waits()).untilEnd(display, regions);
     }
@@ -101,6 +102,7 @@ public abstract class FollowingCommand extends ClientCommand {
     String name = job.name().isPresent() ? ImageNames.version(job) : jobId;
     printout.line("%s: %s%s".formatted(name, Wording.constant(job.state().text()), sent(job)));
     JobWatcher.failure(job).ifPresent(this::note);
+    JobWatcher.remedies(job).forEach(remedy -> note(program().hint(remedy)));
     if (job.kind().is(JobKind.COPY)
         && !spec().commandLine().getParseResult().hasMatchedOption("--transfer")) {
       explainSmallSaving(

@@ -13,6 +13,7 @@ import io.sealift.api.JobApi.JobWait;
 import io.sealift.api.JobJson;
 import io.sealift.api.JobState;
 import io.sealift.api.Open;
+import io.sealift.api.Remedy;
 import io.sealift.api.TargetJson;
 import io.sealift.api.TargetJson.FailureJson;
 import io.sealift.cli.terminal.Waits;
@@ -183,6 +184,13 @@ public final class JobWatcher {
       }
     }
     return Optional.empty();
+  }
+
+  /** The commands that help the job's failed targets. */
+  public static List<Remedy> remedies(JobJson job) {
+    return job.targets().stream()
+        .flatMap(target -> target.failure().flatMap(FailureJson::remedy).stream())
+        .toList();
   }
 
   /** The reason why a target waits, in brackets after a space; empty if it does not wait. */

@@ -45,7 +45,9 @@ public final class Operations {
   public static OperationJson current(
       ClientCommand command, ApiClient client, OperationAccepted accepted)
       throws IOException, InterruptedException {
-    command.onEarlyEnd("the operation is not cancelled: it continues; see: sealift operation list");
+    command.onEarlyEnd(
+        "the operation is not cancelled: it continues; see: "
+            + command.program().command("operation list"));
     return client
         .withTimeout(JobWatcher.TIMEOUT)
         .call(JobApi.GET_OPERATION.of(accepted.operationId()));

@@ -45,7 +45,8 @@ public final class ContextList implements Callable<Integer> {
             });
     printout.result(Map.of("contexts", entries));
     if (rows.isEmpty()) {
-      printout.line("No saved clusters. Save one with 'sealift login URL'.");
+      printout.line(
+          "No saved clusters. To save one: " + printout.program().command("login", "URL"));
     } else {
       printout.table(List.of("  CONTEXT", "ADDRESS", "ACCESS KEY"), rows);
     }

@@ -50,6 +50,11 @@ public final class Printout {
     }
   }
 
+  /** Writes command lines that the user can paste. */
+  public ProgramName program() {
+    return ProgramName.of(command);
+  }
+
   /** Prints a line, except with {@code --json}. */
   public void line(String text) {
     data(ProgramName.of(command).in(text));

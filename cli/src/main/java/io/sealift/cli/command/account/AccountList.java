@@ -3,6 +3,7 @@ package io.sealift.cli.command.account;
 import io.sealift.api.AccountApi;
 import io.sealift.api.AccountApi.AccessKeyJson;
 import io.sealift.api.AccountApi.AccountJson;
+import io.sealift.api.Remedy;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
@@ -80,9 +81,8 @@ public final class AccountList extends ClientCommand {
             .filter(account -> accountId.map(account.accountId().value()::equals).orElse(true))
             .toList();
     if (accounts.isEmpty() && accountId.isPresent()) {
-      throw new CommandFailure(
-          ExitCode.NOT_FOUND,
-          "no account \"%s\"; to see all, run sealift account list".formatted(accountId.get()));
+      throw new CommandFailure(ExitCode.NOT_FOUND, "no account \"%s\"".formatted(accountId.get()))
+          .with(Remedy.of("to see all", "account list"));
     }
     return accounts;
   }

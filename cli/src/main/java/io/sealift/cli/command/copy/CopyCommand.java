@@ -123,8 +123,10 @@ public final class CopyCommand extends FollowingCommand {
                 target.present() ? " (up to date)" : ""));
     if (joined.isPresent()) {
       note(
-          "%s: a job already runs, and keeps its own options; to change its rate: sealift job limit %s --max-rate RATE"
-              .formatted(target.region(), joined.get()));
+          "%s: a job already runs, and keeps its own options; to change its rate: %s"
+              .formatted(
+                  target.region(),
+                  program().command("job limit", joined.get(), "--max-rate", "RATE")));
     }
   }
 

@@ -54,10 +54,13 @@ public final class JobAction extends ClientCommand {
     if (!changed.jobId().equals(before.jobId())) {
       printout.line("The rule copies it in a new job: " + changed.jobId());
     } else if (route.equals(JobApi.RETRY_JOB) && changed.state().is(JobState.CANCELLED)) {
-      printout.line("The rule copies it in a new job as soon as it can; see: sealift image list");
+      printout.line(
+          "The rule copies it in a new job as soon as it can; see: "
+              + program().command("image list"));
       return ExitCode.DONE;
     } else if (route.equals(JobApi.CANCEL_JOB) && JobWatcher.hasEnded(before)) {
-      printout.line("This job had already ended. For running ones, see: sealift job list");
+      printout.line(
+          "This job had already ended. For running ones, see: " + program().command("job list"));
     }
     for (TargetJson each : changed.targets()) {
       printout.line(each.region() + ": " + Wording.constant(each.state()));

@@ -2,6 +2,7 @@ package io.sealift.cli.command.job;
 
 import io.sealift.api.JobJson;
 import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.Details;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
@@ -29,6 +30,7 @@ public final class JobShow extends ClientCommand {
     JobJson found = job.find(client);
     printout.result(found);
     Details.of(found).lines(Instant.now()).forEach(printout::line);
+    JobWatcher.remedies(found).forEach(remedy -> printout.line(program().hint(remedy)));
     return ExitCode.DONE;
   }
 }

@@ -40,8 +40,8 @@ public final class AcceptStoreCommand extends ClientCommand {
         client.call(RecoveryApi.ACCEPT_STORE.of(PathSteps.require("REGION", region)));
     print(Operations.ended(this, client, begun, printout), printout);
     printout.line(
-        "Start the region's agents again. Then: %s image repair NAME --region %s"
-            .formatted(spec().root().name(), region));
+        "Start the region's agents again. Then: "
+            + program().command("image repair", "NAME", "--region", region));
     return ExitCode.DONE;
   }
 

@@ -66,7 +66,9 @@ public final class ConfirmRestoreCommand extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     RestoreJson restore = compared(client);
     if (restore.restoredAt().isEmpty() && !restore.regions().isEmpty()) {
-      printout.line("The report of the last restore; sealift status shows the present state:");
+      printout.line(
+          "The report of the last restore; %s shows the present state:"
+              .formatted(program().command("status")));
     }
     restore.regions().forEach(region -> print(region, printout));
     for (OperationJson change : restore.keyChanges()) {

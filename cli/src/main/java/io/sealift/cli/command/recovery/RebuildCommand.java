@@ -83,7 +83,9 @@ public final class RebuildCommand extends ClientCommand {
         if (!e.refused() || (begun.isEmpty() && e.status() != CONFLICT)) {
           throw e;
         }
-        failed.put(region, new CommandFailure(ExitCode.REFUSED, e.reason(), e));
+        failed.put(
+            region,
+            new CommandFailure(ExitCode.REFUSED, program().after(e.reason(), e.remedy()), e));
       }
     }
     List<OperationJson> reports = new ArrayList<>();
@@ -100,8 +102,8 @@ public final class RebuildCommand extends ClientCommand {
         dryRun ? Optional.empty() : Optional.of(!client.call(RecoveryApi.GET_RESTORE).confirmed());
     if (waits.orElse(false)) {
       printout.line(
-          "Replication rules release and delete nothing until you run: %s confirm-restore"
-              .formatted(spec().root().name()));
+          "Replication rules release and delete nothing until you run: "
+              + program().command("confirm-restore"));
     }
     printout.result(
         Map.of("regions", reports.stream().map(Report::of).toList()),

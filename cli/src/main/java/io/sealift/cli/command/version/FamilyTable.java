@@ -9,6 +9,7 @@ import io.sealift.api.VersionJson;
 import io.sealift.api.VersionJson.VersionCopy;
 import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.ProgramName;
 import io.sealift.cli.terminal.TerminalTable;
 import io.sealift.cli.terminal.TerminalWidth;
 import io.sealift.cli.terminal.Wording;
@@ -80,7 +81,7 @@ final class FamilyTable {
     List<String> notes = new ArrayList<>();
     families.forEach(family -> rule(family).ifPresent(notes::add));
     families.forEach(family -> addShares(family, notes));
-    rows.forEach(row -> addReasons(row, notes, now));
+    rows.forEach(row -> addReasons(row, notes, printout.program(), now));
     if (!notes.isEmpty()) {
       printout.line("");
     }
@@ -176,7 +177,7 @@ final class FamilyTable {
         (images, names) -> notes.add(images + " is shared with " + String.join(", ", names)));
   }
 
-  private static void addReasons(Row row, List<String> notes, Instant now) {
+  private static void addReasons(Row row, List<String> notes, ProgramName program, Instant now) {
     String name = row.name() + ":" + row.version().version();
     if (row.version().deleteAt().isPresent()) {
       notes.add(
@@ -193,7 +194,9 @@ final class FamilyTable {
             (region, copy) -> {
               if (copy.reason().isPresent()) {
                 regions
-                    .computeIfAbsent(Wording.reason(copy), reason -> new ArrayList<>())
+                    .computeIfAbsent(
+                        program.after(copy.reason().get(), copy.remedy()),
+                        reason -> new ArrayList<>())
                     .add(region);
               }
             });

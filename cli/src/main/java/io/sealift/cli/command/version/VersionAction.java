@@ -72,17 +72,22 @@ public final class VersionAction extends ClientCommand {
           && number > family.latest().orElse(0)
           && number < withdrawn) {
         note(
-            "%1$s:%2$d is skipped, because it was not complete; to use it later: sealift image release %1$s:%2$d"
-                .formatted(family.name(), number));
+            "%s:%d is skipped, because it was not complete; to use it later: %s"
+                .formatted(
+                    family.name(),
+                    number,
+                    program().command("image release", family.name() + ":" + number)));
       }
     }
     if (family.rule().isEmpty() && family.latest().isPresent()) {
       List<String> lacking = new ArrayList<>(regions(family, withdrawn));
       lacking.removeAll(regions(family, family.latest().get()));
       if (!lacking.isEmpty()) {
+        String regions = String.join(",", lacking);
         note(
-            "the latest is not in %1$s; to copy it: sealift image copy %2$s --to %1$s"
-                .formatted(String.join(",", lacking), family.name()));
+            "the latest is not in %s; to copy it: %s"
+                .formatted(
+                    regions, program().command("image copy", family.name(), "--to", regions)));
       }
     }
   }

@@ -1,15 +1,16 @@
 package io.sealift.site.trial;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.Problem;
 import io.sealift.api.RegionApi;
 import io.sealift.cli.argument.RegionOption;
-import io.sealift.cli.context.StatusCommand;
+import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterSignal;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.copy.RegionId;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
@@ -65,10 +66,11 @@ final class ClusterStart {
       TrialSettings settings,
       Map<String, String> environment,
       Optional<TrialLogin> login,
+      ProgramName program,
       PrintWriter err)
       throws IOException, InterruptedException, CommandFailure {
     try (ClusterSignal starting = ClusterSignal.starting(settings.layout().root())) {
-      return start(settings, environment, login, err, starting);
+      return start(settings, environment, login, program, err, starting);
     }
   }
 
@@ -76,6 +78,7 @@ final class ClusterStart {
       TrialSettings settings,
       Map<String, String> environment,
       Optional<TrialLogin> login,
+      ProgramName program,
       PrintWriter err,
       ClusterSignal starting)
       throws IOException, InterruptedException, CommandFailure {
@@ -101,8 +104,11 @@ final class ClusterStart {
     try {
       login.ifPresent(own -> own.complete(cluster.login(), cluster.endpoint()));
       awaitAgents(cluster, settings);
-      for (JsonNode region : client(cluster).get("/v1/regions", Map.of()).path("regions")) {
-        StatusCommand.unknownStore(region).ifPresent(line -> err.println("sealift: " + line));
+      for (Problem problem : client(cluster).call(RegionApi.LIST_PROBLEMS).problems()) {
+        if (problem.code().equals(ProblemCode.STORE_UNKNOWN.name())) {
+          err.println("sealift: " + problem.message());
+          problem.remedy().ifPresent(remedy -> err.println("sealift: " + program.hint(remedy)));
+        }
       }
       err.flush();
       cluster.sync();

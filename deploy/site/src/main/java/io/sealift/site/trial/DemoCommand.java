@@ -146,6 +146,7 @@ public final class DemoCommand implements Callable<Integer> {
                 new TrialSettings(root, regions(), Optional.empty()),
                 environment,
                 Optional.empty(),
+                printout.program(),
                 spec.commandLine().getErr());
         try {
           DemoStory.Outcome outcome = play(cluster, root, own, story);

@@ -135,7 +135,8 @@ public final class UpCommand implements Callable<Integer> {
     }
     PrintWriter err = spec.commandLine().getErr();
     TrialLogin login = new TrialLogin(environment, layout, ClusterStart.notices(err));
-    TrialCluster cluster = ClusterStart.start(settings, environment, Optional.of(login), err);
+    TrialCluster cluster =
+        ClusterStart.start(settings, environment, Optional.of(login), printout.program(), err);
     printout.result(
         new Ready(
             true,

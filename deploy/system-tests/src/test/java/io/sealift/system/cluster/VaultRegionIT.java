@@ -131,7 +131,7 @@ class VaultRegionIT {
     try (S3Client bucket = s3.client()) {
       bucket.deleteObject(object -> object.bucket(S3Server.BUCKET).key("north/keys/keys.sealed"));
     }
-    awaitStatus("region north cannot use its key ring");
+    awaitStatus("The key ring of region north is missing or does not open");
     terminal.here("restore", backups, "--config", file, "--passphrase-file", passphrase.toString());
     awaitStatus("Vault, ok");
   }

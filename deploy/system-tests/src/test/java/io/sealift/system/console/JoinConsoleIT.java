@@ -62,7 +62,7 @@ class JoinConsoleIT {
     assertThat(sites.terminal().runHere("status").out())
         .contains(
             "of region south expires on",
-            "the certificate of Kafka at 127.0.0.1:%d expires on".formatted(sites.kafkaPort()));
+            "The certificate of Kafka at 127.0.0.1:%d expires on".formatted(sites.kafkaPort()));
   }
 
   private void linksHubAndCalendar(ConsoleUser user) {

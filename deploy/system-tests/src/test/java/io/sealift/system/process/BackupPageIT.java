@@ -125,7 +125,7 @@ class BackupPageIT {
       terminal.here("key", "create", "--region", "south");
       awaitUnsavedKeys(terminal, "0", "1");
       assertThat(terminal.run("status").out())
-          .contains("region south has 1 key newer than the last backup")
+          .contains("Region south has 1 key newer than the last backup")
           .doesNotContain("no backup");
     }
   }
