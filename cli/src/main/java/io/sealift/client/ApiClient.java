@@ -161,10 +161,7 @@ public final class ApiClient {
   private <A> A send(ApiRoute<?, A> route, Object request)
       throws IOException, InterruptedException {
     byte[] body = body(route, request);
-    Map<String, String> query = new TreeMap<>();
-    if (body.length == 0) {
-      ApiJson.tree(request).forEachEntry((name, value) -> query.put(name, value.asText()));
-    }
+    Map<String, String> query = body.length == 0 ? ApiJson.texts(request) : Map.of();
     return decode(
         route,
         route.repeatable()

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -183,6 +184,13 @@ public final class ApiJson {
       all.setAll((ObjectNode) tree(part));
     }
     return all;
+  }
+
+  /** Returns the fields of a flat record or map as texts, also the ones that the record lacks. */
+  public static Map<String, String> texts(Object value) {
+    Map<String, String> texts = new TreeMap<>();
+    tree(value).forEachEntry((name, field) -> texts.put(name, field.asText()));
+    return texts;
   }
 
   /** The components and the constructor of a record. */

@@ -1,33 +1,11 @@
 package io.sealift.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.ImageJson;
 import io.sealift.api.JobJson;
 
 /** The names of images and their disks, as users type them. */
 public final class ImageNames {
   private ImageNames() {}
-
-  /**
-   * The name of an image with its version, as {@code web:7} or {@code OWNER/web:7}. For a snapshot,
-   * only its name.
-   */
-  public static String version(JsonNode object) {
-    return family(object) + (object.has("version") ? ":" + object.path("version").asText() : "");
-  }
-
-  /**
-   * The name of an image's versions as users type it: {@code web}, or {@code ACCOUNT/web} if it is
-   * shared.
-   */
-  public static String family(JsonNode object) {
-    String name = object.path("family").asText(object.path("name").asText("-"));
-    // Only the owner sees the key of an image.
-    if (object.has("imageId") && object.has("owner") && !object.has("keyName")) {
-      name = object.get("owner").asText() + "/" + name;
-    }
-    return name;
-  }
 
   /**
    * The name of a disk's file without its ending: {@code web} for disk 0, then {@code web-disk1}.

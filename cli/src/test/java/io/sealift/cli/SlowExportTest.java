@@ -3,6 +3,8 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.TransferApi.DownloadJson;
+import io.sealift.client.ApiJson;
 import io.sealift.client.transfer.DiskDownload;
 import io.sealift.client.transfer.PartialDisk;
 import io.sealift.client.transfer.TransferOffer;
@@ -113,7 +115,10 @@ class SlowExportTest extends WithTransfers {
     interruptAt(agent.requests.get() + 2);
     exporting("golden:1", output(), "--connections", "1");
     agent.fault = n -> 0;
-    TransferOffer offer = TransferOffer.read(Objects.requireNonNull(answer.get()));
+    TransferOffer offer =
+        TransferOffer.of(
+            ApiJson.decode(
+                ApiJson.encode(Objects.requireNonNull(answer.get())), DownloadJson.class));
     Path file = directory.resolve("out.raw.part");
     try (PartialDisk part =
         PartialDisk.open(file, offer.disks().get(0), new DiskLayout.Raw(8L * BLOCK))) {

@@ -1,5 +1,6 @@
 package io.sealift.api;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param scrubEverySeconds 0 to 31622400 seconds between the starts of two checks; 0 turns them off
  * @param scrubBytesPerSecond the limit for reading; at least 1048576
  */
+@RecordBuilder
 public record RegionChange(
     Optional<String> via,
     Optional<Long> maxBytesPerSecond,

@@ -1,6 +1,7 @@
 package io.sealift.protocol;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,6 +21,7 @@ import java.util.Optional;
  *     {@code full}; by default, the cluster's settings decide
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
+@RecordBuilder
 public record CopyRequest(
     String requestToken,
     String region,

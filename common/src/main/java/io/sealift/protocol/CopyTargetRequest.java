@@ -3,6 +3,7 @@ package io.sealift.protocol;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonView;
 import io.sealift.copy.RegionId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Map;
 import java.util.Optional;
 
@@ -21,6 +22,7 @@ import java.util.Optional;
  *     snapshot. Its equal blocks are not transferred. By default, the engine chooses one
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
+@RecordBuilder
 public record CopyTargetRequest(
     String region,
     Optional<Boolean> encrypt,

@@ -1,8 +1,6 @@
 package io.sealift.cli.argument;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.client.ApiClient;
-import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
 import java.io.IOException;
 import java.util.List;
@@ -42,11 +40,5 @@ public record KeyChoice(Optional<Boolean> encrypt, Optional<String> keyId) {
     return key.equals(DEFAULT) || SERVICE.contains(key)
         ? key
         : new ObjectFinder(client).id(ObjectFinder.Kind.KEY, key, scope);
-  }
-
-  // Until the last caller takes records.
-  public static void addTo(ObjectNode image, ApiClient client, String region, String key)
-      throws IOException, InterruptedException, CommandFailure {
-    image.setAll((ObjectNode) ApiJson.tree(of(client, region, key)));
   }
 }

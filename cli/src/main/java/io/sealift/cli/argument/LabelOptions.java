@@ -1,7 +1,5 @@
 package io.sealift.cli.argument;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.client.ApiJson;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -35,19 +33,5 @@ public final class LabelOptions {
 
   public Optional<Map<String, String>> tags() {
     return tags.isEmpty() ? Optional.empty() : Optional.of(tags);
-  }
-
-  // Until the last caller takes records.
-  public void addTo(ObjectNode image) {
-    image.setAll(
-        (ObjectNode)
-            ApiJson.tree(
-                Map.of(
-                    "description",
-                    description(),
-                    "resourceGroup",
-                    resourceGroup(),
-                    "tags",
-                    tags())));
   }
 }

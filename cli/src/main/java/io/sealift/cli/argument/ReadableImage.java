@@ -34,14 +34,8 @@ public final class ReadableImage {
       }
       throw e;
     }
-    RemoteImages.requireReadable(client, ApiJson.tree(image.image()));
+    RemoteImages.requireReadable(client, image.image());
     return image;
-  }
-
-  // Until the last caller takes records.
-  public static JsonNode find(ApiClient client, String name, Optional<String> region)
-      throws IOException, InterruptedException, CommandFailure {
-    return json(image(client, name, region));
   }
 
   public static JsonNode json(ImageFound found) {

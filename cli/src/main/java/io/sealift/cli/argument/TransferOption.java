@@ -1,6 +1,5 @@
 package io.sealift.cli.argument;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -37,19 +36,19 @@ public final class TransferOption {
   }
 
   /** Returns the user's choice, or else the value in a coordinator's answer. */
-  public Transfer orThatOf(JsonNode answer) {
-    return transfer == null ? TransferOffer.transferIn(answer) : transfer;
+  public Transfer orThatOf(String word) {
+    return transfer == null ? TransferOffer.transferOf(word) : transfer;
   }
 
   /**
    * Like {@link #orThatOf} for an export, where only this process can keep to the cluster's
    * setting.
    */
-  public Transfer within(JsonNode offer) throws CommandFailure {
-    Optional<String> refusal = orThatOf(offer).refusalUnder(TransferOffer.transferIn(offer));
+  public Transfer within(String setting) throws CommandFailure {
+    Optional<String> refusal = orThatOf(setting).refusalUnder(TransferOffer.transferOf(setting));
     if (refusal.isPresent()) {
       throw new CommandFailure(ExitCode.REFUSED, "--transfer: " + refusal.get());
     }
-    return orThatOf(offer);
+    return orThatOf(setting);
   }
 }

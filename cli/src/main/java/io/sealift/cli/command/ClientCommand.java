@@ -1,6 +1,5 @@
 package io.sealift.cli.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.cli.terminal.Printout;
@@ -175,13 +174,6 @@ public abstract class ClientCommand implements Callable<Integer> {
             err().println(ForeignText.printable(line));
             err().flush();
           });
-    }
-  }
-
-  /** Prints an image's notice about its version, if it has one. */
-  protected final void noteVersion(JsonNode image) {
-    if (image.has("notice")) {
-      note(image.path("notice").asText());
     }
   }
 

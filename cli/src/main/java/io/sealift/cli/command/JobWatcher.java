@@ -7,7 +7,6 @@ import static io.sealift.api.TargetStateName.CREATE_FAILED;
 import static io.sealift.api.TargetStateName.CREATING;
 import static io.sealift.api.TargetStateName.PAUSED;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.JobApi;
 import io.sealift.api.JobApi.JobWait;
 import io.sealift.api.JobJson;
@@ -19,14 +18,12 @@ import io.sealift.api.TargetJson.FailureJson;
 import io.sealift.cli.terminal.Waits;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
-import io.sealift.client.ApiJson;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.copy.FailureCode;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -213,30 +210,5 @@ public final class JobWatcher {
         target.state() + waitsFor(target),
         Math.min(target.bytesDone(), most),
         total);
-  }
-
-  // Until all callers are converted.
-  private static <T> T typed(JsonNode json, Class<T> type) {
-    try {
-      return ApiJson.decode(json, type);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  public static boolean hasEnded(JsonNode job) {
-    return hasEnded(typed(job, JobJson.class));
-  }
-
-  public static ExitCode exitCode(JsonNode job) {
-    return exitCode(typed(job, JobJson.class));
-  }
-
-  public static Optional<String> failure(JsonNode job) {
-    return failure(typed(job, JobJson.class));
-  }
-
-  public static String waitsFor(JsonNode target) {
-    return waitsFor(typed(target, TargetJson.class));
   }
 }

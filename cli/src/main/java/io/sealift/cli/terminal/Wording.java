@@ -79,15 +79,6 @@ public final class Wording {
     return left > 0 ? "in " + Amounts.duration(left) : "expired";
   }
 
-  // Until the last caller takes records.
-  public static String reason(JsonNode json) {
-    try {
-      return reason(ApiJson.decode(json, VersionCopy.class));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   public static String scope(JsonNode json) {
     try {
       return scope(ApiJson.decode(json, AccessScopeJson.class));

@@ -1,14 +1,14 @@
 package io.sealift.client.download;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.client.ApiJson;
 import io.sealift.file.AtomicFile;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * The bytes of a download so far, and a state file beside them. The state counts only bytes that
@@ -38,15 +38,18 @@ final class PartialFile implements AutoCloseable {
   PartialFile(Path file, String checksum) throws IOException {
     this.stateFile = file.resolveSibling(".state.json");
     this.checksum = checksum;
-    JsonNode state = readState();
-    long bytes = state.path("bytes").asLong();
-    if (state.path("checksum").asText().equals(checksum)
-        && bytes > 0
-        && bytes <= file.toFile().length()) {
-      validator = state.path("validator").asText();
-      total = state.path("total").asLong(-1);
-      size = bytes;
-      saved = bytes;
+    Optional<State> earlier =
+        readState()
+            .filter(
+                state ->
+                    state.checksum().equals(checksum)
+                        && state.bytes() > 0
+                        && state.bytes() <= file.toFile().length());
+    if (earlier.isPresent()) {
+      validator = earlier.get().validator();
+      total = earlier.get().total();
+      size = earlier.get().bytes();
+      saved = size;
     } else {
       Files.deleteIfExists(stateFile);
     }
@@ -58,11 +61,13 @@ final class PartialFile implements AutoCloseable {
     content.seek(size);
   }
 
-  private JsonNode readState() {
+  private record State(String checksum, String validator, long total, long bytes) {}
+
+  private Optional<State> readState() {
     try {
-      return StrictJson.mapper().readTree(Files.readAllBytes(stateFile));
+      return Optional.of(ApiJson.decode(Files.readAllBytes(stateFile), State.class));
     } catch (IOException e) {
-      return StrictJson.mapper().createObjectNode();
+      return Optional.empty();
     }
   }
 
@@ -113,14 +118,7 @@ final class PartialFile implements AutoCloseable {
 
   private void save() throws IOException {
     content.getFD().sync();
-    JsonNode state =
-        StrictJson.mapper()
-            .createObjectNode()
-            .put("checksum", checksum)
-            .put("validator", validator)
-            .put("total", total)
-            .put("bytes", size);
-    AtomicFile.writePrivate(stateFile, StrictJson.mapper().writeValueAsBytes(state));
+    AtomicFile.writePrivate(stateFile, ApiJson.encode(new State(checksum, validator, total, size)));
     saved = size;
   }
 

@@ -1,6 +1,6 @@
 package io.sealift.client.remote;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.TransferApi.DownloadJson;
 import io.sealift.client.transfer.AgentBusyException;
 import io.sealift.client.transfer.AgentClient;
 import io.sealift.client.transfer.ReadSession;
@@ -167,12 +167,13 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
   }
 
   private Route connect() throws IOException, InterruptedException {
-    JsonNode answer = image.offer();
-    TransferOffer offer = TransferOffer.read(answer);
+    DownloadJson answer = image.offer();
+    TransferOffer offer = TransferOffer.of(answer);
     AgentClient agent = new AgentClient(offer);
     TransferOffer.OfferedDisk offered = offer.disks().get(number);
     try {
-      return new Route(agent, offered, TransferOffer.transferIn(answer), agent.read(offered));
+      return new Route(
+          agent, offered, TransferOffer.transferOf(answer.transfer()), agent.read(offered));
     } catch (IOException e) {
       throw new IOException(
           "cannot use the agent at %s: %s".formatted(offer.endpoint(), e.getMessage()), e);

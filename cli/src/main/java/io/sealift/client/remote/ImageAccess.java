@@ -1,11 +1,15 @@
 package io.sealift.client.remote;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageJson;
+import io.sealift.api.TransferApi;
+import io.sealift.api.TransferApi.DownloadJson;
+import io.sealift.api.TransferApi.ReadPlace;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
+import io.sealift.copy.ImageId;
 import io.sealift.copy.SnapshotId;
 import java.io.IOException;
 import java.util.List;
@@ -19,7 +23,7 @@ import java.util.function.Consumer;
  */
 final class ImageAccess {
   private final ApiClient client;
-  private final String path;
+  private final ImageId id;
   private final String name;
   private final Consumer<String> notes;
   private final ReadLease lease;
@@ -29,16 +33,12 @@ final class ImageAccess {
   // Only the lease's thread uses it.
   private String state = "";
 
-  ImageAccess(ApiClient client, JsonNode image, Consumer<String> notes) {
+  ImageAccess(ApiClient client, ImageJson image, Consumer<String> notes) {
     this.client = client;
-    this.path = path(image);
+    this.id = image.imageId();
     this.name = ImageNames.version(image);
     this.notes = notes;
     this.lease = new ReadLease(this::ask, System::nanoTime);
-  }
-
-  static String path(JsonNode image) {
-    return "/v1/images/%s/read".formatted(image.path("imageId").asText());
   }
 
   ReadLease lease() {
@@ -46,22 +46,18 @@ final class ImageAccess {
   }
 
   /** Returns an agent, and a new ticket for each disk. */
-  JsonNode offer() throws IOException, InterruptedException {
-    return client.postWithin(ReadLease.VALID, path);
+  DownloadJson offer() throws IOException, InterruptedException {
+    return client.callWithin(ReadLease.VALID, TransferApi.READ_IMAGE.of(id));
   }
 
   private List<SnapshotId> ask() throws FailureException, IOException, InterruptedException {
     try {
-      JsonNode place = client.getWithin(ReadLease.VALID, path);
-      String notice = place.path("notice").asText();
+      ReadPlace place = client.callWithin(ReadLease.VALID, TransferApi.CHECK_READ.of(id));
+      String notice = place.notice().orElse("");
       if (changes(notice)) {
-        note(notice.isEmpty() ? "reading from region " + place.path("region").asText() : notice);
+        note(notice.isEmpty() ? "reading from region " + place.region() : notice);
       }
-      return place
-          .path("snapshotIds")
-          .valueStream()
-          .map(id -> new SnapshotId(id.asText()))
-          .toList();
+      return place.snapshotIds();
     } catch (IOException e) {
       boolean isRefused = e instanceof RestFailure failure && failure.isDecision();
       String line = (isRefused ? "reads fail: " : "reads wait: ") + reason(e);

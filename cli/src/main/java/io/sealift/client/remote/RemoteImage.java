@@ -1,6 +1,6 @@
 package io.sealift.client.remote;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageJson;
 import io.sealift.client.ImageNames;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
@@ -12,19 +12,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * threads.
  */
 public final class RemoteImage implements AutoCloseable {
-  private final JsonNode description;
+  private final ImageJson description;
   private final List<AgentBlocks> disks;
   private final Runnable release;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  RemoteImage(JsonNode description, List<AgentBlocks> disks, Runnable release) {
+  RemoteImage(ImageJson description, List<AgentBlocks> disks, Runnable release) {
     this.description = description;
     this.disks = disks;
     this.release = release;
   }
 
-  /** The image as the REST API described it when it was opened. Must not be changed. */
-  public JsonNode description() {
+  /** The image as the REST API described it when it was opened. */
+  public ImageJson description() {
     return description;
   }
 

@@ -1,6 +1,12 @@
 package io.sealift.client.remote;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageApi;
+import io.sealift.api.ImageJson;
+import io.sealift.api.ListFilter;
+import io.sealift.api.TransferApi;
+import io.sealift.api.VersionApi;
+import io.sealift.api.VersionApi.ImageFound;
+import io.sealift.api.VersionApi.ImageLookup;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.copy.FailureCode;
@@ -39,13 +45,13 @@ public final class RemoteImages implements AutoCloseable {
   private static final int NOT_FOUND = 404;
 
   private static final class Opened {
-    final JsonNode description;
+    final ImageJson description;
     final ImageAccess access;
     final List<AgentBlocks> disks = new ArrayList<>();
     int readers;
     boolean wasUsed;
 
-    Opened(JsonNode description, ImageAccess access) {
+    Opened(ImageJson description, ImageAccess access) {
       this.description = description;
       this.access = access;
     }
@@ -58,7 +64,7 @@ public final class RemoteImages implements AutoCloseable {
 
   private final ApiClient client;
   private final String region;
-  private final Predicate<JsonNode> chosen;
+  private final Predicate<ImageJson> chosen;
   private final Consumer<String> notes;
   private final BlockCache cache =
       new BlockCache(Math.min(CACHE_BYTES, Runtime.getRuntime().maxMemory() * 2 / 3));
@@ -74,19 +80,19 @@ public final class RemoteImages implements AutoCloseable {
    * @param notes gets a line for people when reads wait, fail or change their region; on any thread
    */
   public RemoteImages(
-      ApiClient client, String region, Predicate<JsonNode> chosen, Consumer<String> notes) {
+      ApiClient client, String region, Predicate<ImageJson> chosen, Consumer<String> notes) {
     this.client = client.withTimeout(Backoff.REQUEST.longest());
     this.region = region;
-    this.chosen = chosen.and(image -> image.path("region").asText().equals(region));
+    this.chosen = chosen.and(image -> image.region().value().equals(region));
     this.notes = notes;
     sweep.repeat(IDLE, IDLE, this::closeIdle);
   }
 
   /** Throws the refusal that each read of this image would get now. An outage is no refusal. */
-  public static void requireReadable(ApiClient client, JsonNode image)
+  public static void requireReadable(ApiClient client, ImageJson image)
       throws IOException, InterruptedException {
     try {
-      client.withTimeout(Duration.ZERO).get(ImageAccess.path(image), Map.of());
+      client.withTimeout(Duration.ZERO).call(TransferApi.CHECK_READ.of(image.imageId()));
     } catch (RestFailure e) {
       if (e.isDecision()) {
         throw e;
@@ -97,12 +103,11 @@ public final class RemoteImages implements AutoCloseable {
   /**
    * Describes the images that are available or being copied, the newest first. Shared ones follow.
    */
-  public List<JsonNode> list() throws FailureException {
-    List<JsonNode> images = new ArrayList<>();
-    for (String owner : List.of("self", "others")) {
-      get("/v1/images", Map.of("region", region, "owner", owner))
-          .path("images")
-          .valueStream()
+  public List<ImageJson> list() throws FailureException {
+    List<ImageJson> images = new ArrayList<>();
+    ListFilter own = ListFilter.NONE.region(region);
+    for (ListFilter filter : List.of(own, own.shared())) {
+      get(() -> client.call(ImageApi.LIST_IMAGES, filter)).images().stream()
           .filter(chosen)
           .filter(RemoteImages::isReadable)
           .forEach(images::add);
@@ -114,30 +119,27 @@ public final class RemoteImages implements AutoCloseable {
    * Returns a name for the bytes of each disk. Unlike a version's number, it never means other
    * bytes after a restore.
    */
-  public static List<String> contentIds(ApiClient client, JsonNode image)
+  public static List<String> contentIds(ApiClient client, ImageJson image)
       throws IOException, InterruptedException {
-    return client
-        .get(ImageAccess.path(image), Map.of())
-        .required("contentIds")
-        .valueStream()
-        .map(JsonNode::asText)
-        .toList();
+    return client.call(TransferApi.CHECK_READ.of(image.imageId())).contentIds();
   }
 
-  private static boolean isReadable(JsonNode image) {
-    return switch (image.path("status").asText()) {
-      case "AVAILABLE", "DAMAGED", "UNREACHABLE" -> true;
-      case "WAITING", "CREATING" -> image.has("sourceImageId");
-      default -> false;
-    };
+  private static boolean isReadable(ImageJson image) {
+    return image
+            .status()
+            .isAnyOf(
+                ImageJson.Status.AVAILABLE, ImageJson.Status.DAMAGED, ImageJson.Status.UNREACHABLE)
+        || (image.status().isAnyOf(ImageJson.Status.WAITING, ImageJson.Status.CREATING)
+            && image.sourceImageId().isPresent());
   }
 
   /**
    * Describes the image that a name such as {@code web:latest} or {@code ACCOUNT/web:7} means now.
    */
-  public Optional<JsonNode> find(String reference) throws FailureException {
-    return ask("/v1/lookup", Map.of("image", reference, "region", region))
-        .map(found -> found.path("image"))
+  public Optional<ImageJson> find(String reference) throws FailureException {
+    ImageLookup lookup = new ImageLookup(Optional.of(reference), Optional.of(region));
+    return ask(() -> client.call(VersionApi.LOOK_UP_IMAGE, lookup))
+        .map(ImageFound::image)
         .filter(chosen);
   }
 
@@ -149,17 +151,17 @@ public final class RemoteImages implements AutoCloseable {
         return share(known);
       }
     }
-    JsonNode description =
-        ask("/v1/images/" + id, Map.of()).filter(chosen).orElseThrow(this::unknown);
-    int disks = description.path("disks").size();
+    ImageJson description =
+        ask(() -> client.call(ImageApi.GET_IMAGE.of(id))).filter(chosen).orElseThrow(this::unknown);
+    int disks = description.disks().size();
     if (disks == 0) {
       // A failed copy has no disks, but its source may be readable.
-      disks = get(ImageAccess.path(description), Map.of()).path("snapshotIds").size();
+      disks = get(() -> client.call(TransferApi.CHECK_READ.of(id))).snapshotIds().size();
     }
     return add(id, description, disks);
   }
 
-  private synchronized RemoteImage add(ImageId id, JsonNode description, int disks) {
+  private synchronized RemoteImage add(ImageId id, ImageJson description, int disks) {
     Opened image =
         opened.computeIfAbsent(
             id, any -> new Opened(description, new ImageAccess(client, description, notes)));
@@ -196,16 +198,20 @@ public final class RemoteImages implements AutoCloseable {
         FailureCode.SOURCE_GONE, "this server has no such image in region " + region);
   }
 
-  private JsonNode get(String path, Map<String, String> query) throws FailureException {
-    return ask(path, query).orElseThrow(this::unknown);
+  private interface Question<A> {
+    A send() throws IOException, InterruptedException;
   }
 
-  private Optional<JsonNode> ask(String path, Map<String, String> query) throws FailureException {
+  private <A> A get(Question<A> question) throws FailureException {
+    return ask(question).orElseThrow(this::unknown);
+  }
+
+  private <A> Optional<A> ask(Question<A> question) throws FailureException {
     try {
       try {
-        return askOnce(path, query);
+        return askOnce(question);
       } catch (IOException e) {
-        return askAfterOutage(path, query);
+        return askAfterOutage(question);
       }
     } catch (InterruptedException e) {
       throw RemoteDisk.interrupted(e);
@@ -213,14 +219,14 @@ public final class RemoteImages implements AutoCloseable {
   }
 
   /** Only one caller tries again and again. The others wait behind it. */
-  private Optional<JsonNode> askAfterOutage(String path, Map<String, String> query)
+  private <A> Optional<A> askAfterOutage(Question<A> question)
       throws FailureException, InterruptedException {
     retrying.lockInterruptibly();
     try {
       Retries retries = new Retries(Backoff.CONNECTION);
       while (true) {
         try {
-          return askOnce(path, query);
+          return askOnce(question);
         } catch (IOException e) {
           retries.pause();
         }
@@ -230,10 +236,10 @@ public final class RemoteImages implements AutoCloseable {
     }
   }
 
-  private Optional<JsonNode> askOnce(String path, Map<String, String> query)
+  private <A> Optional<A> askOnce(Question<A> question)
       throws FailureException, IOException, InterruptedException {
     try {
-      return Optional.of(client.get(path, query));
+      return Optional.of(question.send());
     } catch (RestFailure e) {
       if (e.isDecision() && e.status() == NOT_FOUND) {
         return Optional.empty();

@@ -2,7 +2,7 @@ package io.sealift.client.serve;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageJson;
 import io.sealift.client.ImageNames;
 import io.sealift.copy.ImageId;
 import io.sealift.disk.image.ImageFormat;
@@ -50,13 +50,13 @@ record FilePath(String version, String owner, String stem, ImageFormat format, b
   }
 
   /** The fixed paths of an image's disks as qcow2 files. */
-  static List<FilePath> of(JsonNode image) {
-    String name = image.path("family").asText();
-    return IntStream.range(0, Math.max(1, image.path("disks").size()))
+  static List<FilePath> of(ImageJson image) {
+    String name = image.family();
+    return IntStream.range(0, Math.max(1, image.disks().size()))
         .mapToObj(
             disk ->
                 new FilePath(
-                    image.path("imageId").asText(),
+                    image.imageId().value(),
                     "",
                     ImageNames.diskName(name, disk),
                     ImageFormat.QCOW2,
@@ -77,17 +77,17 @@ record FilePath(String version, String owner, String stem, ImageFormat format, b
   }
 
   /** The number of the disk that this path means in the image; -1 if it has no such file. */
-  int diskIn(JsonNode image) {
+  int diskIn(ImageJson image) {
     return of(image).stream().map(FilePath::stem).toList().indexOf(stem);
   }
 
   /** The fixed path of the same file in this image. */
-  FilePath in(JsonNode image) {
-    return new FilePath(image.path("imageId").asText(), "", stem, format, isChecksum);
+  FilePath in(ImageJson image) {
+    return new FilePath(image.imageId().value(), "", stem, format, isChecksum);
   }
 
   /** The path of the same file that follows the releases of this image's name. */
-  FilePath latestOf(JsonNode image) {
+  FilePath latestOf(ImageJson image) {
     String name = ImageNames.family(image);
     return new FilePath(LATEST, name.substring(0, name.indexOf('/') + 1), stem, format, isChecksum);
   }

@@ -1,6 +1,6 @@
 package io.sealift.client.serve;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.remote.RemoteDisk;
 import io.sealift.client.remote.RemoteImage;
@@ -68,7 +68,7 @@ record FileRequests(RemoteImages images, FileChecksums checksums) {
   }
 
   private void redirect(FilePath path, Reply reply) throws FailureException {
-    List<JsonNode> found = new ArrayList<>();
+    List<ImageJson> found = new ArrayList<>();
     for (String reference : path.references()) {
       images.find(reference).filter(image -> path.diskIn(image) >= 0).ifPresent(found::add);
     }

@@ -1,6 +1,6 @@
 package io.sealift.client.serve;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageJson;
 import io.sealift.client.remote.RemoteDisk;
 import io.sealift.client.remote.RemoteImage;
 import io.sealift.client.remote.RemoteImages;
@@ -21,9 +21,9 @@ public record NbdDisks(RemoteImages images) implements NbdExports {
   private static final Pattern NAME = Pattern.compile("(m-[a-z0-9]{1,32})/(\\d{1,2})");
 
   /** The names of an image's exports; the system disk is first. */
-  public static List<String> namesOf(JsonNode image) {
-    return IntStream.range(0, image.path("disks").size())
-        .mapToObj(disk -> image.path("imageId").asText() + "/" + disk)
+  public static List<String> namesOf(ImageJson image) {
+    return IntStream.range(0, image.disks().size())
+        .mapToObj(disk -> image.imageId().value() + "/" + disk)
         .toList();
   }
 

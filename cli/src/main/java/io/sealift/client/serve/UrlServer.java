@@ -1,7 +1,7 @@
 package io.sealift.client.serve;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.channel.Channel;
+import io.sealift.api.ImageJson;
 import io.sealift.client.remote.RemoteImages;
 import io.sealift.connection.ConnectionGuard;
 import io.sealift.connection.FairPlaces;
@@ -133,12 +133,12 @@ public final class UrlServer implements AutoCloseable {
   }
 
   /** The paths of an image's disks. Their content never changes. */
-  public List<String> paths(JsonNode image) {
+  public List<String> paths(ImageJson image) {
     return FilePath.of(image).stream().map(path -> secret.root() + path).toList();
   }
 
   /** The paths that redirect to the latest version of an image's name. */
-  public List<String> latestPaths(JsonNode image) {
+  public List<String> latestPaths(ImageJson image) {
     return FilePath.of(image).stream().map(path -> secret.root() + path.latestOf(image)).toList();
   }
 

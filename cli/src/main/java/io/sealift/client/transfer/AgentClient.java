@@ -3,9 +3,8 @@ package io.sealift.client.transfer;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cipher.TransferCipher;
+import io.sealift.client.ApiJson;
 import io.sealift.client.HttpCall;
 import io.sealift.client.Proxies;
 import io.sealift.copy.FailureCode;
@@ -22,7 +21,6 @@ import io.sealift.http.BlockConnection;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.SegmentTransfer;
-import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.Transfer;
 import io.sealift.tls.CertificateTrust;
 import java.io.IOException;
@@ -30,7 +28,6 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -67,7 +64,10 @@ public final class AgentClient {
   private final Endpoint endpoint;
   private final Duration stallLimit;
 
-  /** Calls the agent of this offer. */
+  private record Digest(String sha256) {}
+
+  private record CodedReason(String code, String message) {}
+
   public AgentClient(TransferOffer offer) {
     this(offer, STALL_LIMIT);
   }
@@ -141,7 +141,7 @@ public final class AgentClient {
     SegmentTransfer.Start start =
         new SegmentTransfer.Start(
             Optional.of(Base64.getEncoder().encodeToString(key)), Optional.empty(), transfer);
-    return ready(call("POST", path, disk, StrictJson.mapper().writeValueAsBytes(start)));
+    return ready(call("POST", path, disk, ApiJson.encode(start)));
   }
 
   private BlockConnection.Timeouts timeouts() {
@@ -149,14 +149,10 @@ public final class AgentClient {
   }
 
   /** The agent chooses only the port. So it cannot send the client to another machine. */
-  SegmentTransfer.Ready ready(JsonNode answer) throws IOException {
-    try {
-      int port = Endpoint.parse(text(answer, "endpoint")).port();
-      return new SegmentTransfer.Ready(
-          new Endpoint(endpoint.host(), port), text(answer, "transferId"));
-    } catch (IllegalArgumentException e) {
-      throw new IOException("the agent's answer is malformed", e);
-    }
+  SegmentTransfer.Ready ready(byte[] answer) throws IOException {
+    SegmentTransfer.Ready ready = decode(answer, SegmentTransfer.Ready.class);
+    return new SegmentTransfer.Ready(
+        new Endpoint(endpoint.host(), ready.endpoint().port()), ready.transferId());
   }
 
   static void requireNoInterrupt() throws FailureException {
@@ -182,13 +178,9 @@ public final class AgentClient {
   /** Returns the segments with data in the {@link BlockMapPage} that starts at this segment. */
   public List<Blocks> blockMap(TransferOffer.OfferedDisk disk, int first)
       throws IOException, InterruptedException {
-    List<String> bitmaps = new ArrayList<>();
-    for (JsonNode bitmap :
-        call("GET", path("downloads", disk, first + "/map"), disk, new byte[0]).path("bitmaps")) {
-      bitmaps.add(bitmap.asText());
-    }
+    byte[] page = call("GET", path("downloads", disk, first + "/map"), disk, new byte[0]);
     try {
-      return new BlockMapPage(bitmaps).blocks(disk.geometry(), first);
+      return decode(page, BlockMapPage.class).blocks(disk.geometry(), first);
     } catch (MessageFormatException e) {
       throw new IOException("the agent's answer is malformed", e);
     }
@@ -196,19 +188,19 @@ public final class AgentClient {
 
   private String digest(TransferOffer.OfferedDisk disk, String path)
       throws IOException, InterruptedException {
-    return text(call("GET", path, disk, new byte[0]), "sha256");
+    return decode(call("GET", path, disk, new byte[0]), Digest.class).sha256();
   }
 
-  private static String text(JsonNode answer, String field) throws IOException {
-    JsonNode value = answer.path(field);
-    if (!value.isTextual()) {
-      throw new IOException("the agent's answer has no field " + field);
+  private static <T> T decode(byte[] answer, Class<T> type) throws IOException {
+    try {
+      return ApiJson.decode(answer, type);
+    } catch (IOException e) {
+      throw new IOException("the agent's answer is malformed", e);
     }
-    return value.asText();
   }
 
   /** Sends a short request to the control port. */
-  private JsonNode call(String method, String path, TransferOffer.OfferedDisk disk, byte[] body)
+  private byte[] call(String method, String path, TransferOffer.OfferedDisk disk, byte[] body)
       throws IOException, InterruptedException {
     Map<String, String> headers =
         Map.of(
@@ -237,7 +229,7 @@ public final class AgentClient {
     if (answer.status() != OK) {
       throw refusal(answer.status(), answer.body());
     }
-    return StrictJson.mapper().readTree(answer.body());
+    return answer.body();
   }
 
   private static String path(String kind, TransferOffer.OfferedDisk disk, String which) {
@@ -273,11 +265,9 @@ public final class AgentClient {
   /** Reads the reason of a refusal, which is either a line of text or JSON with a code. */
   private static String inWords(String reason) {
     try {
-      JsonNode coded = StrictJson.mapper().readTree(reason);
-      return coded.hasNonNull("message")
-          ? "%s (%s)".formatted(coded.get("message").asText(), coded.path("code").asText())
-          : reason;
-    } catch (JsonProcessingException e) {
+      CodedReason coded = ApiJson.decode(reason.getBytes(UTF_8), CodedReason.class);
+      return "%s (%s)".formatted(coded.message(), coded.code());
+    } catch (IOException e) {
       return reason;
     }
   }

@@ -1,21 +1,24 @@
 package io.sealift.client.transfer;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.TransferApi;
+import io.sealift.api.TransferApi.DownloadJson;
+import io.sealift.api.TransferApi.UploadJson;
+import io.sealift.client.ApiClient;
+import io.sealift.copy.ImageId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.disk.Blocks;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The permission from a coordinator to transfer an image's data to or from one agent. It expires
@@ -72,43 +75,67 @@ public record TransferOffer(Endpoint endpoint, String certificateSha256, List<Of
     }
   }
 
-  /** Reads an offer from the coordinator's response. */
-  public static TransferOffer read(JsonNode answer) throws IOException {
+  /** Asks a coordinator where to download an image. */
+  public static Source ofDownload(ApiClient client, ImageId image) {
+    return () -> of(client.call(TransferApi.DOWNLOAD_IMAGE.of(image)));
+  }
+
+  /** Asks a coordinator where to upload the disks of an import. */
+  public static Source ofUpload(ApiClient client, String jobId) {
+    return () -> of(client.call(TransferApi.UPLOAD_IMPORT.of(jobId)));
+  }
+
+  public static TransferOffer of(DownloadJson answer) throws IOException {
+    return of(
+        answer.endpoint(),
+        answer.certificateSha256(),
+        answer.disks().stream()
+            .map(
+                disk ->
+                    new OfferedDisk(
+                        disk.snapshotId(),
+                        disk.geometry(),
+                        disk.ticket(),
+                        new TreeSet<>(disk.dataSegments()),
+                        disk.dataBytes(),
+                        Map.of())));
+  }
+
+  private static TransferOffer of(UploadJson answer) throws IOException {
+    return of(
+        answer.endpoint(),
+        answer.certificateSha256(),
+        answer.disks().stream()
+            .map(
+                disk ->
+                    new OfferedDisk(
+                        disk.snapshotId(),
+                        disk.geometry(),
+                        disk.ticket(),
+                        new TreeSet<>(),
+                        0,
+                        disk.sealedSegments().stream()
+                            .collect(
+                                Collectors.toMap(
+                                    SegmentFileName::segment, file -> file.attempt().value())))));
+  }
+
+  private static TransferOffer of(Endpoint agent, String certificate, Stream<OfferedDisk> disks)
+      throws IOException {
     try {
-      List<OfferedDisk> disks = new ArrayList<>();
-      for (JsonNode disk : answer.path("disks")) {
-        JsonNode geometry = disk.path("geometry");
-        SortedSet<Integer> dataSegments = new TreeSet<>();
-        for (JsonNode data : disk.path("dataSegments")) {
-          dataSegments.add(data.asInt());
-        }
-        Map<Integer, String> uploads = new HashMap<>();
-        for (JsonNode upload : disk.path("sealedSegments")) {
-          uploads.put(upload.path("segment").asInt(), upload.path("attempt").asText());
-        }
-        disks.add(
-            new OfferedDisk(
-                new SnapshotId(disk.path("snapshotId").asText()),
-                new SnapshotGeometry(
-                    geometry.path("sizeBytes").asLong(),
-                    geometry.path("blockSizeBytes").asInt(),
-                    geometry.path("segmentSizeBytes").asLong()),
-                disk.path("ticket").asText(),
-                dataSegments,
-                disk.path("dataBytes").asLong(),
-                uploads));
-      }
-      return new TransferOffer(
-          Endpoint.parse(answer.path("endpoint").asText()),
-          answer.path("certificateSha256").asText(),
-          disks);
-    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      return new TransferOffer(agent, certificate, disks.toList());
+    } catch (IllegalArgumentException e) {
       throw new IOException("cannot read the coordinator's offer: " + e.getMessage(), e);
     }
   }
 
-  /** Reads the mode of transfer from a coordinator's response. */
-  public static Transfer transferIn(JsonNode answer) {
-    return Transfer.valueOf(answer.path("transfer").asText("auto").toUpperCase(Locale.ROOT));
+  /**
+   * Reads a coordinator's mode. For one of a newer release it is FULL, which every setting allows.
+   */
+  public static Transfer transferOf(String word) {
+    return Stream.of(Transfer.values())
+        .filter(mode -> mode.word().equals(word))
+        .findAny()
+        .orElse(Transfer.FULL);
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.client.ApiJson;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StopSignal;
@@ -83,8 +84,10 @@ class AgentClientTest {
             .put("endpoint", "victim:2375")
             .put("transferId", "t1");
 
-    assertThat(client.ready(answer).endpoint()).isEqualTo(new Endpoint("127.0.0.1", 2375));
-    assertThatThrownBy(() -> client.ready(answer.put("transferId", "x\r\n\r\nPOST /")))
+    assertThat(client.ready(ApiJson.encode(answer)).endpoint())
+        .isEqualTo(new Endpoint("127.0.0.1", 2375));
+    assertThatThrownBy(
+            () -> client.ready(ApiJson.encode(answer.put("transferId", "x\r\n\r\nPOST /"))))
         .isInstanceOf(IOException.class)
         .hasMessage("the agent's answer is malformed");
   }

@@ -1,10 +1,10 @@
 package io.sealift.cli.command.image;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.ImageJson;
+import io.sealift.api.TransferApi;
+import io.sealift.api.TransferApi.DownloadJson;
+import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.argument.ObjectArgument;
-import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.argument.TransferOption;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.JobWatcher;
@@ -21,9 +21,10 @@ import io.sealift.client.transfer.DiskDownload;
 import io.sealift.client.transfer.PartialDisk;
 import io.sealift.client.transfer.TransferOffer;
 import io.sealift.client.transfer.TransferRefusedException;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.RegionId;
 import io.sealift.disk.layout.DiskLayout;
 import io.sealift.file.CompanionFile;
-import io.sealift.protocol.StrictJson;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -35,6 +36,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -92,10 +94,11 @@ public final class ImageExport extends ClientCommand {
       throw new CommandFailure(
           ExitCode.USAGE, "--json: not with --output -, which writes the disk to standard output");
     }
-    JsonNode found = ReadableImage.json(image.image(client));
-    noteVersion(found);
+    ImageFound named = image.image(client);
+    noteVersion(named);
+    ImageJson found = named.image();
     DiskDownload.Route route = route(client, found, isStream ? 1 : connections.count);
-    List<DiskDownload> downloads = chooseDisks(route, found.path("imageId").asText(), kind);
+    List<DiskDownload> downloads = chooseDisks(route, found.imageId().value(), kind);
     UsedCluster cluster = UsedCluster.announce(client, clusterSource(), this::note);
     long started = System.nanoTime();
     switch (kind) {
@@ -109,7 +112,7 @@ public final class ImageExport extends ClientCommand {
       note(
           "warning: %s is left from another export; this version has no such disk".formatted(next));
     }
-    printout.result(cluster.addTo(result(found, downloads)));
+    printout.result(result(named, downloads), cluster);
     Consumer<String> lines = isStream ? this::note : printout::line;
     for (int n = 0; n < downloads.size(); n++) {
       long received = downloads.get(n).receivedBytes();
@@ -125,20 +128,16 @@ public final class ImageExport extends ClientCommand {
     }
   }
 
-  private DiskDownload.Route route(ApiClient client, JsonNode found, int connectionCount)
+  private DiskDownload.Route route(ApiClient client, ImageJson found, int connectionCount)
       throws IOException, InterruptedException, CommandFailure {
     ApiClient withLongTimeout = client.withTimeout(JobWatcher.TIMEOUT);
-    ObjectNode empty = StrictJson.mapper().createObjectNode();
-    String path = "/v1/images/%s/download".formatted(found.path("imageId").asText());
-    TransferOffer.Source offers =
-        () -> TransferOffer.read(withLongTimeout.postRepeatable(path, empty));
-    JsonNode answer = withLongTimeout.postRepeatable(path, empty);
+    DownloadJson answer = withLongTimeout.call(TransferApi.DOWNLOAD_IMAGE.of(found.imageId()));
     return new DiskDownload.Route(
-        TransferOffer.read(answer),
-        offers,
+        TransferOffer.of(answer),
+        TransferOffer.ofDownload(withLongTimeout, found.imageId()),
         connectionCount,
         JobWatcher.TIMEOUT,
-        transfer.within(answer));
+        transfer.within(answer.transfer()));
   }
 
   private List<DiskDownload> chooseDisks(
@@ -259,18 +258,32 @@ public final class ImageExport extends ClientCommand {
     return new ShownTransfer(display, work, download::state, this::note);
   }
 
-  private ObjectNode result(JsonNode found, List<DiskDownload> downloads) throws CommandFailure {
-    ObjectNode result =
-        found.<ObjectNode>deepCopy().retain("imageId", "region", "family", "version", "notice");
-    result.put("format", output.format().label());
-    result.put("receivedBytes", downloads.stream().mapToLong(DiskDownload::receivedBytes).sum());
-    ArrayNode disks = result.putArray("disks");
-    for (int n = 0; n < downloads.size(); n++) {
-      disks
-          .addObject()
-          .put("disk", downloads.get(n).number())
-          .put("output", output.file(n).toString());
+  private Result result(ImageFound named, List<DiskDownload> downloads) throws CommandFailure {
+    List<Written> disks = new ArrayList<>();
+    for (DiskDownload download : downloads) {
+      disks.add(new Written(download.number(), output.file(disks.size())));
     }
-    return result;
+    ImageJson found = named.image();
+    return new Result(
+        found.imageId(),
+        found.region(),
+        found.family(),
+        found.version(),
+        named.notice(),
+        output.format().label(),
+        downloads.stream().mapToLong(DiskDownload::receivedBytes).sum(),
+        disks);
   }
+
+  private record Result(
+      ImageId imageId,
+      RegionId region,
+      String family,
+      int version,
+      Optional<String> notice,
+      String format,
+      long receivedBytes,
+      List<Written> disks) {}
+
+  private record Written(int disk, Path output) {}
 }

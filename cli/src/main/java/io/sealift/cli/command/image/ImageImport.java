@@ -1,14 +1,17 @@
 package io.sealift.cli.command.image;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.FamilyJson;
+import io.sealift.api.ImportRequest;
+import io.sealift.api.JobJson;
+import io.sealift.api.TransferApi;
+import io.sealift.api.TransferApi.ImportAccepted;
+import io.sealift.api.VersionJson;
+import io.sealift.api.VersionJson.CopyState;
 import io.sealift.cli.command.FollowingCommand;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
-import io.sealift.client.ApiJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
 import io.sealift.client.disk.LocalDisk;
@@ -20,6 +23,7 @@ import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.transfer.ImageUpload;
 import io.sealift.client.transfer.TransferRefusedException;
+import io.sealift.copy.ImageId;
 import io.sealift.protocol.Transfer;
 import io.sealift.protocol.VersionNumbers;
 import java.io.IOException;
@@ -110,15 +114,15 @@ public final class ImageImport extends FollowingCommand {
   private ExitCode run(ApiClient client, Printout printout, FileArgument given, ImportInput origin)
       throws IOException, InterruptedException, CommandFailure {
     file = origin.path();
-    ObjectNode typed = options.typed(client, given);
-    origin
-        .describe(files.format(), files.dataDisks())
-        .ifPresent(described -> typed.set("importedFrom", described));
+    ImportRequest typed =
+        options
+            .typed(client, given)
+            .withImportedFrom(origin.describe(files.format(), files.dataDisks()));
     if (origin.address().isPresent() && files.dataDisks().isEmpty() && requestToken == null) {
-      ObjectNode request = options.resolved(client, typed, false, this::note);
+      ImportRequest request = options.resolved(client, typed, false, this::note);
       Optional<NewestVersion.IsSame> same = NewestVersion.withSameFile(client, request, origin);
       if (same.isPresent()) {
-        ObjectNode result = upToDate(client, printout, request, same.get());
+        ImportResult result = upToDate(client, printout, request, same.get());
         origin.rememberEqual(typed, result);
         return finish(client, printout, result);
       }
@@ -142,41 +146,46 @@ public final class ImageImport extends FollowingCommand {
     }
     try (source) {
       origin.requireUnchanged();
-      ObjectNode result = importDisks(client, printout, source, typed);
+      ImportResult result = importDisks(client, printout, source, typed);
       origin.imported();
       origin.rememberEqual(typed, result);
       return finish(client, printout, result);
     }
   }
 
-  private ExitCode finish(ApiClient client, Printout printout, ObjectNode result)
+  private ExitCode finish(ApiClient client, Printout printout, ImportResult result)
       throws IOException, InterruptedException, CommandFailure {
+    Map<String, Object> release = Map.of();
     try {
-      if (wait && !result.path("withdrawn").asBoolean()) {
-        awaitRelease(client, result);
+      if (wait && !result.withdrawn().orElse(false)) {
+        VersionJson version = awaitRelease(client, result);
+        release = Map.of("state", version.state(), "regions", version.regions());
       }
     } finally {
-      printout.result(result);
+      printout.result(result, release);
     }
     return ExitCode.DONE;
   }
 
-  private ObjectNode importDisks(
-      ApiClient client, Printout printout, InspectedFiles source, ObjectNode typed)
+  private ImportResult importDisks(
+      ApiClient client, Printout printout, InspectedFiles source, ImportRequest typed)
       throws IOException, InterruptedException, CommandFailure {
     ImportState state =
         requestToken == null
             ? ImportState.of(file, typed, source.identities()).current(client, file, this::note)
             : ImportState.ofToken(requestToken);
-    Optional<JsonNode> earlier = state.request();
+    Optional<ImportRequest> earlier = state.request();
     if (earlier.isPresent()) {
       return send(
           client, printout, source, start(client, earlier.get(), state, Optional.empty()), state);
     }
-    ObjectNode request = options.resolved(client, typed, requestToken != null, this::note);
-    source.bootMode().ifPresent(mode -> MachineOptions.addBootMode(request, mode, this::note));
-    ArrayNode disks = request.putArray("disks");
-    source.disks().forEach(disk -> disks.addObject().put("sizeBytes", disk.sizeBytes()));
+    ImportRequest request = options.resolved(client, typed, requestToken != null, this::note);
+    if (source.bootMode().isPresent()) {
+      request = MachineOptions.withBootMode(request, source.bootMode().get(), this::note);
+    }
+    request =
+        request.withDisks(
+            source.disks().stream().map(disk -> new ImportRequest.Disk(disk.sizeBytes())).toList());
     yieldsJob = requestToken == null;
     try {
       return importIfNew(client, printout, source, request, state);
@@ -187,11 +196,11 @@ public final class ImageImport extends FollowingCommand {
     }
   }
 
-  private ObjectNode importIfNew(
+  private ImportResult importIfNew(
       ApiClient client,
       Printout printout,
       InspectedFiles source,
-      ObjectNode request,
+      ImportRequest request,
       ImportState state)
       throws IOException, InterruptedException, CommandFailure {
     NewestVersion.Verdict verdict;
@@ -215,9 +224,9 @@ public final class ImageImport extends FollowingCommand {
     if (verdict instanceof NewestVersion.Continues unfinished) {
       note("continuing " + ImageNames.version(unfinished.image()));
       resumable();
-      return send(client, printout, source, unfinished.image(), state);
+      return send(client, printout, source, unfinished.accepted(), state);
     }
-    JsonNode accepted;
+    ImportAccepted accepted;
     try {
       accepted =
           start(client, request, state, Optional.of(((NewestVersion.IsNew) verdict).after()));
@@ -231,55 +240,49 @@ public final class ImageImport extends FollowingCommand {
     return send(client, printout, source, accepted, state);
   }
 
-  private ObjectNode upToDate(
-      ApiClient client, Printout printout, ObjectNode request, NewestVersion.IsSame same)
+  private ImportResult upToDate(
+      ApiClient client, Printout printout, ImportRequest request, NewestVersion.IsSame same)
       throws IOException, InterruptedException, CommandFailure {
     UnchangedImport.Follower follower =
         started -> {
-          JsonNode job = ApiJson.tree(follow(client, started, printout));
+          JobJson job = follow(client, started, printout);
           notResumable();
           return job;
         };
     UsedCluster cluster = UsedCluster.announce(client, clusterSource(), this::note);
-    return cluster.addTo(
-        new UnchangedImport(client, result -> printId(printout, result), follower, this::note)
-            .finish(request, same));
+    return new UnchangedImport(client, cluster, id -> printId(printout, id), follower, this::note)
+        .finish(request, same);
   }
 
-  private void awaitRelease(ApiClient client, ObjectNode result)
+  private VersionJson awaitRelease(ApiClient client, ImportResult result)
       throws IOException, InterruptedException, CommandFailure {
-    String name = result.path("family").asText();
+    String name = result.family();
     onEarlyEnd("the rule goes on; see: %s image list %s".formatted(spec().root().name(), name));
-    JsonNode version;
+    ReleaseWatcher.Released released;
     try (ProgressDisplay display = progress()) {
-      version =
-          new ReleaseWatcher(
-                  client, name, result.path("version").asInt(), display, this::note, waits())
-              .await();
+      released =
+          new ReleaseWatcher(client, name, result.version(), display, this::note, waits()).await();
     }
-    if (!version.path("rule").has("transfer")) {
+    if (released.rule().flatMap(FamilyJson.Rule::transfer).isEmpty()) {
       explainSmallSaving(
-          result.path("version").asInt(),
-          version
-              .path("regions")
-              .valueStream()
+          result.version(),
+          released.version().regions().stream()
+              .filter(copy -> !copy.region().value().equals(result.region()))
               .anyMatch(
                   copy ->
-                      !copy.path("region").equals(result.path("region"))
-                          && copy.path("state").asText().equals("AVAILABLE")
-                          && 2 * copy.path("bytesTransferred").asLong()
-                              > copy.path("bytesTotal").asLong()),
+                      copy.state().is(CopyState.AVAILABLE)
+                          && 2 * copy.bytesTransferred().orElse(0L) > copy.bytesTotal().orElse(0L)),
           "'sealift image replicate %s --transfer compact'".formatted(name));
     }
-    result.setAll(version.<ObjectNode>deepCopy().retain("state", "regions"));
+    return released.version();
   }
 
   /** Uploads the disks of an accepted import, and returns the command's result. */
-  private ObjectNode send(
+  private ImportResult send(
       ApiClient client,
       Printout printout,
       InspectedFiles source,
-      JsonNode accepted,
+      ImportAccepted accepted,
       ImportState state)
       throws IOException, InterruptedException, CommandFailure {
     UsedCluster cluster = UsedCluster.announce(client, clusterSource(), this::note);
@@ -287,7 +290,7 @@ public final class ImageImport extends FollowingCommand {
     ImageUpload upload =
         new ImageUpload(
             source.disks(), connections.count, JobWatcher.TIMEOUT, options.transfer(accepted));
-    JsonNode job = upload(new ImportJob(client, accepted.path("jobId").asText()), upload, state);
+    JobJson job = upload(new ImportJob(client, accepted.jobId().value()), upload, state);
     state.delete();
     notResumable();
     ExitCode end = JobWatcher.exitCode(job);
@@ -296,54 +299,59 @@ public final class ImageImport extends FollowingCommand {
           end,
           "import %s: %s%s"
               .formatted(
-                  Wording.constant(job.path("state").asText()),
+                  Wording.constant(job.state()),
                   JobWatcher.failure(job).orElse("no reason given"),
                   requestToken == null ? "" : "; " + ANOTHER_TOKEN));
     }
     Duration elapsed = Duration.ofNanos(System.nanoTime() - started);
-    ObjectNode result =
-        accepted.<ObjectNode>deepCopy().retain("imageId", "jobId", "family", "version");
-    cluster
-        .addTo(result)
-        .put("region", job.at("/targets/0/region").asText())
-        .put("sentBytes", upload.sentBytes())
-        .put("upToDate", false);
-    printId(printout, result);
+    ImportResult result =
+        new ImportResult(
+            accepted.imageId(),
+            Optional.of(accepted.jobId()),
+            accepted.family().or(job::name).orElseThrow(),
+            accepted.version().or(job::version).orElseThrow(),
+            Optional.empty(),
+            job.targets().get(0).region().value(),
+            upload.sentBytes(),
+            false,
+            Optional.empty(),
+            cluster.endpoint(),
+            cluster.accountId());
+    printId(printout, result.imageId());
     long sizeBytes = source.disks().stream().mapToLong(LocalDisk::sizeBytes).sum();
     note(
         "Imported as %s: %ssent %s"
             .formatted(
-                ImageNames.version(result),
+                result.family() + ":" + result.version(),
                 // The lines of the regions follow with another size: that of the data.
                 wait && isInteractive() ? "" : "size %s, ".formatted(Amounts.bytes(sizeBytes)),
                 Amounts.moved(upload.sentBytes(), elapsed)));
-    if (result.path("version").asInt() == 1) {
-      suggest("copy it", "image copy %s --to REGION".formatted(result.path("family").asText()));
+    if (result.version() == 1) {
+      suggest("copy it", "image copy %s --to REGION".formatted(result.family()));
     }
     return result;
   }
 
   /** A script gets the bare id. */
-  private void printId(Printout printout, JsonNode result) {
-    printout.line((printsResultOnTerminal() ? "Image id: " : "") + result.path("imageId").asText());
+  private void printId(Printout printout, ImageId image) {
+    printout.line((printsResultOnTerminal() ? "Image id: " : "") + image);
   }
 
-  private JsonNode start(
-      ApiClient client, JsonNode request, ImportState state, Optional<Integer> after)
+  private ImportAccepted start(
+      ApiClient client, ImportRequest request, ImportState state, Optional<Integer> after)
       throws IOException, InterruptedException {
-    ObjectNode body = request.<ObjectNode>deepCopy().put("requestToken", state.token());
-    after.ifPresent(number -> body.put("afterVersion", number));
+    ImportRequest body = request.withRequestToken(state.token()).withAfterVersion(after);
     state.write(request, Optional.empty());
     try {
-      JsonNode accepted =
-          client.withTimeout(JobWatcher.START_TIMEOUT).postRepeatable("/v1/imports", body);
+      ImportAccepted accepted =
+          client.withTimeout(JobWatcher.START_TIMEOUT).call(TransferApi.CREATE_IMPORT, body);
       if (after.isPresent()
-          && accepted.path("version").asInt() - after.get() > VersionNumbers.RESTORE_GAP) {
+          && accepted.version().orElse(0) - after.get() > VersionNumbers.RESTORE_GAP) {
         note(
             "%s skips numbers, so that no number from before a restore is used twice"
-                .formatted(ImageNames.version(accepted)));
+                .formatted(request.name() + ":" + accepted.version().orElseThrow()));
       }
-      boolean found = state.write(request, Optional.of(accepted.path("jobId").asText()));
+      boolean found = state.write(request, Optional.of(accepted.jobId().value()));
       if (found || requestToken != null) {
         resumable();
       } else {
@@ -359,10 +367,10 @@ public final class ImageImport extends FollowingCommand {
   }
 
   /** Returns the ended job. Cancels the job when another try cannot succeed. */
-  private JsonNode upload(ImportJob job, ImageUpload upload, ImportState state)
+  private JobJson upload(ImportJob job, ImageUpload upload, ImportState state)
       throws IOException, InterruptedException, CommandFailure {
     try (ProgressDisplay display = progress()) {
-      JsonNode ended =
+      JobJson ended =
           job.run(
               upload, new ShownTransfer(display, "import", () -> "sending", this::note), waits());
       display.remove("import");

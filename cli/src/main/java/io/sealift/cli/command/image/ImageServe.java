@@ -1,7 +1,9 @@
 package io.sealift.cli.command.image;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.AccountApi;
+import io.sealift.api.AccountApi.SessionJson;
+import io.sealift.api.ImageJson;
+import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
@@ -18,7 +20,6 @@ import io.sealift.client.serve.UrlServer;
 import io.sealift.disk.nbd.NbdAddress;
 import io.sealift.disk.nbd.NbdServer;
 import io.sealift.file.AtomicFile;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,14 +93,12 @@ public final class ImageServe extends ClientCommand {
       throw new CommandFailure(ExitCode.USAGE, "--socket-group: needs --socket");
     }
     String where = Regions.choose(client, Optional.ofNullable(region));
-    Optional<JsonNode> image = find(client, where);
+    Optional<ImageJson> image = find(client, where);
     String served = "%s in region %s".formatted(image.map(this::words).orElse("all images"), where);
-    JsonNode caller = client.get("/v1/sessions/current", Map.of());
-    if (caller.has("keyExpiresAt")) {
-      note(
-          "warning: all reads fail when the access key expires, at "
-              + caller.get("keyExpiresAt").asText());
-    }
+    SessionJson caller = client.call(AccountApi.GET_SESSION);
+    caller
+        .keyExpiresAt()
+        .ifPresent(at -> note("warning: all reads fail when the access key expires, at " + at));
     try (RemoteImages images =
             new RemoteImages(
                 client,
@@ -133,28 +132,28 @@ public final class ImageServe extends ClientCommand {
   }
 
   /** Refuses at once if the server could answer no request. */
-  private Optional<JsonNode> find(ApiClient client, String where)
+  private Optional<ImageJson> find(ApiClient client, String where)
       throws IOException, InterruptedException, CommandFailure {
     if (name == null) {
       Regions.requireInScope(client, where);
       return Optional.empty();
     }
-    JsonNode image = ReadableImage.find(client, name, Optional.of(where));
-    noteVersion(image);
-    return Optional.of(image);
+    ImageFound found = ReadableImage.image(client, name, Optional.of(where));
+    noteVersion(found);
+    return Optional.of(found.image());
   }
 
   /** Names an image's version, or only its name if all versions are served. */
-  private String words(JsonNode image) {
+  private String words(ImageJson image) {
     return followsReleases(image) ? ImageNames.family(image) : ImageNames.version(image);
   }
 
-  private boolean followsReleases(JsonNode image) {
+  private boolean followsReleases(ImageJson image) {
     String given = String.valueOf(name).replaceFirst(":latest$", "");
-    return given.substring(given.indexOf('/') + 1).equals(image.path("family").asText());
+    return given.substring(given.indexOf('/') + 1).equals(image.family());
   }
 
-  private UrlSecret secret(JsonNode caller, String where, String served)
+  private UrlSecret secret(SessionJson caller, String where, String served)
       throws IOException, CommandFailure {
 
     Path file =
@@ -162,8 +161,8 @@ public final class ImageServe extends ClientCommand {
             environment(),
             String.join(
                 "\n",
-                caller.path("accountId").asText(),
-                caller.at("/scope/images").toString(),
+                caller.accountId().value(),
+                caller.scope().map(scope -> scope.images().toString()).orElse(""),
                 Objects.toString(name, ""),
                 where));
     String kind = Files.exists(file) ? "the" : "a new";
@@ -174,7 +173,7 @@ public final class ImageServe extends ClientCommand {
     return secret;
   }
 
-  private List<String> start(UrlServer server, Optional<JsonNode> image)
+  private List<String> start(UrlServer server, Optional<ImageJson> image)
       throws IOException, InterruptedException, CommandFailure {
     String origin = urls.start(server);
     List<String> paths =
@@ -183,7 +182,7 @@ public final class ImageServe extends ClientCommand {
     return paths.stream().map(origin::concat).toList();
   }
 
-  private static List<String> addresses(Path socket, Optional<JsonNode> image) {
+  private static List<String> addresses(Path socket, Optional<ImageJson> image) {
     return image.map(NbdDisks::namesOf).orElse(List.of("")).stream()
         .map(export -> new NbdAddress(export, socket.toAbsolutePath()).toString())
         .toList();
@@ -195,9 +194,7 @@ public final class ImageServe extends ClientCommand {
       note("the URLs are in " + urlFile);
       return;
     }
-    ObjectNode result = StrictJson.mapper().createObjectNode();
-    lines.forEach(result.putArray("urls")::add);
-    printout.result(result);
+    printout.result(Map.of("urls", lines));
     lines.forEach(printout::line);
   }
 

@@ -1,10 +1,10 @@
 package io.sealift.cli.command.image;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.ImageApi;
+import io.sealift.api.ImageJson;
 import io.sealift.api.OperationJson;
+import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.argument.ObjectArgument;
-import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
 import io.sealift.cli.terminal.Printout;
@@ -12,8 +12,10 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.copy.ImageId;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -32,26 +34,26 @@ public final class ImageVerify extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    JsonNode found = ReadableImage.json(image.image(client));
-    String imageId = found.path("imageId").asText();
-    noteVersion(found);
-    if (found.path("status").asText().equals("UNREACHABLE")) {
-      note(found.path("statusReason").asText());
+    ImageFound named = image.image(client);
+    noteVersion(named);
+    ImageJson found = named.image();
+    if (found.status().is(ImageJson.Status.UNREACHABLE)) {
+      found.statusReason().ifPresent(this::note);
     }
     OperationJson operation =
-        Operations.ended(this, client, client.call(ImageApi.VERIFY_IMAGE.of(imageId)), printout);
+        Operations.ended(
+            this, client, client.call(ImageApi.VERIFY_IMAGE.of(found.imageId())), printout);
     boolean verified = Operations.succeeded(operation);
-    printout.result(
-        Map.of("imageId", imageId),
-        Map.of("verified", verified),
-        Map.of("result", operation.result()),
-        Map.of("failure", operation.failure()));
+    printout.result(new Result(found.imageId(), verified, operation.result(), operation.failure()));
     if (!verified) {
       throw Operations.failure(operation);
     }
     printout.line(
         "OK: all blocks of %s verified (%s in %s)"
-            .formatted(imageId, ImageNames.version(found), found.path("region").asText()));
+            .formatted(found.imageId(), ImageNames.version(found), found.region()));
     return ExitCode.DONE;
   }
+
+  private record Result(
+      ImageId imageId, boolean verified, Optional<String> result, Optional<String> failure) {}
 }

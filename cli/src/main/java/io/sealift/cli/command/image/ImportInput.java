@@ -1,7 +1,7 @@
 package io.sealift.cli.command.image;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.ImportRequest;
+import io.sealift.api.ImportedFrom;
 import io.sealift.client.disk.DiskFile;
 import io.sealift.client.download.Checksum;
 import io.sealift.client.download.Download;
@@ -10,10 +10,10 @@ import io.sealift.client.input.PipedDisk;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
+import io.sealift.copy.ImageId;
 import io.sealift.disk.image.DiskSource;
 import io.sealift.disk.image.ImageFormat;
 import io.sealift.disk.image.ImageRefusedException;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,15 +47,17 @@ final class ImportInput implements AutoCloseable {
         : Optional.empty();
   }
 
-  /** The field {@code importedFrom} of the request. A local file without a checksum has none. */
-  Optional<ObjectNode> describe(Optional<ImageFormat> format, List<DiskInput> dataDisks) {
-    List<String> readAs = readAs(format, dataDisks);
-    ObjectNode described = StrictJson.mapper().createObjectNode();
-    expected.ifPresent(sum -> described.put("checksum", sum.toString()));
-    address().ifPresent(url -> described.put("address", url));
-    return Optional.of(described)
-        .filter(known -> !known.isEmpty())
-        .map(known -> readAs.isEmpty() ? known : known.put("readAs", String.join(", ", readAs)));
+  /** A local file without a checksum has no description. */
+  Optional<ImportedFrom> describe(Optional<ImageFormat> format, List<DiskInput> dataDisks) {
+    if (expected.isEmpty() && address().isEmpty()) {
+      return Optional.empty();
+    }
+    String readAs = String.join(", ", readAs(format, dataDisks));
+    return Optional.of(
+        new ImportedFrom(
+            address(),
+            expected.map(Checksum::toString),
+            Optional.of(readAs).filter(any -> !any.isEmpty())));
   }
 
   /** What decides, beside its bytes, which disks the file gives. */
@@ -119,18 +121,18 @@ final class ImportInput implements AutoCloseable {
    * Remembers that this file equals an image which came from another one, so that the next run
    * downloads nothing.
    */
-  void rememberEqual(JsonNode request, JsonNode result) throws IOException {
-    if (download.isPresent() && result.path("upToDate").asBoolean()) {
-      download.get().remember(equality(request, result));
+  void rememberEqual(ImportRequest request, ImportResult result) throws IOException {
+    if (download.isPresent() && result.upToDate()) {
+      download.get().remember(equality(request, result.imageId()));
     }
   }
 
-  boolean isKnownAs(JsonNode request, JsonNode image) {
+  boolean isKnownAs(ImportRequest request, ImageId image) {
     return download.filter(known -> known.remembers(equality(request, image))).isPresent();
   }
 
-  private static String equality(JsonNode request, JsonNode image) {
-    return request.path("importedFrom") + " equals " + image.path("imageId");
+  private static String equality(ImportRequest request, ImageId image) {
+    return request.importedFrom().map(ImportedFrom::toString).orElse("") + " equals " + image;
   }
 
   /**

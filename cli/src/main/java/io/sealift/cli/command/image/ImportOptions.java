@@ -1,7 +1,8 @@
 package io.sealift.cli.command.image;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.ImportRequest;
+import io.sealift.api.ImportRequestBuilder;
+import io.sealift.api.TransferApi.ImportAccepted;
 import io.sealift.cli.argument.KeyChoice;
 import io.sealift.cli.argument.LabelOptions;
 import io.sealift.cli.argument.ObjectFinder;
@@ -11,7 +12,6 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.input.Compression;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.util.List;
@@ -27,9 +27,6 @@ import picocli.CommandLine.Option;
  */
 final class ImportOptions {
   private static final int MAX_NAME = 128;
-
-  private static final String KEY = "key";
-  private static final String BASE = "base";
 
   @Option(
       names = {"-r", "--region"},
@@ -72,12 +69,14 @@ final class ImportOptions {
   @Mixin private TransferOption transfer = new TransferOption();
 
   /** The user's choice of the transfer, or else the one in a coordinator's answer. */
-  Transfer transfer(JsonNode accepted) {
-    return transfer.orThatOf(accepted);
+  Transfer transfer(ImportAccepted accepted) {
+    return transfer.orThatOf(accepted.transfer());
   }
 
-  /** The request without the disks, with the key and the base as the user typed them. */
-  ObjectNode typed(ApiClient client, FileArgument file)
+  /**
+   * The request without the token and the disks, with the key and the base as the user typed them.
+   */
+  ImportRequest typed(ApiClient client, FileArgument file)
       throws IOException, InterruptedException, CommandFailure {
     if (name == null && file.fileName().isEmpty()) {
       throw new CommandFailure(
@@ -85,15 +84,19 @@ final class ImportOptions {
           "--name: is needed with "
               + (file instanceof FileArgument.Local ? "standard input" : "this URL"));
     }
-    ObjectNode request =
-        StrictJson.mapper()
-            .createObjectNode()
-            .put("region", Regions.choose(client, Optional.ofNullable(region)))
-            .put("name", name == null ? nameOf(file.fileName().orElseThrow()) : name);
-    labels.addTo(request);
-    machine.addTo(request);
-    Optional.ofNullable(label).ifPresent(text -> request.put("label", text));
-    return request.put(KEY, key).put(BASE, base);
+    return machine
+        .addTo(ImportRequestBuilder.builder())
+        .requestToken("")
+        .region(Regions.choose(client, Optional.ofNullable(region)))
+        .name(name == null ? nameOf(file.fileName().orElseThrow()) : name)
+        .disks(List.of())
+        .description(labels.description())
+        .resourceGroup(labels.resourceGroup())
+        .tags(labels.tags())
+        .label(Optional.ofNullable(label))
+        .keyId(Optional.ofNullable(key))
+        .baseId(Optional.ofNullable(base))
+        .build();
   }
 
   /**
@@ -101,29 +104,29 @@ final class ImportOptions {
    *
    * @param isRepeated whether the user keeps the token, so that the base may be gone
    */
-  ObjectNode resolved(
-      ApiClient client, ObjectNode typed, boolean isRepeated, Consumer<String> notes)
+  ImportRequest resolved(
+      ApiClient client, ImportRequest typed, boolean isRepeated, Consumer<String> notes)
       throws IOException, InterruptedException, CommandFailure {
-    String chosen = typed.path("region").asText();
-    ObjectNode request = typed.deepCopy().remove(List.of(KEY, BASE));
-    if (key != null) {
-      KeyChoice.addTo(request, client, chosen, key);
+    String chosen = typed.region();
+    KeyChoice choice = key == null ? KeyChoice.NONE : KeyChoice.of(client, chosen, key);
+    Optional<String> baseId =
+        base == null
+            ? Optional.empty()
+            : new ObjectFinder(client)
+                .idOfOlderVersion(ObjectFinder.Kind.IMAGE, base, chosen, isRepeated);
+    if (base != null && baseId.isEmpty()) {
+      notes.accept(
+          "--base: region %s has no single image \"%s\"; Sealift chooses the older version"
+              .formatted(chosen, base));
+      base = null;
     }
-    transfer.addTo(request);
-    if (base != null) {
-      Optional<String> found =
-          new ObjectFinder(client)
-              .idOfOlderVersion(ObjectFinder.Kind.IMAGE, base, chosen, isRepeated);
-      if (found.isPresent()) {
-        request.put("baseId", found.get());
-      } else {
-        notes.accept(
-            "--base: region %s has no single image \"%s\"; Sealift chooses the older version"
-                .formatted(chosen, base));
-        base = null;
-      }
-    }
-    return request;
+    return typed
+        .with()
+        .encrypt(choice.encrypt())
+        .keyId(choice.keyId())
+        .baseId(baseId)
+        .transfer(transfer.word())
+        .build();
   }
 
   /** The name for the image of a file: {@code web} for {@code web.qcow2} and {@code web.raw.xz}. */

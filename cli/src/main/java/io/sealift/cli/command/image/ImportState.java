@@ -1,18 +1,17 @@
 package io.sealift.cli.command.image;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.ImportRequest;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
 import io.sealift.client.RestFailure;
 import io.sealift.client.disk.DiskFile;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.CompanionFile;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -25,18 +24,21 @@ import java.util.function.Consumer;
  * same time.
  */
 final class ImportState {
-  private static final String TOKEN = "requestToken";
-  private static final String FILES = "files";
-  private static final String REQUEST = "request";
-  private static final String JOB = "jobId";
+  /**
+   * The content of the file.
+   *
+   * @param files identifies the disk images, so that a change is noticed
+   */
+  private record Saved(
+      String requestToken, String files, Optional<ImportRequest> request, Optional<String> jobId) {}
 
   private final Optional<Path> file;
-  private final ObjectNode state;
+  private Saved state;
   private final boolean resumed;
   private final Optional<String> outdatedJob;
 
   private ImportState(
-      Optional<Path> file, ObjectNode state, boolean resumed, Optional<String> outdatedJob) {
+      Optional<Path> file, Saved state, boolean resumed, Optional<String> outdatedJob) {
     this.file = file;
     this.state = state;
     this.resumed = resumed;
@@ -45,20 +47,21 @@ final class ImportState {
 
   /** The state for a token that the user keeps. It needs no file. */
   static ImportState ofToken(String token) {
-    ObjectNode state = StrictJson.mapper().createObjectNode().put(TOKEN, token);
+    Saved state = new Saved(token, "", Optional.empty(), Optional.empty());
     return new ImportState(Optional.empty(), state, true, Optional.empty());
   }
 
   /** Whether an earlier run of the same command has left its state. */
-  static boolean exists(Path image, ObjectNode typed) {
+  static boolean exists(Path image, ImportRequest typed) throws IOException {
     return fileOf(image, typed).filter(Files::isRegularFile).isPresent();
   }
 
   /** A block device or standard input has no place for a file beside it. */
-  private static Optional<Path> fileOf(Path image, ObjectNode typed) {
+  private static Optional<Path> fileOf(Path image, ImportRequest typed) throws IOException {
     return Files.isRegularFile(image)
         ? Optional.of(
-            CompanionFile.of(image, ".sealift-%08x".formatted(typed.toString().hashCode())))
+            CompanionFile.of(
+                image, ".sealift-%08x".formatted(Arrays.hashCode(ApiJson.encode(typed)))))
         : Optional.empty();
   }
 
@@ -67,49 +70,44 @@ final class ImportState {
    *
    * @param typed the request with the names that the user typed
    */
-  static ImportState of(Path image, ObjectNode typed, List<DiskFile.Identity> files)
+  static ImportState of(Path image, ImportRequest typed, List<DiskFile.Identity> files)
       throws IOException {
     Optional<Path> file = fileOf(image, typed);
     if (file.isEmpty()) {
-      return new ImportState(file, newState(), false, Optional.empty());
+      return new ImportState(file, newState(""), false, Optional.empty());
     }
-    JsonNode earlier = read(file.get());
-    if (earlier.path(FILES).asText().equals(files.toString())
-        && earlier.hasNonNull(TOKEN)
-        && earlier.path(REQUEST).isObject()) {
-      return new ImportState(file, earlier.deepCopy(), true, Optional.empty());
+    Optional<Saved> earlier = read(file.get());
+    if (earlier.isPresent() && earlier.get().files().equals(files.toString())) {
+      return new ImportState(file, earlier.get(), true, Optional.empty());
     }
-    ObjectNode state = newState().put(FILES, files.toString());
-    return new ImportState(
-        file, state, false, Optional.ofNullable(earlier.get(JOB)).map(JsonNode::asText));
+    return new ImportState(file, newState(files.toString()), false, earlier.flatMap(Saved::jobId));
   }
 
-  private static ObjectNode newState() {
-    return StrictJson.mapper().createObjectNode().put(TOKEN, "import-" + UUID.randomUUID());
+  private static Saved newState(String files) {
+    return new Saved("import-" + UUID.randomUUID(), files, Optional.empty(), Optional.empty());
   }
 
-  private static JsonNode read(Path file) throws IOException {
-    if (Files.isRegularFile(file)) {
-      try {
-        JsonNode state = StrictJson.mapper().readTree(Files.readAllBytes(file));
-        if (state.isObject()) {
-          return state;
-        }
-      } catch (JsonProcessingException e) {
-        // Not a state file: replace it.
-      }
+  private static Optional<Saved> read(Path file) throws IOException {
+    if (!Files.isRegularFile(file)) {
+      return Optional.empty();
     }
-    return StrictJson.mapper().createObjectNode();
+    byte[] content = Files.readAllBytes(file);
+    try {
+      return Optional.of(ApiJson.decode(content, Saved.class));
+    } catch (IOException e) {
+      // Not a state file: replace it.
+      return Optional.empty();
+    }
   }
 
   /** The request token of the import. */
   String token() {
-    return state.path(TOKEN).asText();
+    return state.requestToken();
   }
 
   /** The request that an earlier run sent. A repeated request must be the same. */
-  Optional<JsonNode> request() {
-    return Optional.ofNullable(state.get(REQUEST));
+  Optional<ImportRequest> request() {
+    return state.request();
   }
 
   /**
@@ -140,13 +138,12 @@ final class ImportState {
 
   /** The job of an earlier run that this run continues. */
   private Optional<String> resumedJob() {
-    return resumed ? Optional.ofNullable(state.get(JOB)).map(JsonNode::asText) : Optional.empty();
+    return resumed ? state.jobId() : Optional.empty();
   }
 
   /** The state for a new import of the same files. */
   ImportState renewed() {
-    ObjectNode fresh = newState().put(FILES, state.path(FILES).asText());
-    return new ImportState(file, fresh, false, Optional.empty());
+    return new ImportState(file, newState(state.files()), false, Optional.empty());
   }
 
   /**
@@ -155,14 +152,13 @@ final class ImportState {
    * @param request the request without its token
    * @return whether the file was written, so that the same command can continue
    */
-  boolean write(JsonNode request, Optional<String> jobId) throws IOException {
+  boolean write(ImportRequest request, Optional<String> jobId) throws IOException {
     if (file.isEmpty()) {
       return false;
     }
-    state.set(REQUEST, request);
-    jobId.ifPresent(id -> state.put(JOB, id));
+    state = new Saved(token(), state.files(), Optional.of(request), jobId.or(state::jobId));
     try {
-      AtomicFile.writePrivate(file.get(), StrictJson.mapper().writeValueAsBytes(state));
+      AtomicFile.writePrivate(file.get(), ApiJson.encode(state));
       return true;
     } catch (FileSystemException e) {
       return false;
@@ -174,7 +170,7 @@ final class ImportState {
    * looks up the names again.
    */
   void withdraw(RestFailure refusal) throws IOException {
-    if (!resumed || (!state.hasNonNull(JOB) && refusal.isAboutContent())) {
+    if (!resumed || (state.jobId().isEmpty() && refusal.isAboutContent())) {
       delete();
     }
   }

@@ -1,18 +1,18 @@
 package io.sealift.cli.command.image;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.ImageJson;
+import io.sealift.api.ImportRequest;
+import io.sealift.api.ImportRequestBuilder;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of an import that describe the machine which starts from the image. */
 final class MachineOptions {
-  private static final List<String> FIELDS = List.of("bootMode", "architecture", "platform");
 
   @Option(
       names = "--boot-mode",
@@ -33,47 +33,50 @@ final class MachineOptions {
   private @Nullable String platform;
 
   /** Adds the given options to the request of an import. */
-  void addTo(ObjectNode request) throws CommandFailure {
+  ImportRequestBuilder addTo(ImportRequestBuilder request) throws CommandFailure {
     if (bootMode != null) {
-      request.put(
-          "bootMode",
-          switch (bootMode.toLowerCase(Locale.ROOT)) {
-            case "bios" -> "BIOS";
-            case "uefi", "efi" -> "UEFI";
-            default ->
-                throw new CommandFailure(ExitCode.USAGE, "--boot-mode: must be bios or uefi");
-          });
+      request.bootMode(
+          Optional.of(
+              switch (bootMode.toLowerCase(Locale.ROOT)) {
+                case "bios" -> "BIOS";
+                case "uefi", "efi" -> "UEFI";
+                default ->
+                    throw new CommandFailure(ExitCode.USAGE, "--boot-mode: must be bios or uefi");
+              }));
     }
     if (architecture != null) {
-      request.put(
-          "architecture",
-          switch (architecture.toLowerCase(Locale.ROOT)) {
-            case "x86_64", "amd64" -> "x86_64";
-            case "arm64", "aarch64" -> "arm64";
-            case "i386" -> "i386";
-            default ->
-                throw new CommandFailure(
-                    ExitCode.USAGE, "--architecture: must be x86_64, arm64 or i386");
-          });
+      request.architecture(
+          Optional.of(
+              switch (architecture.toLowerCase(Locale.ROOT)) {
+                case "x86_64", "amd64" -> "x86_64";
+                case "arm64", "aarch64" -> "arm64";
+                case "i386" -> "i386";
+                default ->
+                    throw new CommandFailure(
+                        ExitCode.USAGE, "--architecture: must be x86_64, arm64 or i386");
+              }));
     }
-    if (platform != null) {
-      request.put("platform", platform);
-    }
+    return request.platform(Optional.ofNullable(platform));
   }
 
   /** Adds the boot mode that an OVA states, unless the user has chosen one. */
-  static void addBootMode(ObjectNode request, String stated, Consumer<String> notes) {
-    String chosen = request.path("bootMode").asText(stated);
-    request.put("bootMode", chosen);
+  static ImportRequest withBootMode(ImportRequest request, String stated, Consumer<String> notes) {
+    String chosen = request.bootMode().orElse(stated);
     if (!chosen.equals(stated)) {
       notes.accept("warning: the OVA states %s, but --boot-mode sets %s".formatted(stated, chosen));
     }
+    return request.withBootMode(Optional.of(chosen));
   }
 
   /** Whether an image has all that a request says about its machine. */
-  static boolean fits(JsonNode image, JsonNode request) {
-    return FIELDS.stream()
-        .filter(request::has)
-        .allMatch(field -> request.get(field).equals(image.path(field)));
+  static boolean fits(ImageJson image, ImportRequest request) {
+    return allows(request.bootMode(), image.bootMode())
+        && allows(request.architecture(), image.architecture())
+        && allows(request.platform(), image.platform());
+  }
+
+  /** Whether a field of a request is absent, or equal to that of an image. */
+  static boolean allows(Optional<?> wanted, Optional<?> actual) {
+    return wanted.isEmpty() || wanted.equals(actual);
   }
 }

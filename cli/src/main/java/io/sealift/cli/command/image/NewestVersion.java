@@ -1,12 +1,23 @@
 package io.sealift.cli.command.image;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.FamilyJson;
+import io.sealift.api.ImageApi;
+import io.sealift.api.ImageJson;
+import io.sealift.api.ImageJson.ImageDisk;
+import io.sealift.api.ImportRequest;
+import io.sealift.api.ImportedFrom;
 import io.sealift.api.JobApi;
+import io.sealift.api.JobJson;
+import io.sealift.api.Open;
+import io.sealift.api.TransferApi.ImportAccepted;
+import io.sealift.api.VersionJson;
+import io.sealift.api.VersionJson.CopyState;
+import io.sealift.api.VersionJson.VersionCopy;
+import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.argument.KeyChoice;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.version.Families;
 import io.sealift.client.ApiClient;
-import io.sealift.client.ApiJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
 import io.sealift.client.disk.LocalFileException;
@@ -14,17 +25,15 @@ import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.transfer.ImageUpload;
 import io.sealift.client.transfer.TransferOffer;
 import io.sealift.client.transfer.TransferProgress;
-import io.sealift.protocol.StrictJson;
+import io.sealift.copy.CopyJobId;
+import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Compares the disks of an import with the newest version of its name. Agents compute digests for
@@ -36,13 +45,13 @@ import java.util.stream.Stream;
  */
 record NewestVersion(
     ApiClient client,
-    JsonNode request,
+    ImportRequest request,
     Supplier<ImageUpload> uploads,
     ProgressDisplay display,
     Consumer<String> notes) {
 
   /** How many failed and unfinished versions may hide the newest one. */
-  static final int VERSIONS = 20;
+  private static final int VERSIONS = 20;
 
   /** The name of the comparison in the display. */
   static final String WORK = "newest version";
@@ -57,23 +66,32 @@ record NewestVersion(
   record IsNew(int after) implements Verdict {}
 
   /** This image holds the same bytes. */
-  record IsSame(JsonNode version, JsonNode image) implements Verdict {}
+  record IsSame(VersionJson version, ImageJson image) implements Verdict {}
 
   /** This unfinished import holds the same bytes so far. */
-  record Continues(JsonNode image) implements Verdict {}
+  record Continues(ImageJson image) implements Verdict {
+    /** What its own client was answered, as far as the image says it. */
+    ImportAccepted accepted() {
+      return new ImportAccepted(
+          image.jobId().orElseThrow(),
+          image.imageId(),
+          Optional.of(image.family()),
+          Optional.of(image.version()),
+          Transfer.AUTO.word());
+    }
+  }
 
   /** Compares. An import of the name that still runs is awaited, unless {@code joins} is false. */
   Verdict compare(boolean joins) throws IOException, InterruptedException {
-    JsonNode versions =
-        Families.own(client, request.path("name").asText(), VERSIONS).path("versions");
-    IsNew isNew = new IsNew(versions.path(0).path("version").asInt());
-    for (JsonNode version : versions) {
+    List<VersionJson> versions = versions(client, request.name());
+    IsNew isNew = new IsNew(versions.isEmpty() ? 0 : versions.get(0).version());
+    for (VersionJson version : versions) {
       if (isImported(version)) {
         return same(version).orElse(isNew);
       }
-      Optional<JsonNode> image =
-          joins && !version.at("/regions/0/state").asText().equals("CREATE_FAILED")
-              ? image(client, version.at("/regions/0"))
+      Optional<ImageJson> image =
+          joins && !version.regions().get(0).state().is(CopyState.CREATE_FAILED)
+              ? image(client, version.regions().get(0))
               : Optional.empty();
       if (image.isPresent() && mayBeSame(image.get())) {
         if (awaitEnd(image.get())) {
@@ -91,36 +109,21 @@ record NewestVersion(
    * Returns the newest version, or a withdrawn one, if it came from a file with the request's
    * checksum, and has a usable copy. Reads no disk.
    */
-  static Optional<IsSame> withSameFile(ApiClient client, JsonNode request, ImportInput origin)
+  static Optional<IsSame> withSameFile(ApiClient client, ImportRequest request, ImportInput origin)
       throws IOException, InterruptedException {
-    JsonNode file = request.path("importedFrom");
-    List<JsonNode> versions =
-        Families.own(client, request.path("name").asText(), VERSIONS)
-            .path("versions")
-            .valueStream()
-            .filter(NewestVersion::isImported)
-            .toList();
-    Optional<JsonNode> newest =
+    List<VersionJson> versions =
+        versions(client, request.name()).stream().filter(NewestVersion::isImported).toList();
+    Optional<VersionJson> newest =
         versions.stream()
             .filter(
                 version ->
-                    version.equals(versions.get(0))
-                        || version.path("state").asText().equals("WITHDRAWN"))
-            .filter(
-                version ->
-                    file.has("checksum")
-                        && (version
-                                .path("regions")
-                                .valueStream()
-                                .anyMatch(copy -> origin.isKnownAs(request, copy))
-                            || Stream.of("checksum", "readAs")
-                                .allMatch(
-                                    field ->
-                                        file.path(field)
-                                            .equals(version.path("importedFrom").path(field)))))
+                    version.version() == versions.get(0).version()
+                        || version.state().is(VersionState.WITHDRAWN))
+            .filter(version -> isOfSameFile(version, request, origin))
             .findFirst();
-    for (JsonNode copy : newest.map(version -> usableCopies(version, request)).orElse(List.of())) {
-      Optional<JsonNode> image = image(client, copy);
+    for (VersionCopy copy :
+        newest.map(version -> usableCopies(version, request)).orElse(List.of())) {
+      Optional<ImageJson> image = image(client, copy);
       if (image.filter(found -> MachineOptions.fits(found, request)).isPresent()) {
         return Optional.of(new IsSame(newest.orElseThrow(), image.get()));
       }
@@ -128,30 +131,51 @@ record NewestVersion(
     return Optional.empty();
   }
 
-  private static boolean isImported(JsonNode version) {
-    return version.path("regions").size() > 1
-        || !Set.of("WAITING", "CREATING", "CREATE_FAILED")
-            .contains(version.at("/regions/0/state").asText());
+  private static boolean isOfSameFile(
+      VersionJson version, ImportRequest request, ImportInput origin) {
+    Optional<String> checksum = request.importedFrom().flatMap(ImportedFrom::checksum);
+    Optional<String> readAs = request.importedFrom().flatMap(ImportedFrom::readAs);
+    return checksum.isPresent()
+        && (version.regions().stream()
+                .flatMap(copy -> copy.imageId().stream())
+                .anyMatch(image -> origin.isKnownAs(request, image))
+            || version
+                .importedFrom()
+                .filter(file -> file.checksum().equals(checksum) && file.readAs().equals(readAs))
+                .isPresent());
+  }
+
+  /** Returns the newest versions of the user's name, the newest first. */
+  static List<VersionJson> versions(ApiClient client, String name)
+      throws IOException, InterruptedException {
+    return Families.find(client, name, VERSIONS).map(FamilyJson::versions).orElse(List.of());
+  }
+
+  private static boolean isImported(VersionJson version) {
+    return version.regions().size() != 1
+        || !version
+            .regions()
+            .get(0)
+            .state()
+            .isAnyOf(CopyState.WAITING, CopyState.CREATING, CopyState.CREATE_FAILED);
   }
 
   /** The import's own region is first. */
-  private static List<JsonNode> usableCopies(JsonNode version, JsonNode request) {
-    return version
-        .path("regions")
-        .valueStream()
-        .filter(copy -> copy.path("state").asText().equals("AVAILABLE"))
-        .sorted(Comparator.comparing(copy -> !copy.path("region").equals(request.path("region"))))
+  private static List<VersionCopy> usableCopies(VersionJson version, ImportRequest request) {
+    return version.regions().stream()
+        .filter(copy -> copy.state().is(CopyState.AVAILABLE))
+        .sorted(Comparator.comparing(copy -> !copy.region().value().equals(request.region())))
         .toList();
   }
 
   /** Returns empty if the image was deleted meanwhile, or is outside the access key's scope. */
-  private static Optional<JsonNode> image(ApiClient client, JsonNode copy)
+  private static Optional<ImageJson> image(ApiClient client, VersionCopy copy)
       throws IOException, InterruptedException {
-    if (!copy.has("imageId")) {
+    if (copy.imageId().isEmpty()) {
       return Optional.empty();
     }
     try {
-      return Optional.of(client.get("/v1/images/" + copy.path("imageId").asText(), Map.of()));
+      return Optional.of(client.call(ImageApi.GET_IMAGE.of(copy.imageId().get())));
     } catch (RestFailure e) {
       if (e.isAboutContent()) {
         return Optional.empty();
@@ -161,28 +185,27 @@ record NewestVersion(
   }
 
   /** The same bytes for another kind of machine are a new version. */
-  private boolean mayBeSame(JsonNode image) {
+  private boolean mayBeSame(ImageJson image) {
     return MachineOptions.fits(image, request)
-        && image
-            .path("disks")
-            .findValuesAsText("sizeBytes")
-            .equals(request.path("disks").findValuesAsText("sizeBytes"));
+        && image.disks().stream()
+            .map(ImageDisk::sizeBytes)
+            .toList()
+            .equals(request.disks().stream().map(ImportRequest.Disk::sizeBytes).toList());
   }
 
   /** One readable image answers for its version. */
-  private Optional<Verdict> same(JsonNode version) throws IOException, InterruptedException {
+  private Optional<Verdict> same(VersionJson version) throws IOException, InterruptedException {
     String problem = "no region has a usable copy";
-    for (JsonNode copy : usableCopies(version, request)) {
+    for (VersionCopy copy : usableCopies(version, request)) {
       try {
-        Optional<JsonNode> image = image(client, copy);
+        Optional<ImageJson> image = image(client, copy);
         if (image.isPresent()) {
           boolean isSame =
               mayBeSame(image.get())
                   && uploads
                       .get()
                       .equalsImage(
-                          offers("/v1/images/%s/download".formatted(copy.path("imageId").asText())),
-                          shown());
+                          TransferOffer.ofDownload(client, image.get().imageId()), shown());
           return isSame ? Optional.of(new IsSame(version, image.get())) : Optional.empty();
         }
       } catch (LocalFileException e) {
@@ -193,61 +216,55 @@ record NewestVersion(
     }
     notes.accept(
         "cannot compare with %s:%s (%s); importing a new version"
-            .formatted(request.path("name").asText(), version.path("version").asText(), problem));
+            .formatted(request.name(), version.version(), problem));
     return Optional.empty();
   }
 
   /** Waits while another client works on an import. Returns false if the import stands still. */
-  private boolean awaitEnd(JsonNode image) throws IOException, InterruptedException {
-    String jobId = image.path("jobId").asText();
+  private boolean awaitEnd(ImageJson image) throws IOException, InterruptedException {
+    CopyJobId jobId = image.jobId().orElseThrow();
     notes.accept(
         "%s is unfinished; waiting while job %s makes progress"
             .formatted(ImageNames.version(image), jobId));
     String before = "";
     long movedAt = System.nanoTime();
     while (System.nanoTime() - movedAt < ABANDONED.toNanos()) {
-      JsonNode job = ApiJson.tree(client.call(JobApi.GET_JOB.of(jobId), JobWatcher.UNTIL_END));
+      JobJson job = client.call(JobApi.GET_JOB.of(jobId), JobWatcher.UNTIL_END);
       if (JobWatcher.hasEnded(job)) {
         return true;
       }
-      String now = job.at("/targets/0/state").asText() + job.at("/targets/0/bytesDone").asText();
+      String now = job.targets().get(0).state().text() + job.targets().get(0).bytesDone();
       movedAt = now.equals(before) ? movedAt : System.nanoTime();
       before = now;
     }
     return false;
   }
 
-  private boolean continues(JsonNode image) throws IOException, InterruptedException {
+  private boolean continues(ImageJson image) throws IOException, InterruptedException {
     boolean isSameRequest =
-        image.path("region").equals(request.path("region"))
-            && image.path("label").equals(request.path("label"))
-            && image.path("importedFrom").equals(request.path("importedFrom"))
-            && (!request.has("encrypt") || hasKey(image, request));
+        image.region().value().equals(request.region())
+            && image.label().equals(request.label())
+            && image.importedFrom().equals(request.importedFrom())
+            && hasKey(image, request);
     try {
       return isSameRequest
           && uploads
               .get()
               .continues(
-                  offers("/v1/imports/%s/upload".formatted(image.path("jobId").asText())), shown());
+                  TransferOffer.ofUpload(client, image.jobId().orElseThrow().value()), shown());
     } catch (RestFailure e) {
       // It is paused, or has ended just now.
       return false;
     }
   }
 
-  /** Whether an image uses the key that a request with {@code encrypt} asks for. */
-  static boolean hasKey(JsonNode image, JsonNode request) {
-    return request.has("keyId")
-        ? request.path("keyId").equals(image.path("keyId"))
-        : image
-            .path("keyName")
-            .asText()
-            .equals(request.path("encrypt").asBoolean() ? "service" : KeyChoice.DEFAULT);
-  }
-
-  private TransferOffer.Source offers(String path) {
-    return () ->
-        TransferOffer.read(client.postRepeatable(path, StrictJson.mapper().createObjectNode()));
+  /** Whether an image uses the key that a request asks for, if it asks for one. */
+  static boolean hasKey(ImageJson image, ImportRequest request) {
+    if (request.keyId().isPresent()) {
+      return request.keyId().equals(image.keyId().map(Open::text));
+    }
+    return MachineOptions.allows(
+        request.encrypt().map(own -> own ? "service" : KeyChoice.DEFAULT), image.keyName());
   }
 
   private TransferProgress shown() {

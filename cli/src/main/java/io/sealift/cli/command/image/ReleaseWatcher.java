@@ -1,7 +1,10 @@
 package io.sealift.cli.command.image;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.FamilyJson;
+import io.sealift.api.VersionJson;
+import io.sealift.api.VersionJson.CopyState;
+import io.sealift.api.VersionJson.VersionCopy;
+import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.version.Families;
 import io.sealift.cli.terminal.Waits;
@@ -17,6 +20,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -36,31 +40,32 @@ record ReleaseWatcher(
   /** Far more versions than are imported while one is copied. */
   private static final int VERSIONS = 100;
 
+  record Released(VersionJson version, Optional<FamilyJson.Rule> rule) {}
+
   /**
-   * Returns the version when it is released, or ready under a manual rule. Its field {@code rule}
-   * contains the rule.
+   * Returns the version when it is released, or ready under a manual rule.
    *
    * @throws CommandFailure if it will not get there by itself
    */
-  JsonNode await() throws IOException, InterruptedException, CommandFailure {
+  Released await() throws IOException, InterruptedException, CommandFailure {
     Map<String, String> reasons = new HashMap<>();
     Retries retries = new Retries(Backoff.POLL);
     while (true) {
-      JsonNode family = Families.own(client.withTimeout(JobWatcher.TIMEOUT), name, VERSIONS);
-      JsonNode version =
-          family
-              .path("versions")
-              .valueStream()
-              .filter(each -> each.path("version").asInt() == number)
+      FamilyJson family =
+          Families.find(client.withTimeout(JobWatcher.TIMEOUT), name, VERSIONS)
+              .orElseThrow(() -> failure("was deleted"));
+      VersionJson version =
+          family.versions().stream()
+              .filter(each -> each.version() == number)
               .findFirst()
               .orElseThrow(() -> failure("was deleted"));
-      if (isDone(family.path("rule"), version, reasons)) {
+      if (isDone(family.rule(), version, reasons)) {
         // Otherwise the last line would be above the remaining bars.
         display.close();
         notes.accept(end(family, version));
-        return version.<ObjectNode>deepCopy().set("rule", family.get("rule"));
+        return new Released(version, family.rule());
       }
-      if (version.path("state").asText().equals("WAITING")) {
+      if (version.state().is(VersionState.WAITING)) {
         showTurn(family);
       } else {
         waits.set(unfinished(version));
@@ -70,115 +75,109 @@ record ReleaseWatcher(
   }
 
   /** Names the candidate that this version waits for, and what holds that one up. */
-  private void showTurn(JsonNode family) {
+  private void showTurn(FamilyJson family) {
     StringBuilder line = new StringBuilder("%s:%d waits for its turn".formatted(name, number));
-    for (JsonNode other : family.path("versions")) {
-      if (other.path("state").asText().equals("CANDIDATE")) {
-        line.append(" after %s:%s".formatted(name, other.path("version").asText()));
-        other
-            .path("regions")
-            .valueStream()
-            .filter(copy -> copy.has("reason"))
+    for (VersionJson other : family.versions()) {
+      if (other.state().is(VersionState.CANDIDATE)) {
+        line.append(" after %s:%s".formatted(name, other.version()));
+        other.regions().stream()
+            .filter(copy -> copy.reason().isPresent())
             .forEach(copy -> line.append("; ").append(reason(copy)));
       }
     }
     waits.print(line.toString());
   }
 
-  private String unfinished(JsonNode version) {
+  private String unfinished(VersionJson version) {
     List<String> regions =
         awaited(version).stream()
             .map(
                 copy ->
-                    copy.has("reason")
+                    copy.reason().isPresent()
                         ? reason(copy)
-                        : "%s: %d %%"
-                            .formatted(copy.path("region").asText(), copy.path("progress").asInt()))
+                        : "%s: %d %%".formatted(copy.region(), copy.progress()))
             .toList();
     return "%s:%d waits for %s"
         .formatted(name, number, regions.isEmpty() ? "its release" : String.join("; ", regions));
   }
 
-  private static List<JsonNode> awaited(JsonNode version) {
-    return version
-        .path("regions")
-        .valueStream()
-        .filter(
-            copy -> version.path("waitsFor").valueStream().anyMatch(copy.path("region")::equals))
+  private static List<VersionCopy> awaited(VersionJson version) {
+    return version.regions().stream()
+        .filter(copy -> version.waitsFor().contains(copy.region()))
         .toList();
   }
 
-  private String end(JsonNode family, JsonNode version) {
-    if (!family.has("rule")) {
+  private String end(FamilyJson family, VersionJson version) {
+    if (family.rule().isEmpty()) {
       return "%1$s has no replication rule; to set one: sealift image replicate %1$s --to REGION"
               .formatted(name)
           + (number == 1 ? "; for a version of another image, import it with --name" : "");
     }
-    return (version.path("state").asText().equals("READY")
+    return (version.state().is(VersionState.READY)
             ? "%1$s:%2$d is ready; after your test: sealift image release %1$s:%2$d"
             : "%s:%d is released")
         .formatted(name, number);
   }
 
-  private boolean isDone(JsonNode rule, JsonNode version, Map<String, String> reasons)
+  private boolean isDone(
+      Optional<FamilyJson.Rule> rule, VersionJson version, Map<String, String> reasons)
       throws CommandFailure {
-    String state = version.path("state").asText();
-    if (state.equals("SKIPPED")) {
+
+    if (version.state().is(VersionState.SKIPPED)) {
       throw failure("was skipped, because a newer version took its turn");
     }
-    if (state.equals("WITHDRAWN")) {
+    if (version.state().is(VersionState.WITHDRAWN)) {
       throw failure("was withdrawn");
     }
-    List<JsonNode> awaited = awaited(version);
-    if (version.path("needsUser").asBoolean()) {
+    List<VersionCopy> awaited = awaited(version);
+    if (version.needsUser()) {
       throw failure(
           "needs you: "
               + awaited.stream()
-                  .filter(copy -> copy.has("reason"))
+                  .filter(copy -> copy.reason().isPresent())
                   .map(ReleaseWatcher::reason)
                   .collect(Collectors.joining("; ")));
     }
     show(version, awaited, reasons);
-    boolean isManual = rule.path("manual").asBoolean();
-    if (state.equals("READY") && !isManual && rule.path("held").asBoolean()) {
+    boolean isManual = rule.filter(FamilyJson.Rule::manual).isPresent();
+    if (version.state().is(VersionState.READY)
+        && !isManual
+        && rule.filter(FamilyJson.Rule::held).isPresent()) {
       throw failure("is not released until an administrator runs: sealift confirm-restore");
     }
-    return awaited.isEmpty() && (state.equals("RELEASED") || (state.equals("READY") && isManual));
+    return awaited.isEmpty()
+        && (version.state().is(VersionState.RELEASED)
+            || (version.state().is(VersionState.READY) && isManual));
   }
 
-  private void show(JsonNode version, List<JsonNode> awaited, Map<String, String> reasons) {
+  private void show(VersionJson version, List<VersionCopy> awaited, Map<String, String> reasons) {
     long total =
-        version
-            .path("regions")
-            .valueStream()
-            .mapToLong(copy -> copy.path("bytesTotal").asLong())
-            .max()
-            .orElse(0);
-    for (JsonNode copy : version.path("regions")) {
-      String region = copy.path("region").asText();
+        version.regions().stream().mapToLong(copy -> copy.bytesTotal().orElse(0L)).max().orElse(0);
+    for (VersionCopy copy : version.regions()) {
+      String region = copy.region().value();
       if (awaited.contains(copy) || reasons.containsKey(region)) {
-        String reason = copy.path("reason").asText("");
+        String reason = copy.reason().orElse("");
         if (!reason.equals(reasons.put(region, reason)) && !reason.isEmpty()) {
           notes.accept(reason(copy));
         }
-        String state = copy.path("state").asText();
+
         display.report(
             region,
-            state.equals("MISSING") ? "WAITING" : state,
-            total * copy.path("progress").asLong() / 100,
+            copy.state().is(CopyState.MISSING) ? CopyState.WAITING.name() : copy.state().text(),
+            total * copy.progress() / 100,
             total);
-        if (state.equals("AVAILABLE")
-            && copy.has("bytesTransferred")
+        if (copy.state().is(CopyState.AVAILABLE)
+            && copy.bytesTransferred().isPresent()
             && reasons.remove(region) != null) {
           display.remove(region);
-          notes.accept(region + ": " + Amounts.sent(copy.path("bytesTransferred").asLong(), total));
+          notes.accept(region + ": " + Amounts.sent(copy.bytesTransferred().get(), total));
         }
       }
     }
   }
 
-  private static String reason(JsonNode copy) {
-    return copy.path("region").asText() + ": " + Wording.reason(copy);
+  private static String reason(VersionCopy copy) {
+    return copy.region() + ": " + Wording.reason(copy);
   }
 
   private CommandFailure failure(String text) {

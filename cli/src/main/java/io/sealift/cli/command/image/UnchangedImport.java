@@ -1,73 +1,64 @@
 package io.sealift.cli.command.image;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.ImageJson;
+import io.sealift.api.ImportRequest;
+import io.sealift.api.JobJson;
+import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.StartedCopy;
 import io.sealift.client.ApiClient;
-import io.sealift.client.ApiJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.copy.ImageId;
 import io.sealift.protocol.CopyRequest;
+import io.sealift.protocol.CopyRequestBuilder;
+import io.sealift.protocol.CopyTargetRequest;
+import io.sealift.protocol.CopyTargetRequestBuilder;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Ends an import that equals the newest version.
  *
- * @param printId takes the result, and prints the id of its image
+ * @param printId prints the id of the image
  * @param notes takes lines for people
  */
 record UnchangedImport(
-    ApiClient client, Consumer<JsonNode> printId, Follower follower, Consumer<String> notes) {
+    ApiClient client,
+    UsedCluster cluster,
+    Consumer<ImageId> printId,
+    Follower follower,
+    Consumer<String> notes) {
   /** Shows a copy to the user, and returns its ended job. */
   @FunctionalInterface
   interface Follower {
-    JsonNode follow(StartedCopy copy) throws IOException, InterruptedException, CommandFailure;
+    JobJson follow(StartedCopy copy) throws IOException, InterruptedException, CommandFailure;
   }
 
   /** If the region lacks the version, it gets a copy. That also refuses another key. */
-  ObjectNode finish(ObjectNode request, NewestVersion.IsSame same)
+  ImportResult finish(ImportRequest request, NewestVersion.IsSame same)
       throws IOException, InterruptedException, CommandFailure {
-    JsonNode image = same.image();
-    ObjectNode result =
-        image.<ObjectNode>deepCopy().retain("imageId", "jobId", "family", "version", "label");
-    if (!image.path("region").equals(request.path("region"))
-        || (request.has("encrypt") && !NewestVersion.hasKey(image, request))) {
-      ObjectNode copy =
-          image
-              .<ObjectNode>deepCopy()
-              .retain("region", "imageId")
-              .put("requestToken", "cli-" + UUID.randomUUID());
-      copy.putArray("targets").add(request.deepCopy().retain("region", "encrypt", "keyId"));
-      StartedCopy started =
-          StartedCopy.joining(
-              client, ApiJson.decode(copy, CopyRequest.class), image.path("family").asText());
-      ExitCode end = JobWatcher.exitCode(follower.follow(started));
-      if (end != ExitCode.DONE) {
-        throw new CommandFailure(
-            end,
-            "%s has this content, but could not be copied from region %s"
-                .formatted(ImageNames.version(image), image.path("region").asText()));
-      }
-      result.put("imageId", started.targets().get(0).imageId().orElseThrow().value());
-      if (!started.changesNothing()) {
-        notes.accept(
-            "copied %s from region %s"
-                .formatted(ImageNames.version(image), image.path("region").asText()));
-      }
+    ImageJson image = same.image();
+    boolean fits =
+        image.region().value().equals(request.region()) && NewestVersion.hasKey(image, request);
+    ImageId imageId = fits ? image.imageId() : copy(image, request);
+    List<String> ignored = new ArrayList<>();
+    if (!MachineOptions.allows(request.label(), image.label())) {
+      ignored.add("label");
     }
-    List<String> ignored =
-        Stream.of("label", "description", "tags")
-            .filter(field -> request.has(field) && !request.path(field).equals(image.path(field)))
-            .filter(field -> !request.path(field).isObject() || !request.path(field).isEmpty())
-            .toList();
-    boolean isWithdrawn = same.version().path("state").asText().equals("WITHDRAWN");
-    printId.accept(result);
+    if (!MachineOptions.allows(request.description(), image.description())) {
+      ignored.add("description");
+    }
+    if (!MachineOptions.allows(request.tags(), Optional.of(image.tags()))) {
+      ignored.add("tags");
+    }
+    boolean isWithdrawn = same.version().state().is(VersionState.WITHDRAWN);
+    printId.accept(imageId);
     notes.accept(
         "%s is up to date%s%s"
             .formatted(
@@ -79,10 +70,47 @@ record UnchangedImport(
                     ? ", but it is withdrawn; to use it again: sealift image release "
                         + ImageNames.version(image)
                     : ""));
-    return result
-        .put("region", request.path("region").asText())
-        .put("sentBytes", 0)
-        .put("upToDate", true)
-        .put("withdrawn", isWithdrawn);
+    return new ImportResult(
+        imageId,
+        image.jobId(),
+        image.family(),
+        image.version(),
+        image.label(),
+        request.region(),
+        0,
+        true,
+        Optional.of(isWithdrawn),
+        cluster.endpoint(),
+        cluster.accountId());
+  }
+
+  private ImageId copy(ImageJson image, ImportRequest request)
+      throws IOException, InterruptedException, CommandFailure {
+    CopyTargetRequest target =
+        CopyTargetRequestBuilder.builder()
+            .region(request.region())
+            .encrypt(request.encrypt())
+            .keyId(request.keyId())
+            .build();
+    CopyRequest copy =
+        CopyRequestBuilder.builder()
+            .requestToken("cli-" + UUID.randomUUID())
+            .region(image.region().value())
+            .imageId(Optional.of(image.imageId().value()))
+            .targets(List.of(target))
+            .build();
+    StartedCopy started = StartedCopy.joining(client, copy, image.family());
+    ExitCode end = JobWatcher.exitCode(follower.follow(started));
+    String version = ImageNames.version(image);
+    if (end != ExitCode.DONE) {
+      throw new CommandFailure(
+          end,
+          "%s has this content, but could not be copied from region %s"
+              .formatted(version, image.region()));
+    }
+    if (!started.changesNothing()) {
+      notes.accept("copied %s from region %s".formatted(version, image.region()));
+    }
+    return started.targets().get(0).imageId().orElseThrow();
   }
 }

@@ -1,12 +1,10 @@
 package io.sealift.cli.command.version;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.FamilyJson;
 import io.sealift.api.ListFilter;
 import io.sealift.api.VersionApi;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.client.ApiClient;
-import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
 import java.io.IOException;
 import java.util.Optional;
@@ -36,13 +34,5 @@ public final class Families {
     }
     finder.requireNoIdBeginsWith(ObjectFinder.Kind.IMAGE, given);
     return given;
-  }
-
-  // Until the last caller takes records.
-  public static JsonNode own(ApiClient client, String name, int newest)
-      throws IOException, InterruptedException {
-    return find(client, name, newest)
-        .map(ApiJson::tree)
-        .orElse(com.fasterxml.jackson.databind.node.MissingNode.getInstance());
   }
 }

@@ -1,6 +1,6 @@
 package io.sealift.cli.command.vm;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageJson;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
@@ -19,9 +19,9 @@ record BackingFile(NbdAddress export, long sizeBytes) {
   private static final int SECTOR_BYTES = 512;
 
   /** Refuses a socket that does not serve the image's disk with this number. */
-  static BackingFile at(Path socket, JsonNode image, int number) throws CommandFailure {
+  static BackingFile at(Path socket, ImageJson image, int number) throws CommandFailure {
     NbdAddress export = new NbdAddress(NbdDisks.namesOf(image).get(number), socket);
-    long sizeBytes = image.path("disks").path(number).path("sizeBytes").asLong();
+    long sizeBytes = image.disks().get(number).sizeBytes();
     // QEMU 7.2 crashes in blockpull if the backing file ends within a sector.
     if (sizeBytes % SECTOR_BYTES != 0) {
       throw new CommandFailure(
@@ -33,7 +33,7 @@ record BackingFile(NbdAddress export, long sizeBytes) {
     return new BackingFile(export, sizeBytes);
   }
 
-  private static void requireServed(NbdAddress export, JsonNode image, long sizeBytes)
+  private static void requireServed(NbdAddress export, ImageJson image, long sizeBytes)
       throws CommandFailure {
     // Other servers give their disk under any name.
     Optional<String> problem =
@@ -51,7 +51,7 @@ record BackingFile(NbdAddress export, long sizeBytes) {
                   export.socket(),
                   ImageNames.version(image),
                   problem.get(),
-                  image.path("region").asText()));
+                  image.region().value()));
     }
   }
 

@@ -1,7 +1,10 @@
 package io.sealift.cli.command.vm;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.ImageJson;
+import io.sealift.api.VersionApi.ImageFound;
+import io.sealift.api.VmDiskApi;
+import io.sealift.api.VmDiskApi.DiskPassphrase;
+import io.sealift.api.VmDiskApi.NewDiskKey;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.argument.ReadableImage;
@@ -9,6 +12,7 @@ import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.remote.RemoteImage;
 import io.sealift.client.remote.RemoteImages;
@@ -20,7 +24,6 @@ import io.sealift.copy.FailureException;
 import io.sealift.copy.ImageId;
 import io.sealift.disk.image.VmDiskWriter;
 import io.sealift.protocol.ForeignText;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,7 +32,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -82,14 +84,14 @@ public final class DiskCreate extends ClientCommand {
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     checkOptions();
-    JsonNode image = find(client);
-    boolean isOwn = image.has("keyName");
+    ImageJson image = find(client);
+    boolean isOwn = image.keyName().isPresent();
     List<VmDiskFile> disks = new ArrayList<>();
     try (NewDisks files = new NewDisks(new DiskHolds(client), this::note)) {
-      for (int number = 0; number < image.path("disks").size(); number++) {
+      for (int number = 0; number < image.disks().size(); number++) {
         files.reserve(file(number));
       }
-      for (int number = 0; number < image.path("disks").size(); number++) {
+      for (int number = 0; number < image.disks().size(); number++) {
         disks.add(write(client, image, number));
       }
       files.publish(disks, socket != null && isOwn);
@@ -100,7 +102,7 @@ public final class DiskCreate extends ClientCommand {
               + " unshares "
               + ImageNames.version(image));
     }
-    if (image.path("bootMode").asText().toLowerCase(Locale.ROOT).startsWith("uefi")) {
+    if (image.bootMode().orElse("").toLowerCase(Locale.ROOT).startsWith("uefi")) {
       note(
           "warning: this image needs UEFI; add --boot uefi to virt-install, or -bios"
               + " /usr/share/ovmf/OVMF.fd to QEMU");
@@ -124,18 +126,20 @@ public final class DiskCreate extends ClientCommand {
   }
 
   /** The disk depends on its region's key for its whole life, so the region is never guessed. */
-  private JsonNode find(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+  private ImageJson find(ApiClient client)
+      throws IOException, InterruptedException, CommandFailure {
     Optional<String> region =
         ObjectFinder.Kind.IMAGE.isWholeId(source.name())
             ? source.region()
             : Optional.of(Regions.choose(client, source.region()));
-    JsonNode image = ReadableImage.find(client, source.name(), region);
-    if (image.path("disks").isEmpty()) {
+    ImageFound found = ReadableImage.image(client, source.name(), region);
+    ImageJson image = found.image();
+    if (image.disks().isEmpty()) {
       throw new CommandFailure(
           ExitCode.REFUSED,
           "the copy of %s has failed; copy it again first".formatted(ImageNames.version(image)));
     }
-    noteVersion(image);
+    noteVersion(found);
     return image;
   }
 
@@ -143,16 +147,14 @@ public final class DiskCreate extends ClientCommand {
     return VmDiskFile.pathOf(output, number);
   }
 
-  private VmDiskFile write(ApiClient client, JsonNode image, int number)
+  private VmDiskFile write(ApiClient client, ImageJson image, int number)
       throws IOException, InterruptedException, CommandFailure {
-    ImageId imageId = new ImageId(image.path("imageId").asText());
+    ImageId imageId = image.imageId();
     UUID diskId = UUID.randomUUID();
-    Optional<JsonNode> secret =
+    Optional<DiskPassphrase> secret =
         plain ? Optional.empty() : Optional.of(newKey(client, imageId, diskId));
     VmDiskWriter writer =
-        new VmDiskWriter(
-            NewDisks.unfinished(file(number)),
-            secret.map(answer -> answer.required("passphrase").asText()));
+        new VmDiskWriter(NewDisks.unfinished(file(number)), secret.map(DiskPassphrase::passphrase));
     if (socket == null) {
       copy(client, image, number, writer);
     } else {
@@ -166,43 +168,34 @@ public final class DiskCreate extends ClientCommand {
                     .formatted(
                         file(number),
                         VmDiskFile.keyFileOf(file(number)),
-                        answer.path("keyName").asText(),
-                        image.path("region").asText())));
+                        answer.keyName(),
+                        image.region().value())));
     return new VmDiskFile(
         file(number),
         new VmDiskFile.KeyFile(
             diskId,
             imageId,
             ImageNames.version(image),
-            image.path("region").asText(),
+            image.region().value(),
             socket == null
                 ? Optional.empty()
                 : Optional.of(RemoteImages.contentIds(client, image).get(number)),
-            secret.map(
-                answer ->
-                    answer
-                        .required("wrapped")
-                        .propertyStream()
-                        .collect(
-                            Collectors.toMap(
-                                Map.Entry::getKey, field -> field.getValue().asText())))));
+            secret.map(answer -> ApiJson.texts(answer.wrapped()))));
   }
 
-  private JsonNode newKey(ApiClient client, ImageId imageId, UUID diskId)
+  private DiskPassphrase newKey(ApiClient client, ImageId imageId, UUID diskId)
       throws IOException, InterruptedException {
-    ObjectNode body = StrictJson.mapper().createObjectNode().put("diskId", diskId.toString());
-    if (key != null) {
-      body.put("key", key);
-    }
-    return client.postRepeatable("/v1/images/%s/disk-keys".formatted(imageId), body);
+    return client.call(
+        VmDiskApi.CREATE_DISK_KEY.of(imageId),
+        new NewDiskKey(diskId.toString(), Optional.ofNullable(key)));
   }
 
-  private void copy(ApiClient client, JsonNode image, int number, VmDiskWriter writer)
+  private void copy(ApiClient client, ImageJson image, int number, VmDiskWriter writer)
       throws IOException, InterruptedException, CommandFailure {
     try (ProgressDisplay display = progress();
         RemoteImages images =
-            new RemoteImages(client, image.path("region").asText(), any -> true, this::note);
-        RemoteImage opened = images.open(new ImageId(image.path("imageId").asText()))) {
+            new RemoteImages(client, image.region().value(), any -> true, this::note);
+        RemoteImage opened = images.open(image.imageId())) {
       String work = String.valueOf(file(number).getFileName());
       new CopiedDisk(opened.disk(number))
           .writeTo(writer, (done, total) -> display.report(work, "writing", done, total));

@@ -1,12 +1,11 @@
 package io.sealift.cli.command.vm;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageJson.ImageHold;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +71,7 @@ public final class DiskDetach extends ClientCommand {
       requireIndependent(disk);
     }
     String image = disk.content().imageId().value();
-    List<JsonNode> all =
+    List<ImageHold> all =
         holds
             .of(disk)
             .orElseThrow(
@@ -81,9 +80,9 @@ public final class DiskDetach extends ClientCommand {
                         ExitCode.NOT_FOUND,
                         "there is no image %s for this access key; a deleted image has no holds"
                             .formatted(image)));
-    for (JsonNode hold : all) {
+    for (ImageHold hold : all) {
       if (DiskHolds.isOf(disk, hold)) {
-        remove(holds, image, hold.path("holdId").asText(), printout);
+        remove(holds, image, hold.holdId(), printout);
         return;
       }
     }
@@ -91,9 +90,9 @@ public final class DiskDetach extends ClientCommand {
       throw new CommandFailure(
           ExitCode.REFUSED,
           "the hold is for a disk that was at %s; if that disk is gone, run: sealift disk detach --image %s --hold %s"
-              .formatted(DiskHolds.placeOf(all.get(0)), image, all.get(0).path("holdId").asText()));
+              .formatted(DiskHolds.placeOf(all.get(0)), image, all.get(0).holdId()));
     }
-    printout.result(StrictJson.mapper().createObjectNode().put("imageId", image));
+    printout.result(Map.of("imageId", image));
     printout.line(disk.path() + " holds no image");
   }
 
@@ -114,8 +113,7 @@ public final class DiskDetach extends ClientCommand {
   private static void remove(DiskHolds holds, String image, String hold, Printout printout)
       throws IOException, InterruptedException {
     holds.remove(image, hold);
-    printout.result(
-        StrictJson.mapper().createObjectNode().put("imageId", image).put("holdId", hold));
+    printout.result(Map.of("imageId", image, "holdId", hold));
     printout.line("removed hold %s of image %s".formatted(hold, image));
   }
 }

@@ -1,6 +1,7 @@
 package io.sealift.cli.command.vm;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageJson;
+import io.sealift.api.ImageJson.ImageHold;
 import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
@@ -60,8 +61,9 @@ public final class DiskHold extends ClientCommand {
   /** Can be repeated after an interruption. */
   private static VmDiskFile relink(ApiClient client, VmDiskFile disk, Path socket)
       throws IOException, InterruptedException, CommandFailure {
-    JsonNode image =
-        ReadableImage.find(client, disk.content().image(), Optional.of(disk.content().region()));
+    ImageJson image =
+        ReadableImage.image(client, disk.content().image(), Optional.of(disk.content().region()))
+            .image();
     int number =
         RemoteImages.contentIds(client, image).indexOf(disk.content().contentId().orElse(""));
     if (number < 0) {
@@ -76,9 +78,9 @@ public final class DiskHold extends ClientCommand {
     if (!moved.content().imageId().equals(disk.content().imageId())) {
       DiskHolds holds = new DiskHolds(client);
       holds.add(moved);
-      for (JsonNode hold : holds.of(disk).orElse(List.of())) {
+      for (ImageHold hold : holds.of(disk).orElse(List.of())) {
         if (DiskHolds.isOf(disk, hold)) {
-          holds.remove(disk.content().imageId().value(), hold.path("holdId").asText());
+          holds.remove(disk.content().imageId().value(), hold.holdId());
         }
       }
     }

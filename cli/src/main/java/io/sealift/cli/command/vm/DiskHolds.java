@@ -1,42 +1,41 @@
 package io.sealift.cli.command.vm;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageApi;
+import io.sealift.api.ImageJson.ImageHold;
+import io.sealift.api.VmDiskApi;
+import io.sealift.api.VmDiskApi.HoldAdded;
+import io.sealift.api.VmDiskApi.NewHold;
 import io.sealift.client.ApiClient;
 import io.sealift.client.HostName;
 import io.sealift.client.RestFailure;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Adds and removes the holds of this machine's disks. A copy of a disk needs its own hold. */
 record DiskHolds(ApiClient client) {
   private static final int NOT_FOUND = 404;
 
-  /** Returns the answer of the API. A repetition adds no second hold. */
-  JsonNode add(VmDiskFile disk) throws IOException, InterruptedException {
-    return client.postRepeatable(
-        "/v1/images/%s/holds".formatted(disk.content().imageId()),
-        StrictJson.mapper()
-            .createObjectNode()
-            .put("diskId", disk.content().diskId().toString())
-            .put("host", host())
-            .put("path", disk.place().toString()));
+  /** A repetition adds no second hold. */
+  HoldAdded add(VmDiskFile disk) throws IOException, InterruptedException {
+    return client.call(
+        VmDiskApi.ADD_HOLD.of(disk.content().imageId()),
+        new NewHold(disk.content().diskId().toString(), host(), disk.place().toString()));
   }
 
   /**
    * Returns the holds of the disk, of its copies, and of earlier disks in its place. Empty if the
    * access key finds no image.
    */
-  Optional<List<JsonNode>> of(VmDiskFile disk) throws IOException, InterruptedException {
+  Optional<List<ImageHold>> of(VmDiskFile disk) throws IOException, InterruptedException {
     String place = placeOf(disk);
     try {
       return Optional.of(
           client
-              .get("/v1/images/" + disk.content().imageId(), Map.of())
-              .path("holds")
-              .valueStream()
+              .call(ImageApi.GET_IMAGE.of(disk.content().imageId()))
+              .holds()
+              .orElse(List.of())
+              .stream()
               .filter(hold -> hasId(disk, hold) || placeOf(hold).equals(place))
               .toList());
     } catch (RestFailure e) {
@@ -47,16 +46,16 @@ record DiskHolds(ApiClient client) {
     }
   }
 
-  static boolean isOf(VmDiskFile disk, JsonNode hold) throws IOException {
+  static boolean isOf(VmDiskFile disk, ImageHold hold) throws IOException {
     return hasId(disk, hold) && placeOf(hold).equals(placeOf(disk));
   }
 
-  private static boolean hasId(VmDiskFile disk, JsonNode hold) {
-    return hold.path("diskId").asText().equals(disk.content().diskId().toString());
+  private static boolean hasId(VmDiskFile disk, ImageHold hold) {
+    return hold.diskId().equals(disk.content().diskId().toString());
   }
 
-  static String placeOf(JsonNode hold) {
-    return hold.path("host").asText() + ":" + hold.path("path").asText();
+  static String placeOf(ImageHold hold) {
+    return hold.host() + ":" + hold.path();
   }
 
   private static String placeOf(VmDiskFile disk) throws IOException {
@@ -64,7 +63,7 @@ record DiskHolds(ApiClient client) {
   }
 
   void remove(String imageId, String holdId) throws IOException, InterruptedException {
-    client.delete("/v1/images/%s/holds/%s".formatted(imageId, holdId), Map.of());
+    client.call(VmDiskApi.REMOVE_HOLD.of(imageId, holdId));
   }
 
   private static String host() throws IOException {

@@ -6,7 +6,6 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.ForeignText;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -37,7 +36,7 @@ public final class DiskKeyCommand extends ClientCommand {
                     new CommandFailure(
                         ExitCode.REFUSED,
                         file + " was created with --plain, and has no passphrase"));
-    printout.result(StrictJson.mapper().createObjectNode().put("passphrase", passphrase));
+    printout.result(Map.of("passphrase", passphrase));
     if (!printout.asJson()) {
       // A line feed would become a part of the passphrase.
       spec().commandLine().getOut().append(ForeignText.printable(passphrase)).flush();

@@ -1,11 +1,10 @@
 package io.sealift.cli.command.vm;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ShellWord;
-import io.sealift.protocol.StrictJson;
+import io.sealift.copy.ImageId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,13 +17,19 @@ import picocli.CommandLine;
 
 /** Prints the disks of one VM, and the options that give them to libvirt or QEMU. */
 record DiskReport(CommandLine.Model.CommandSpec spec, Printout printout) {
+  private record Result(
+      ImageId imageId,
+      List<Listed> disks,
+      List<String> libvirtSecret,
+      String virtInstall,
+      String qemu) {}
+
+  private record Listed(Path file, UUID diskId) {}
+
   /** The system disk is first. */
   void print(List<VmDiskFile> disks, Function<VmDiskFile, String> title)
       throws IOException, CommandFailure {
-    ObjectNode result =
-        StrictJson.mapper()
-            .createObjectNode()
-            .put("imageId", disks.get(0).content().imageId().value());
+    List<Listed> listed = new ArrayList<>();
     List<String> secrets = new ArrayList<>();
     StringJoiner virtInstall = new StringJoiner(" ");
     StringJoiner qemu = new StringJoiner(" ");
@@ -37,11 +42,7 @@ record DiskReport(CommandLine.Model.CommandSpec spec, Printout printout) {
       secrets.addAll(options.libvirtSecret());
       virtInstall.add(options.virtInstall());
       qemu.add(options.qemu(disks.indexOf(disk)));
-      result
-          .withArrayProperty("disks")
-          .addObject()
-          .put("file", place.toString())
-          .put("diskId", id.toString());
+      listed.add(new Listed(place, id));
       printout.line(
           "%s: %s%s"
               .formatted(
@@ -49,8 +50,13 @@ record DiskReport(CommandLine.Model.CommandSpec spec, Printout printout) {
                   options.keyCommand().isEmpty() ? "not encrypted" : "encrypted",
                   options.isLinked() ? ", linked" : ""));
     }
-    secrets.forEach(result.putArray("libvirtSecret")::add);
-    printout.result(result.put("virtInstall", virtInstall.toString()).put("qemu", qemu.toString()));
+    printout.result(
+        new Result(
+            disks.get(0).content().imageId(),
+            listed,
+            secrets,
+            virtInstall.toString(),
+            qemu.toString()));
     section("Give the passphrase to libvirt:", secrets);
     section("Options for virt-install --import:", List.of(virtInstall.toString()));
     section("Options for QEMU, in bash:", List.of(qemu.toString()));

@@ -112,7 +112,7 @@ final class NewDisks implements AutoCloseable {
       for (VmDiskFile disk : held) {
         // Commands are decided in order. So a repetition waits for a request that is still on its
         // way.
-        holds.remove(disk.content().imageId().value(), holds.add(disk).path("holdId").asText());
+        holds.remove(disk.content().imageId().value(), holds.add(disk).holdId());
       }
     } catch (IOException | InterruptedException e) {
       wasInterrupted |= e instanceof InterruptedException;

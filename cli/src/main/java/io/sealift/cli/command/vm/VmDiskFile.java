@@ -1,8 +1,11 @@
 package io.sealift.cli.command.vm;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageJson;
+import io.sealift.api.VmDiskApi;
+import io.sealift.api.VmDiskApi.DiskKey;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
@@ -14,7 +17,6 @@ import io.sealift.file.CompanionFile;
 import io.sealift.file.Directories;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.MessageFormatException;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -72,10 +74,7 @@ record VmDiskFile(Path path, KeyFile content) {
               .formatted(file),
           e);
     } catch (MessageFormatException e) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
-          "%s is not the key file of a disk: %s".formatted(file, e.getMessage()),
-          e);
+      throw malformed(file, e);
     }
   }
 
@@ -88,13 +87,13 @@ record VmDiskFile(Path path, KeyFile content) {
   }
 
   /** Replaces the key file in one step, so that it names another copy of the image. */
-  VmDiskFile moveTo(JsonNode image) throws IOException {
+  VmDiskFile moveTo(ImageJson image) throws IOException {
     KeyFile moved =
         new KeyFile(
             content.diskId(),
-            new ImageId(image.path("imageId").asText()),
+            image.imageId(),
             ImageNames.version(image),
-            image.path("region").asText(),
+            image.region().value(),
             content.contentId(),
             content.wrapped());
     AtomicFile.writePrivate(keyFileOf(path), CODEC.encode(moved));
@@ -127,12 +126,7 @@ record VmDiskFile(Path path, KeyFile content) {
       return Optional.empty();
     }
     try {
-      return Optional.of(
-          client
-              .postRepeatable(
-                  "/v1/disk-keys/unwrap", StrictJson.mapper().valueToTree(content.wrapped().get()))
-              .required("passphrase")
-              .asText());
+      return Optional.of(client.call(VmDiskApi.UNWRAP_DISK_KEY, wrapped()).passphrase());
     } catch (RestFailure e) {
       if (e.field().equals("ciphertextBlob")) {
         throw new CommandFailure(
@@ -143,5 +137,20 @@ record VmDiskFile(Path path, KeyFile content) {
       }
       throw e;
     }
+  }
+
+  private DiskKey wrapped() throws CommandFailure {
+    try {
+      return ApiJson.decode(ApiJson.encode(content.wrapped().orElseThrow()), DiskKey.class);
+    } catch (IOException e) {
+      throw malformed(keyFileOf(path), e);
+    }
+  }
+
+  private static CommandFailure malformed(Path file, Exception problem) {
+    return new CommandFailure(
+        ExitCode.REFUSED,
+        "%s is not the key file of a disk: %s".formatted(file, problem.getMessage()),
+        problem);
   }
 }

@@ -1,6 +1,6 @@
 package io.sealift.benchmark.product;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.TargetJson;
 import io.sealift.benchmark.measure.Case;
 import io.sealift.benchmark.measure.Sample;
 import io.sealift.benchmark.measure.Stopwatch;
@@ -76,10 +76,9 @@ public final class ApiCopy implements Case {
 
   private Sample run(SourceImage image) throws IOException, InterruptedException, TimeoutException {
     Stopwatch watch = Stopwatch.start();
-    JsonNode copy = image.copy(mode, maxBytesPerSecond);
+    TargetJson copy = image.copy(mode, maxBytesPerSecond);
     Sample sample = watch.stop();
-    source.cluster().delete(BenchCluster.TARGET, copy.path("imageId").asText());
-    return new Sample(
-        sample.seconds(), sample.cpuSeconds(), copy.path("bytesTransferred").asLong());
+    source.cluster().delete(BenchCluster.TARGET, copy.imageId().orElseThrow().value());
+    return new Sample(sample.seconds(), sample.cpuSeconds(), copy.bytesTransferred().orElseThrow());
   }
 }

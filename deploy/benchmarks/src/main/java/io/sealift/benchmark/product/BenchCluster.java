@@ -3,6 +3,12 @@ package io.sealift.benchmark.product;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.ImageApi;
+import io.sealift.api.ImageJson.ImageDisk;
+import io.sealift.api.RegionApi;
+import io.sealift.api.RegionJson;
+import io.sealift.api.VersionApi;
+import io.sealift.api.VersionApi.ImageLookup;
 import io.sealift.benchmark.image.TestImage;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
@@ -123,11 +129,9 @@ public final class BenchCluster implements AutoCloseable {
   }
 
   private int agents() throws IOException, InterruptedException {
-    int agents = 0;
-    for (JsonNode region : client().get("/v1/regions", Map.of()).path("regions")) {
-      agents += region.path("agents").asInt();
-    }
-    return agents;
+    return client().call(RegionApi.LIST_REGIONS).regions().stream()
+        .mapToInt(RegionJson::agents)
+        .sum();
   }
 
   /** Returns the sum of the source agent's series that have this name and contain this label. */
@@ -194,7 +198,11 @@ public final class BenchCluster implements AutoCloseable {
 
   /** Returns the id of the newest image with this name. */
   String imageId(String name) throws IOException, InterruptedException {
-    return client().get("/v1/lookup", Map.of("image", name)).at("/image/imageId").asText();
+    return client()
+        .call(VersionApi.LOOK_UP_IMAGE, new ImageLookup(Optional.of(name), Optional.empty()))
+        .image()
+        .imageId()
+        .value();
   }
 
   Path directory() {
@@ -247,10 +255,10 @@ public final class BenchCluster implements AutoCloseable {
   public void delete(RegionId region, String imageId)
       throws IOException, InterruptedException, TimeoutException {
     List<Path> folders = new ArrayList<>();
-    for (JsonNode disk : client().get("/v1/images/" + imageId, Map.of()).path("disks")) {
-      folders.add(files(region).resolve(disk.path("snapshotId").asText()));
+    for (ImageDisk disk : client().call(ImageApi.GET_IMAGE.of(imageId)).disks()) {
+      folders.add(files(region).resolve(disk.snapshotId().value()));
     }
-    client().delete("/v1/images/" + imageId, Map.of());
+    client().call(ImageApi.DELETE_IMAGE.of(imageId));
     await("deletion", () -> folders.stream().noneMatch(Files::exists));
   }
 

@@ -1,6 +1,7 @@
 package io.sealift.benchmark.product;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.JobApi;
+import io.sealift.api.TargetJson;
 import io.sealift.benchmark.image.TestImage;
 import io.sealift.benchmark.measure.Stopwatch;
 import io.sealift.benchmark.peer.Programs;
@@ -115,15 +116,23 @@ public record EarlyBoot(BenchCluster cluster, Path work) {
     double received = received(server);
     Stopwatch watch = Stopwatch.start();
     String job =
-        "/v1/jobs/"
-            + cluster
-                .line("image", "copy", source, "--to", BenchCluster.TARGET.value())
-                .path("jobId")
-                .asText();
-    boot(server.nbd(cluster.client().get(job, Map.of()).requiredAt("/targets/0/imageId").asText()));
+        cluster
+            .line("image", "copy", source, "--to", BenchCluster.TARGET.value())
+            .path("jobId")
+            .asText();
+    boot(
+        server.nbd(
+            cluster
+                .client()
+                .call(JobApi.GET_JOB.of(job))
+                .targets()
+                .get(0)
+                .imageId()
+                .orElseThrow()
+                .value()));
     double seconds = watch.stop().seconds();
-    JsonNode copy = cluster.client().get(job, Map.of()).requiredAt("/targets/0");
-    if (copy.has("failure") || copy.path("bytesDone").asLong() == 0) {
+    TargetJson copy = cluster.client().call(JobApi.GET_JOB.of(job)).targets().get(0);
+    if (copy.failure().isPresent() || copy.bytesDone() == 0) {
       throw new IOException("the copy did not run beside the boot: " + copy);
     }
     return new Result(
@@ -132,7 +141,7 @@ public record EarlyBoot(BenchCluster cluster, Path work) {
         cluster.downloadedBytes() - bytes,
         cluster.readRequests() - requests,
         received(server) - received,
-        copy.required("progress").asDouble());
+        copy.progress());
   }
 
   private static double received(ImageServer server) throws IOException {

@@ -1,13 +1,14 @@
 package io.sealift.benchmark.product;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.JobApi;
+import io.sealift.api.TargetJson;
 import io.sealift.benchmark.image.TestImage;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -22,12 +23,12 @@ public record NetworkBytes(long copied, long imported, long exported) {
     String transfer = "--transfer=" + mode.name().toLowerCase(Locale.ROOT);
     String name = "bench-sent";
     String first = cluster.importImage(BenchCluster.SOURCE, name, older);
-    String firstCopy = copy(cluster, first, "--transfer=plain").path("imageId").asText();
+    String firstCopy = copy(cluster, first, "--transfer=plain").imageId().orElseThrow().value();
     JsonNode imported =
         cluster.line(
             "image", "import", newer.file().toString(), "-r", "north", "-n", name, transfer);
     String second = imported.path("imageId").asText();
-    JsonNode copied = copy(cluster, second, transfer);
+    TargetJson copied = copy(cluster, second, transfer);
     Path file = Files.copy(older.file(), directory.resolve("updated.raw"));
     JsonNode exported =
         cluster.line("image", "export", second, "-o", file.toString(), "--force", transfer);
@@ -35,22 +36,19 @@ public record NetworkBytes(long copied, long imported, long exported) {
       throw new IOException("the exported file differs from the imported one");
     }
     Files.delete(file);
-    cluster.delete(BenchCluster.TARGET, copied.path("imageId").asText());
+    cluster.delete(BenchCluster.TARGET, copied.imageId().orElseThrow().value());
     cluster.delete(BenchCluster.TARGET, firstCopy);
     cluster.delete(BenchCluster.SOURCE, second);
     cluster.delete(BenchCluster.SOURCE, first);
     return new NetworkBytes(
-        copied.path("bytesTransferred").asLong(),
+        copied.bytesTransferred().orElseThrow(),
         imported.path("sentBytes").asLong(),
         exported.path("receivedBytes").asLong());
   }
 
-  private static JsonNode copy(BenchCluster cluster, String imageId, String transfer)
+  private static TargetJson copy(BenchCluster cluster, String imageId, String transfer)
       throws IOException, InterruptedException {
     JsonNode ended = cluster.line("image", "copy", imageId, "--to", "south", "--wait", transfer);
-    return cluster
-        .client()
-        .get("/v1/jobs/" + ended.path("jobId").asText(), Map.of())
-        .at("/targets/0");
+    return cluster.client().call(JobApi.GET_JOB.of(ended.path("jobId").asText())).targets().get(0);
   }
 }

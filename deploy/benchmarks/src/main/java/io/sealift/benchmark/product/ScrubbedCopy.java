@@ -1,11 +1,14 @@
 package io.sealift.benchmark.product;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.RegionApi;
+import io.sealift.api.RegionApi.RegionsChange;
+import io.sealift.api.RegionChange;
+import io.sealift.api.RegionChangeBuilder;
 import io.sealift.benchmark.measure.Case;
 import io.sealift.benchmark.measure.Sample;
-import io.sealift.protocol.StrictJson;
 import java.io.IOException;
-import java.util.Map;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -45,15 +48,18 @@ public record ScrubbedCopy(SourceImage source, ApiCopy copy, boolean scrubs) imp
 
   private void scrub(boolean runs) throws IOException, InterruptedException, TimeoutException {
     BenchCluster cluster = source.cluster();
-    ObjectNode body = StrictJson.mapper().createObjectNode();
-    body.putArray("regions").add(BenchCluster.SOURCE.toString());
-    body.putObject("change").put("scrubEverySeconds", runs ? 1 : 0);
-    cluster.client().post("/v1/region-settings", body);
+    RegionChange change =
+        RegionChangeBuilder.builder().scrubEverySeconds(Optional.of(runs ? 1L : 0L)).build();
+    cluster
+        .client()
+        .call(
+            RegionApi.CHANGE_REGIONS,
+            new RegionsChange(List.of(BenchCluster.SOURCE.value()), change));
     cluster.await(
         "the scrub",
         () ->
             runs
-                == cluster.client().get("/v1/regions", Map.of()).findValues("scrub").stream()
-                    .anyMatch(scrub -> scrub.path("running").asBoolean()));
+                == cluster.client().call(RegionApi.LIST_REGIONS).regions().stream()
+                    .anyMatch(region -> region.scrub().running()));
   }
 }

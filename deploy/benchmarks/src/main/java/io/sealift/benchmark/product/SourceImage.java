@@ -1,18 +1,25 @@
 package io.sealift.benchmark.product;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
+import io.sealift.api.ApiRoute;
 import io.sealift.api.JobApi;
+import io.sealift.api.JobApi.AcceptedJob;
+import io.sealift.api.JobApi.JobWait;
+import io.sealift.api.JobJson;
+import io.sealift.api.JobState;
+import io.sealift.api.TargetJson;
 import io.sealift.benchmark.image.TestImage;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.protocol.CopyMode;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.CopyRequest;
+import io.sealift.protocol.CopyRequestBuilder;
+import io.sealift.protocol.CopyTargetRequest;
+import io.sealift.protocol.CopyTargetRequestBuilder;
 import io.sealift.signature.Hashes;
 import java.io.IOException;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeoutException;
@@ -78,39 +85,33 @@ public final class SourceImage implements AutoCloseable {
    *
    * @param maxBytesPerSecond the limit for the bytes on the network
    */
-  public JsonNode copy(CopyMode mode, Optional<Long> maxBytesPerSecond)
+  public TargetJson copy(CopyMode mode, Optional<Long> maxBytesPerSecond)
       throws IOException, InterruptedException, TimeoutException {
-    ObjectNode request =
-        StrictJson.mapper()
-            .createObjectNode()
-            .put("requestToken", "bench-" + UUID.randomUUID())
-            .put("region", BenchCluster.SOURCE.value())
-            .put("imageId", imageId);
-    ObjectNode target =
-        request.putArray("targets").addObject().put("region", BenchCluster.TARGET.value());
-    if (mode == CopyMode.RESEALED) {
-      target.put("encrypt", true);
-    }
-    maxBytesPerSecond.ifPresent(limit -> request.put("maxBytesPerSecond", limit));
-    JsonNode accepted = cluster.client().post("/v1/jobs", request);
-    if (accepted.at("/targets/0/present").asBoolean()) {
+    CopyTargetRequest target =
+        CopyTargetRequestBuilder.builder()
+            .region(BenchCluster.TARGET.value())
+            .encrypt(Optional.of(true).filter(any -> mode == CopyMode.RESEALED))
+            .build();
+    CopyRequest request =
+        CopyRequestBuilder.builder()
+            .requestToken("bench-" + UUID.randomUUID())
+            .region(BenchCluster.SOURCE.value())
+            .imageId(Optional.of(imageId))
+            .targets(List.of(target))
+            .maxBytesPerSecond(maxBytesPerSecond)
+            .build();
+    AcceptedJob accepted = cluster.client().call(JobApi.CREATE_JOB, request);
+    if (accepted.targets().get(0).present()) {
       throw new IOException("nothing was copied: the region has this version already");
     }
-    String job = "/v1/jobs/" + accepted.path("jobId").asText();
-    cluster.await("the job", () -> !state(job).equals("RUNNING"));
-    JsonNode ended = cluster.client().get(job, Map.of());
-    if (!ended.path("state").asText().equals("SUCCEEDED")) {
+    ApiRoute<JobWait, JobJson> job = JobApi.GET_JOB.of(accepted.jobId());
+    cluster.await(
+        "the job", () -> JobWatcher.hasEnded(cluster.client().call(job, JobWatcher.UNTIL_END)));
+    JobJson ended = cluster.client().call(job);
+    if (!ended.state().is(JobState.SUCCEEDED)) {
       throw new IOException("the job failed: " + JobWatcher.failure(ended).orElse(""));
     }
-    return ended.path("targets").path(0);
-  }
-
-  private String state(String job) throws IOException, InterruptedException {
-    return cluster
-        .client()
-        .call(JobApi.GET_JOB.of(job.substring(job.lastIndexOf('/') + 1)), JobWatcher.UNTIL_END)
-        .state()
-        .text();
+    return ended.targets().get(0);
   }
 
   /** Deletes the image. */

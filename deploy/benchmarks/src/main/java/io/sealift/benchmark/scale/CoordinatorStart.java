@@ -1,6 +1,7 @@
 package io.sealift.benchmark.scale;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.AccountApi;
+import io.sealift.api.AccountApi.NewResourceGroup;
 import io.sealift.benchmark.product.BenchCluster;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
@@ -8,7 +9,6 @@ import io.sealift.coordinator.Coordinator;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.kafka.KafkaSettings;
-import io.sealift.protocol.StrictJson;
 import io.sealift.telemetry.Telemetry;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -68,8 +68,8 @@ final class CoordinatorStart {
                 URI.create("http://%s:%d".formatted(HOST, coordinator.port())),
                 coordinator.administratorKey()),
             TIMEOUT);
-    JsonNode group =
-        StrictJson.mapper().createObjectNode().put("name", "bench-" + new RandomIdSource().next());
-    JsonNode unused = client.post("/v1/resource-groups", group);
+    client.call(
+        AccountApi.CREATE_RESOURCE_GROUP,
+        new NewResourceGroup("bench-" + new RandomIdSource().next(), Optional.empty()));
   }
 }

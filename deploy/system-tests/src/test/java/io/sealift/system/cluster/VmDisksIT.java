@@ -49,7 +49,7 @@ class VmDisksIT {
     socket = file("nbd");
     served =
         new RemoteImages(
-            host.rest(), SOUTH, image -> !image.path("name").asText().equals("hidden"), line -> {});
+            host.rest(), SOUTH, image -> !image.name().equals("hidden"), line -> {});
     server = NbdServer.start(Path.of(socket), Optional.empty(), new NbdDisks(served));
   }
 
