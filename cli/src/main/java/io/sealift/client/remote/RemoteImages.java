@@ -2,6 +2,7 @@ package io.sealift.client.remote;
 
 import io.sealift.api.ImageApi;
 import io.sealift.api.ImageJson;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.ListFilter;
 import io.sealift.api.TransferApi;
 import io.sealift.api.VersionApi;
@@ -127,9 +128,8 @@ public final class RemoteImages implements AutoCloseable {
   private static boolean isReadable(ImageJson image) {
     return image
             .status()
-            .isAnyOf(
-                ImageJson.Status.AVAILABLE, ImageJson.Status.DAMAGED, ImageJson.Status.UNREACHABLE)
-        || (image.status().isAnyOf(ImageJson.Status.WAITING, ImageJson.Status.CREATING)
+            .isAnyOf(ImageStatus.AVAILABLE, ImageStatus.DAMAGED, ImageStatus.UNREACHABLE)
+        || (image.status().isAnyOf(ImageStatus.WAITING, ImageStatus.CREATING)
             && image.sourceImageId().isPresent());
   }
 

@@ -39,29 +39,15 @@ import javax.net.ssl.SSLContext;
  * Its agent refuses every transfer after the TLS handshake.
  */
 final class ClassTraining {
-  private static final String ANSWER =
-      """
-      {"accountId":"a","role":"VIEWER","total":1,"regions":[{"region":"a","agents":1}],
-       "jobs":[{"jobId":"j-1","state":"SUCCEEDED","createdAt":"2026-01-01T00:00:00Z",
-         "targets":[{"region":"b","state":"AVAILABLE"}]}],
-       "images":[{"imageId":"m-1","region":"a","name":"web","createdAt":"2026-01-01T00:00:00Z"}],
-       "families":[{"name":"web","versions":[{"version":1,"createdAt":"2026-01-01T00:00:00Z",
-                    "regions":[{"region":"a","state":"AVAILABLE"}]}]}],
-       "image":{"imageId":"m-1","disks":[{}]},
-       "jobId":"j-1","state":"SUCCEEDED","targets":[{"region":"a","state":"CREATING"}],
-       "endpoint":"127.0.0.1:%d","certificateSha256":"%s",
-       "disks":[{"snapshotId":"s-1","ticket":"t","dataSegments":[0],
-         "geometry":{"sizeBytes":4096,"blockSizeBytes":524288,"segmentSizeBytes":67108864}}]}
-      """;
 
   private static final String REFUSAL = "only training";
 
   private static final List<String> COMMANDS =
       List.of("version", "image list", "image list --json", "job list", "job watch j-1", "status");
 
-  /** The classes that a refused transfer does not reach. */
-  private static final String TRANSFER_CLASSES =
-      "io/sealift/(cipher|delta|disk|http|client/disk|client/transfer)/[\\w$]+\\.class";
+  /** The records of other commands, and the classes that a refused transfer does not reach. */
+  private static final String FURTHER_CLASSES =
+      "io/sealift/(api|copy|cipher|delta|disk|http|client/disk|client/transfer)/[\\w$]+\\.class";
 
   private ClassTraining() {}
 
@@ -69,7 +55,8 @@ final class ClassTraining {
   public static void main(String[] arguments)
       throws IOException, GeneralSecurityException, ClassNotFoundException {
     try (ServerSocket coordinator =
-        serve(ServerSocketFactory.getDefault(), "200 OK", ANSWER.formatted(1, ""))) {
+        serve(
+            ServerSocketFactory.getDefault(), "200 OK", new SampleAnswers("127.0.0.1:1", "")::to)) {
       COMMANDS.forEach(command -> run(at(coordinator), "", command));
     }
     Path directory = Files.createTempDirectory("sealift-training");
@@ -81,7 +68,7 @@ final class ClassTraining {
     AeadEngine.best().create(new byte[AeadCipher.KEY_LENGTH]).close();
     for (String jar : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
       if (jar.matches(".*sealift-[^/]*\\.jar")) {
-        loadTransferClasses(jar);
+        loadFurtherClasses(jar);
       }
     }
   }
@@ -93,13 +80,15 @@ final class ClassTraining {
         new CertificateFiles(role.resolve("tls.pem"), role.resolve("tls.key")).load(Instant.now());
     SSLContext tls = SSLContext.getInstance("TLSv1.3");
     tls.init(own.keyManagers().getKeyManagers(), null, null);
-    try (ServerSocket agent = serve(tls.getServerSocketFactory(), "403 Forbidden", REFUSAL);
+    try (ServerSocket agent = serve(tls.getServerSocketFactory(), "403 Forbidden", any -> REFUSAL);
         ServerSocket coordinator =
             serve(
                 ServerSocketFactory.getDefault(),
                 "200 OK",
-                ANSWER.formatted(
-                    agent.getLocalPort(), CertificateTrust.sha256(own.certificate())))) {
+                new SampleAnswers(
+                        "127.0.0.1:" + agent.getLocalPort(),
+                        CertificateTrust.sha256(own.certificate()))
+                    ::to)) {
       Path disk = Files.writeString(directory.resolve("disk.raw"), "x".repeat(4096));
       run(at(coordinator), REFUSAL, "image import --region a", disk);
       run(at(coordinator), REFUSAL, "image export web --output", directory.resolve("exported.raw"));
@@ -134,10 +123,10 @@ final class ClassTraining {
     }
   }
 
-  private static void loadTransferClasses(String jar) throws IOException, ClassNotFoundException {
+  private static void loadFurtherClasses(String jar) throws IOException, ClassNotFoundException {
     try (JarFile file = new JarFile(jar)) {
       for (String name : file.stream().map(JarEntry::getName).toList()) {
-        if (name.matches(TRANSFER_CLASSES)) {
+        if (name.matches(FURTHER_CLASSES)) {
           Class.forName(
               name.replace(".class", "").replace('/', '.'),
               false,
@@ -147,21 +136,23 @@ final class ClassTraining {
     }
   }
 
-  /** Starts a server that gives the same answer to every request. */
-  private static ServerSocket serve(ServerSocketFactory sockets, String status, String body)
+  private interface Answers {
+    String to(String requestLine) throws IOException;
+  }
+
+  /** Starts a server that answers every request with this status. */
+  private static ServerSocket serve(ServerSocketFactory sockets, String status, Answers answers)
       throws IOException {
     ServerSocket server = sockets.createServerSocket(0, 0, InetAddress.getLoopbackAddress());
-    String response =
-        "HTTP/1.1 %s\r\nContent-Length: %d\r\n\r\n%s".formatted(status, body.length(), body);
-    start(() -> accept(server, response.getBytes(UTF_8)));
+    start(() -> accept(server, status, answers));
     return server;
   }
 
-  private static void accept(ServerSocket server, byte[] response) {
+  private static void accept(ServerSocket server, String status, Answers answers) {
     while (!server.isClosed()) {
       try {
         Socket connection = server.accept();
-        start(() -> answer(connection, response));
+        start(() -> answer(connection, status, answers));
       } catch (IOException e) {
         // The server was closed.
       }
@@ -174,13 +165,22 @@ final class ClassTraining {
     thread.start();
   }
 
-  private static void answer(Socket connection, byte[] response) {
+  private static void answer(Socket connection, String status, Answers answers) {
     try (connection) {
       BufferedReader requests =
           new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8));
+      String request = "";
       for (String line = requests.readLine(); line != null; line = requests.readLine()) {
-        if (line.isEmpty()) {
-          connection.getOutputStream().write(response);
+        if (line.endsWith(" HTTP/1.1")) {
+          request = line;
+        } else if (line.isEmpty()) {
+          String body = answers.to(request);
+          connection
+              .getOutputStream()
+              .write(
+                  "HTTP/1.1 %s\r\nContent-Length: %d\r\n\r\n%s"
+                      .formatted(status, body.length(), body)
+                      .getBytes(UTF_8));
         }
       }
     } catch (IOException e) {

@@ -1,12 +1,12 @@
 package io.sealift.cli.command.image;
 
 import io.sealift.api.FamilyJson;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.ImportRequest;
 import io.sealift.api.JobJson;
 import io.sealift.api.TransferApi;
 import io.sealift.api.TransferApi.ImportAccepted;
 import io.sealift.api.VersionJson;
-import io.sealift.api.VersionJson.CopyState;
 import io.sealift.cli.command.FollowingCommand;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.Printout;
@@ -270,7 +270,7 @@ public final class ImageImport extends FollowingCommand {
               .filter(copy -> !copy.region().value().equals(result.region()))
               .anyMatch(
                   copy ->
-                      copy.state().is(CopyState.AVAILABLE)
+                      copy.state().is(ImageStatus.AVAILABLE)
                           && 2 * copy.bytesTransferred().orElse(0L) > copy.bytesTotal().orElse(0L)),
           "'sealift image replicate %s --transfer compact'".formatted(name));
     }

@@ -2,6 +2,7 @@ package io.sealift.cli.command.image;
 
 import io.sealift.api.ImageApi;
 import io.sealift.api.ImageJson;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.OperationJson;
 import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.argument.ObjectArgument;
@@ -37,7 +38,7 @@ public final class ImageVerify extends ClientCommand {
     ImageFound named = image.image(client);
     noteVersion(named);
     ImageJson found = named.image();
-    if (found.status().is(ImageJson.Status.UNREACHABLE)) {
+    if (found.status().is(ImageStatus.UNREACHABLE)) {
       found.statusReason().ifPresent(this::note);
     }
     OperationJson operation =

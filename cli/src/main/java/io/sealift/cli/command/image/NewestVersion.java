@@ -4,6 +4,7 @@ import io.sealift.api.FamilyJson;
 import io.sealift.api.ImageApi;
 import io.sealift.api.ImageJson;
 import io.sealift.api.ImageJson.ImageDisk;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.ImportRequest;
 import io.sealift.api.ImportedFrom;
 import io.sealift.api.JobApi;
@@ -11,7 +12,6 @@ import io.sealift.api.JobJson;
 import io.sealift.api.Open;
 import io.sealift.api.TransferApi.ImportAccepted;
 import io.sealift.api.VersionJson;
-import io.sealift.api.VersionJson.CopyState;
 import io.sealift.api.VersionJson.VersionCopy;
 import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.argument.KeyChoice;
@@ -90,7 +90,7 @@ record NewestVersion(
         return same(version).orElse(isNew);
       }
       Optional<ImageJson> image =
-          joins && !version.regions().get(0).state().is(CopyState.CREATE_FAILED)
+          joins && !version.regions().get(0).state().is(ImageStatus.CREATE_FAILED)
               ? image(client, version.regions().get(0))
               : Optional.empty();
       if (image.isPresent() && mayBeSame(image.get())) {
@@ -157,13 +157,13 @@ record NewestVersion(
             .regions()
             .get(0)
             .state()
-            .isAnyOf(CopyState.WAITING, CopyState.CREATING, CopyState.CREATE_FAILED);
+            .isAnyOf(ImageStatus.WAITING, ImageStatus.CREATING, ImageStatus.CREATE_FAILED);
   }
 
   /** The import's own region is first. */
   private static List<VersionCopy> usableCopies(VersionJson version, ImportRequest request) {
     return version.regions().stream()
-        .filter(copy -> copy.state().is(CopyState.AVAILABLE))
+        .filter(copy -> copy.state().is(ImageStatus.AVAILABLE))
         .sorted(Comparator.comparing(copy -> !copy.region().value().equals(request.region())))
         .toList();
   }

@@ -1,8 +1,8 @@
 package io.sealift.cli.command.image;
 
 import io.sealift.api.FamilyJson;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.VersionJson;
-import io.sealift.api.VersionJson.CopyState;
 import io.sealift.api.VersionJson.VersionCopy;
 import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.command.JobWatcher;
@@ -163,10 +163,10 @@ record ReleaseWatcher(
 
         display.report(
             region,
-            copy.state().is(CopyState.MISSING) ? CopyState.WAITING.name() : copy.state().text(),
+            copy.state().is(ImageStatus.MISSING) ? ImageStatus.WAITING.name() : copy.state().text(),
             total * copy.progress() / 100,
             total);
-        if (copy.state().is(CopyState.AVAILABLE)
+        if (copy.state().is(ImageStatus.AVAILABLE)
             && copy.bytesTransferred().isPresent()
             && reasons.remove(region) != null) {
           display.remove(region);

@@ -48,8 +48,7 @@ class VmDisksIT {
     host = owner.withPullKey(cluster.account(), SOUTH);
     socket = file("nbd");
     served =
-        new RemoteImages(
-            host.rest(), SOUTH, image -> !image.name().equals("hidden"), line -> {});
+        new RemoteImages(host.rest(), SOUTH, image -> !image.name().equals("hidden"), line -> {});
     server = NbdServer.start(Path.of(socket), Optional.empty(), new NbdDisks(served));
   }
 
