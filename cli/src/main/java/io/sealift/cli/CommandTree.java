@@ -1,6 +1,7 @@
 package io.sealift.cli;
 
 import io.sealift.api.AccountApi;
+import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.command.account.AccessKeyAction;
 import io.sealift.cli.command.account.AccessKeyCreate;
@@ -77,14 +78,13 @@ public final class CommandTree {
     this.siteCommands = siteCommands;
     this.environment = Map.copyOf(environment);
     this.input = input;
-    this.objects = new ObjectCommands(this.environment, input);
+    this.objects = new ObjectCommands(input);
   }
 
   private static CommandHelp.Group heading(String heading, String... commands) {
     return new CommandHelp.Group(heading, List.of(commands));
   }
 
-  /** Creates the program with all its commands. */
   public CommandLine build() {
     return build(List.of());
   }
@@ -97,6 +97,7 @@ public final class CommandTree {
 
   private CommandLine build(List<String> words) {
     CommandLine root = program().build(words);
+    ClientCommand.setEnvironment(root, environment);
     CommandHelp.complete(root, GROUPS, environment.getOrDefault(SOURCE_COMMANDS, ""));
     CommandFailures failures = new CommandFailures();
     // Otherwise a file named @x, found by a wildcard, could add options.
@@ -121,8 +122,8 @@ public final class CommandTree {
     program.add("operation", objects::operation);
     program.add("snapshot", objects::snapshot);
     program.add("key", objects::key);
-    program.add("status", () -> new StatusCommand(environment));
-    program.add("console", () -> new ConsoleCommand(environment));
+    program.add("status", StatusCommand::new);
+    program.add("console", ConsoleCommand::new);
     program.add("login", () -> new LoginCommand(environment, input));
     program.add("context", this::context);
     program.add("region", this::region);
@@ -131,8 +132,8 @@ public final class CommandTree {
         () -> listGroup("agent", "Show the agents.", Listing.agents(), "List the agents."));
     program.add("account", this::account);
     program.add("resource-group", this::resourceGroup);
-    program.add("confirm-restore", () -> new ConfirmRestoreCommand(environment));
-    program.add("rebuild", () -> new RebuildCommand(environment));
+    program.add("confirm-restore", ConfirmRestoreCommand::new);
+    program.add("rebuild", RebuildCommand::new);
     program.add("request", this::request);
     program.add("help", HelpCommand::new);
     program.add("completion", CompletionCommand::new);
@@ -166,11 +167,11 @@ public final class CommandTree {
   private CommandGroup region() {
     CommandGroup region =
         listGroup("region", "Show and change the regions.", Listing.regions(), "List the regions.");
-    region.add("add", () -> new RegionAdd(environment));
-    region.add("remove", () -> new RegionRemove(environment));
-    region.add("set", () -> new RegionSet(environment));
-    region.add("accept-store", () -> new AcceptStoreCommand(environment));
-    region.add("accept-key-ring", () -> new AcceptKeyRingCommand(environment));
+    region.add("add", RegionAdd::new);
+    region.add("remove", RegionRemove::new);
+    region.add("set", RegionSet::new);
+    region.add("accept-store", AcceptStoreCommand::new);
+    region.add("accept-key-ring", AcceptKeyRingCommand::new);
     return region;
   }
 
@@ -182,40 +183,37 @@ public final class CommandTree {
 
   private CommandGroup account() {
     CommandGroup account = new CommandGroup("account", "Manage accounts and their access keys.");
-    account.add("create", () -> new AccountCreate(environment));
-    account.add("list", () -> new AccountList(environment));
-    account.add("usage", new ObjectCommands(environment, input)::usage);
-    account.add("quota", () -> new AccountQuota(environment));
-    account.add("key-create", () -> new AccessKeyCreate(environment));
-    account.add("key-rotate", () -> new AccessKeyRotate(environment));
+    account.add("create", AccountCreate::new);
+    account.add("list", AccountList::new);
+    account.add("usage", objects::usage);
+    account.add("quota", AccountQuota::new);
+    account.add("key-create", AccessKeyCreate::new);
+    account.add("key-rotate", AccessKeyRotate::new);
     account.add(
         "key-enable",
         () ->
             ObjectCommands.described(
-                new AccessKeyAction(environment, AccountApi.ENABLE_ACCESS_KEY),
-                "Enable an access key."));
+                new AccessKeyAction(AccountApi.ENABLE_ACCESS_KEY), "Enable an access key."));
     account.add(
         "key-disable",
         () ->
             ObjectCommands.described(
-                new AccessKeyAction(environment, AccountApi.DISABLE_ACCESS_KEY),
-                "Disable an access key."));
+                new AccessKeyAction(AccountApi.DISABLE_ACCESS_KEY), "Disable an access key."));
     account.add(
         "key-delete",
         () ->
             ObjectCommands.described(
-                new AccessKeyAction(environment, AccountApi.DELETE_ACCESS_KEY),
-                "Delete an access key."));
+                new AccessKeyAction(AccountApi.DELETE_ACCESS_KEY), "Delete an access key."));
     return account;
   }
 
   private CommandGroup resourceGroup() {
     CommandGroup resourceGroup =
         new CommandGroup("resource-group", "Group images, snapshots and keys.");
-    resourceGroup.add("create", () -> new ResourceGroupCreate(environment));
+    resourceGroup.add("create", ResourceGroupCreate::new);
     resourceGroup.add(
         "list", () -> objects.list(Listing.resourceGroups(), "List resource groups."));
-    resourceGroup.add("delete", () -> new ResourceGroupDelete(environment));
+    resourceGroup.add("delete", ResourceGroupDelete::new);
     return resourceGroup;
   }
 

@@ -40,20 +40,19 @@ import io.sealift.cli.command.vm.DiskHold;
 import io.sealift.cli.command.vm.DiskKeyCommand;
 import io.sealift.cli.command.vm.DiskShow;
 import java.io.InputStream;
-import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** The commands about images, disks, jobs, snapshots and keys, and all lists. */
-record ObjectCommands(Map<String, String> environment, InputStream input) {
+record ObjectCommands(InputStream input) {
 
   CommandGroup image() {
     CommandGroup image = new CommandGroup("image", "Import, replicate, export and delete images.");
-    image.add("import", () -> new ImageImport(environment, input));
-    image.add("list", () -> new ImageList(environment));
+    image.add("import", () -> new ImageImport(input));
+    image.add("list", ImageList::new);
     image.add("show", () -> show(Kind.IMAGE, "Show an image."));
     image.add("copy", () -> copy(Kind.IMAGE, "Copy an image to one or several regions."));
-    image.add("replicate", () -> new ImageReplicate(environment));
+    image.add("replicate", ImageReplicate::new);
     image.add(
         "rollback",
         () ->
@@ -88,36 +87,36 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
         () ->
             versionAction(
                 VersionApi.UNPIN_VERSION, "not pinned", "Let retention delete a version again."));
-    image.add("share", () -> new ImageShare(environment));
-    image.add("unshare", () -> new ImageUnshare(environment));
-    image.add("export", () -> new ImageExport(environment));
-    image.add("serve", () -> new ImageServe(environment));
-    image.add("verify", () -> new ImageVerify(environment));
-    image.add("repair", () -> new ImageRepair(environment));
-    image.add("delete", () -> new ImageDelete(environment));
+    image.add("share", ImageShare::new);
+    image.add("unshare", ImageUnshare::new);
+    image.add("export", ImageExport::new);
+    image.add("serve", ImageServe::new);
+    image.add("verify", ImageVerify::new);
+    image.add("repair", ImageRepair::new);
+    image.add("delete", ImageDelete::new);
     return image;
   }
 
   CommandGroup disk() {
     CommandGroup disk = new CommandGroup("disk", "Create encrypted disks for VMs.");
-    disk.add("create", () -> new DiskCreate(environment));
-    disk.add("show", () -> new DiskShow(environment));
-    disk.add("key", () -> new DiskKeyCommand(environment));
-    disk.add("detach", () -> new DiskDetach(environment));
-    disk.add("hold", () -> new DiskHold(environment));
+    disk.add("create", DiskCreate::new);
+    disk.add("show", DiskShow::new);
+    disk.add("key", DiskKeyCommand::new);
+    disk.add("detach", DiskDetach::new);
+    disk.add("hold", DiskHold::new);
     return disk;
   }
 
   CommandGroup job() {
     CommandGroup job = new CommandGroup("job", "Follow, pause, limit and cancel copies.");
     job.add("list", () -> listOfAccounts(Listing.jobs(), "jobs", "List jobs, newest first."));
-    job.add("show", () -> new JobShow(environment));
-    job.add("watch", () -> new JobWatch(environment));
+    job.add("show", JobShow::new);
+    job.add("watch", JobWatch::new);
     job.add("cancel", () -> jobAction(JobApi.CANCEL_JOB, "Cancel a job or one target."));
     job.add("pause", () -> jobAction(JobApi.PAUSE_JOB, "Pause a job or one target."));
     job.add("resume", () -> jobAction(JobApi.RESUME_JOB, "Resume a paused job or target."));
     job.add("retry", () -> jobAction(JobApi.RETRY_JOB, "Retry failed targets."));
-    job.add("limit", () -> new JobLimit(environment));
+    job.add("limit", JobLimit::new);
     return job;
   }
 
@@ -131,7 +130,7 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
                 Listing.operations(),
                 "operations",
                 "List unfinished key changes, verifications and rebuilds."));
-    operation.add("cancel", () -> new OperationCancel(environment));
+    operation.add("cancel", OperationCancel::new);
     return operation;
   }
 
@@ -141,16 +140,16 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
     snapshot.add("list", () -> list(Listing.snapshots(), "List snapshots."));
     snapshot.add("show", () -> show(Kind.SNAPSHOT, "Show a snapshot."));
     snapshot.add("copy", () -> copy(Kind.SNAPSHOT, "Copy a snapshot to one or several regions."));
-    snapshot.add("delete", () -> new SnapshotDelete(environment));
+    snapshot.add("delete", SnapshotDelete::new);
     return snapshot;
   }
 
   CommandGroup key() {
     CommandGroup key = new CommandGroup("key", "Create and manage your own encryption keys.");
-    key.add("create", () -> new KeyCreate(environment));
+    key.add("create", KeyCreate::new);
     key.add("list", () -> list(Listing.keys(), "List keys."));
     key.add("show", () -> show(Kind.KEY, "Show a key."));
-    key.add("name", () -> new KeyName(environment));
+    key.add("name", KeyName::new);
     key.add("enable", () -> keyAction(KeyApi.ENABLE_KEY, "Enable a key."));
     key.add(
         "disable",
@@ -173,7 +172,7 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
 
   private CommandLine versionAction(
       ApiRoute<VersionChange, FamilyJson> route, String outcome, String... description) {
-    return described(new VersionAction(environment, route, outcome), description);
+    return described(new VersionAction(route, outcome), description);
   }
 
   private static CommandLine forcible(CommandLine command) {
@@ -221,7 +220,7 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
   }
 
   CommandLine list(Listing<?, ?> listing, String description) {
-    CommandLine command = described(new ListCommand(environment, listing), description);
+    CommandLine command = described(new ListCommand(listing), description);
     for (Listing.Filter filter : listing.filters()) {
       command
           .getCommandSpec()
@@ -236,19 +235,19 @@ record ObjectCommands(Map<String, String> environment, InputStream input) {
   }
 
   private CommandLine show(Kind kind, String description) {
-    return described(new ShowCommand(environment, kind), description);
+    return described(new ShowCommand(kind), description);
   }
 
   private CommandLine copy(Kind kind, String description) {
-    return described(new CopyCommand(environment, kind), description);
+    return described(new CopyCommand(kind), description);
   }
 
   private CommandLine jobAction(ApiRoute<JobControl, JobJson> route, String description) {
-    return described(new JobAction(environment, route), description);
+    return described(new JobAction(route), description);
   }
 
   private CommandLine keyAction(ApiRoute<?, OperationAccepted> route, String description) {
-    return described(new KeyAction(environment, route), description);
+    return described(new KeyAction(route), description);
   }
 
   static CommandLine described(Object command, String... description) {

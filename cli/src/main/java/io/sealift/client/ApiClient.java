@@ -136,7 +136,6 @@ public final class ApiClient {
     return new ApiClient(settings, trust, timeout, outage, new Proxies(environment), isStopped);
   }
 
-  /** The coordinator's address. */
   public URI endpoint() {
     return settings.endpoint();
   }

@@ -41,7 +41,6 @@ public final class RestFailure extends IOException implements Advised {
     return error.flatMap(ErrorJson::jobId).orElse("");
   }
 
-  /** The HTTP status. */
   public int status() {
     return status;
   }

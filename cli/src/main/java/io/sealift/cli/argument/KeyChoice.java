@@ -17,7 +17,6 @@ public record KeyChoice(Optional<Boolean> encrypt, Optional<String> keyId) {
   /** The user has named no key. */
   public static final KeyChoice NONE = new KeyChoice(Optional.empty(), Optional.empty());
 
-  /** The word for the region's default key. */
   public static final String DEFAULT = "default";
 
   /** The name of the region's service key, and its alias for ECS clients. */

@@ -21,7 +21,6 @@ public final class RegionOption {
       description = "All regions of the cluster.")
   private List<String> regions = List.of();
 
-  /** The regions, in order. */
   public List<RegionId> regions() throws CommandFailure {
     return parse("--regions", regions);
   }

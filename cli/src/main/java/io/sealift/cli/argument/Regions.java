@@ -42,7 +42,6 @@ public final class Regions {
     return all.get(0);
   }
 
-  /** Refuses a region that is not in the cluster. */
   public static void requireKnown(ApiClient client, String named)
       throws IOException, InterruptedException, CommandFailure {
     List<String> all = all(client);

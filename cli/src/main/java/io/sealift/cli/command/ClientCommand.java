@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -40,8 +41,8 @@ public abstract class ClientCommand implements Callable<Integer> {
   private static final String PROGRESS = "SEALIFT_PROGRESS";
   private static final String TERMINAL = "SEALIFT_TERMINAL";
 
-  private final Map<String, String> environment;
   private final Waits waits = new Waits(this::note);
+  private Map<String, String> environment = Map.of();
   private String advice = "";
   private ProgressDisplay display = ProgressDisplay.SILENT;
   private String clusterSource = "";
@@ -51,12 +52,14 @@ public abstract class ClientCommand implements Callable<Integer> {
   @Mixin private ClientOptions options = new ClientOptions();
   @Mixin private Printout printout = new Printout();
 
-  /** Creates a command that finds its cluster in this environment. */
-  protected ClientCommand(Map<String, String> environment) {
-    this.environment = Map.copyOf(environment);
+  /** Gives the environment variables to all commands of a tree, before one of them runs. */
+  public static void setEnvironment(CommandLine tree, Map<String, String> environment) {
+    if (tree.getCommand() instanceof ClientCommand command) {
+      command.environment = environment;
+    }
+    tree.getSubcommands().values().forEach(each -> setEnvironment(each, environment));
   }
 
-  /** Does the command's work. */
   protected abstract ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure;
 
@@ -117,12 +120,10 @@ public abstract class ClientCommand implements Callable<Integer> {
     return Optional.empty();
   }
 
-  /** What the command waits for. */
   protected final Waits waits() {
     return waits;
   }
 
-  /** Notes that the command cannot continue later. */
   protected final void notResumable() {
     advice = "";
   }
@@ -139,7 +140,6 @@ public abstract class ClientCommand implements Callable<Integer> {
     return console;
   }
 
-  /** The environment variables of the command. */
   protected final Map<String, String> environment() {
     return environment;
   }
@@ -149,7 +149,6 @@ public abstract class ClientCommand implements Callable<Integer> {
     return printout.program();
   }
 
-  /** The command as picocli knows it. */
   protected final CommandSpec spec() {
     return spec;
   }

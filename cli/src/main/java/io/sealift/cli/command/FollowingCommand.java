@@ -34,17 +34,11 @@ public abstract class FollowingCommand extends ClientCommand {
       description = "End with 1 after this time, as 90s or 2h. Nothing is cancelled.")
   private @Nullable Duration timeout;
 
-  /** Reads a time with its unit. */
   static final class Timeout implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
       return TimeArgument.parse(text, 1, 366);
     }
-  }
-
-  /** Creates a command that finds its cluster in this environment. */
-  protected FollowingCommand(Map<String, String> environment) {
-    super(environment);
   }
 
   @Override
@@ -97,7 +91,6 @@ public abstract class FollowingCommand extends ClientCommand {
         : "";
   }
 
-  /** Prints how the job ended. */
   protected final ExitCode printEnd(JobJson job, String jobId, Printout printout) {
     String name = job.name().isPresent() ? ImageNames.version(job) : jobId;
     printout.line("%s: %s%s".formatted(name, Wording.constant(job.state().text()), sent(job)));

@@ -149,7 +149,6 @@ public final class JobWatcher {
     return part.withState(Open.of(isCancelled ? JobState.CANCELLED : JobState.FAILED));
   }
 
-  /** Whether the job's state is final. */
   public static boolean hasEnded(JobJson job) {
     return !job.state().is(JobState.RUNNING);
   }
@@ -158,7 +157,6 @@ public final class JobWatcher {
     return target.state().isAnyOf(AVAILABLE, CREATE_FAILED, CANCELLED);
   }
 
-  /** The exit code of a command that waited for this ended job. */
   public static ExitCode exitCode(JobJson endedJob) {
     if (endedJob.state().is(JobState.SUCCEEDED)) {
       return ExitCode.DONE;

@@ -12,7 +12,6 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -28,10 +27,6 @@ public final class ConsoleCommand extends ClientCommand {
   private boolean noBrowser;
 
   private record Link(AccountId accountId, Instant expiresAt, String url) {}
-
-  public ConsoleCommand(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

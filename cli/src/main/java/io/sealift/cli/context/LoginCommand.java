@@ -78,7 +78,6 @@ public final class LoginCommand implements Callable<Integer> {
 
   private record Saved(String context, String endpoint, AccountId accountId, String role) {}
 
-  /** Creates a command that reads a secret from this input when there is no terminal. */
   public LoginCommand(Map<String, String> environment, InputStream input) {
     this.environment = Map.copyOf(environment);
     this.input = input;

@@ -39,10 +39,6 @@ import picocli.CommandLine.Command;
 public final class StatusCommand extends ClientCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  public StatusCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException {

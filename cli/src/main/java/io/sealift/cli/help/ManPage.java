@@ -25,7 +25,6 @@ public final class ManPage {
     return command.getCommandSpec().qualifiedName("-");
   }
 
-  /** The page's source. */
   public static String of(CommandLine command) {
     ManPage page = new ManPage(command.getCommandSpec());
     page.write(name(command));

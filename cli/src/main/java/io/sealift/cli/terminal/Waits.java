@@ -12,7 +12,6 @@ public final class Waits {
   private String current = "";
   private String printed = "";
 
-  /** Sends its lines for people to {@code notes}. */
   public Waits(Consumer<String> notes) {
     this.notes = notes;
   }

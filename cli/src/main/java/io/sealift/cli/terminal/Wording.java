@@ -47,7 +47,6 @@ public final class Wording {
     return job.paused().orElse(false) ? "paused" : constant(job.state());
   }
 
-  /** Says how a paused job continues. */
   public static String paused(String jobId) {
     return "paused; to continue: sealift job resume " + jobId;
   }

@@ -44,7 +44,6 @@ public final class DiskFile implements LocalDisk {
 
   /** Identifies a state of a file. The value differs after the file was changed or replaced. */
   public record Identity(long sizeBytes, String modified, String fileKey) {
-    /** Returns the identity of the file in its current state. */
     public static Identity of(Path path) throws IOException {
       BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
       return new Identity(

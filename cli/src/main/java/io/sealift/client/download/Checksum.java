@@ -42,7 +42,6 @@ public record Checksum(String hex) {
     return new Checksum(HexFormat.of().formatHex(digest.digest()));
   }
 
-  /** An empty digest of this algorithm. */
   public MessageDigest newDigest() {
     return newDigest("SHA-" + bits());
   }

@@ -15,7 +15,6 @@ import java.util.stream.Stream;
  * verified.
  */
 public final class ChecksumList {
-  /** The size of the largest list. */
   public static final int MAX_BYTES = 4 << 20;
 
   private ChecksumList() {}

@@ -71,7 +71,6 @@ final class PartialFile implements AutoCloseable {
     }
   }
 
-  /** The bytes that have arrived. */
   long size() {
     return size;
   }
@@ -111,7 +110,6 @@ final class PartialFile implements AutoCloseable {
     }
   }
 
-  /** Notes that the file is whole. */
   void complete() {
     total = size;
   }

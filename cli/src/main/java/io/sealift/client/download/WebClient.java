@@ -75,7 +75,6 @@ public final class WebClient {
     this.timeout = timeout;
   }
 
-  /** One try of a download. */
   interface Attempt<T> {
     T run() throws IOException, InterruptedException, CommandFailure;
   }

@@ -25,7 +25,6 @@ final class ReadLease implements AutoCloseable {
   /** A refusal is repeated for this long without a new question. */
   static final Duration REFUSED = Duration.ofSeconds(2);
 
-  /** Asks a coordinator. */
   @FunctionalInterface
   interface Grantor {
     /**

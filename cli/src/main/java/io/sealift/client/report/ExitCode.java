@@ -2,9 +2,7 @@ package io.sealift.client.report;
 
 /** The exit codes of all commands, for scripts. */
 public enum ExitCode {
-  /** Success. */
   DONE(0, "done"),
-  /** The command failed. */
   FAILED(1, "failed"),
   /** The command line is wrong. */
   USAGE(2, "wrong usage"),
@@ -12,7 +10,6 @@ public enum ExitCode {
   NOT_FOUND(3, "not found"),
   /** The input or the state of an object does not allow the command. Nothing was changed. */
   REFUSED(4, "refused"),
-  /** The work was cancelled. */
   CANCELLED(5, "cancelled"),
   /** Interrupted by a signal; the exit code is 128 plus the number of the signal. */
   INTERRUPTED(130, "interrupted by Ctrl-C (143: by kill)");
@@ -25,7 +22,6 @@ public enum ExitCode {
     this.meaning = meaning;
   }
 
-  /** The process's exit status. */
   public int value() {
     return value;
   }

@@ -5,7 +5,6 @@ package io.sealift.client.report;
  * report.
  */
 public interface ProgressDisplay extends AutoCloseable {
-  /** Shows nothing. */
   ProgressDisplay SILENT =
       new ProgressDisplay() {
         @Override

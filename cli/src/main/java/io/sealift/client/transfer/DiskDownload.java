@@ -70,7 +70,6 @@ public final class DiskDownload {
       Duration timeout,
       Transfer transfer) {}
 
-  /** Prepares the download of the disk with this number. */
   public DiskDownload(Route route, int number) {
     this.route = route;
     this.number = number;
@@ -253,7 +252,6 @@ public final class DiskDownload {
     return damaged;
   }
 
-  /** Returns how many bytes were transferred. */
   public long receivedBytes() {
     return received.get();
   }

@@ -239,7 +239,6 @@ public final class ImageUpload {
     return segments;
   }
 
-  /** Returns how many bytes were transferred. */
   public long sentBytes() {
     return sent.get();
   }

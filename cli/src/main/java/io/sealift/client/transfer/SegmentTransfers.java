@@ -63,7 +63,6 @@ final class SegmentTransfers {
   /** A segment of a disk of the offer. */
   record Piece(int disk, int segment) {}
 
-  /** Transfers one segment. */
   @FunctionalInterface
   interface Mover {
     void move(AgentClient agent, TransferOffer.OfferedDisk disk, Piece piece)

@@ -24,8 +24,7 @@ public final class AccessKeyAction extends ClientCommand {
   @Parameters(index = "1", paramLabel = "KEY", description = "The access key's id.")
   private String accessKeyId = "";
 
-  public AccessKeyAction(Map<String, String> environment, ApiRoute<Empty, Empty> route) {
-    super(environment);
+  public AccessKeyAction(ApiRoute<Empty, Empty> route) {
     this.route = route;
   }
 

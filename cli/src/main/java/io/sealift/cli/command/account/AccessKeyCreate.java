@@ -14,7 +14,6 @@ import io.sealift.copy.RegionId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -61,11 +60,6 @@ public final class AccessKeyCreate extends ClientCommand {
       paramLabel = "TEXT",
       description = "Who uses the key, such as the host's name.")
   private @Nullable String description;
-
-  /** Creates a command that finds its cluster in this environment. */
-  public AccessKeyCreate(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

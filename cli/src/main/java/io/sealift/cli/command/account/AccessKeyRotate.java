@@ -14,7 +14,6 @@ import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,11 +36,6 @@ public final class AccessKeyRotate extends ClientCommand {
   private String accessKeyId = "";
 
   @Mixin private ExpiryOption expiry = new ExpiryOption();
-
-  /** Creates a command that finds its cluster in this environment. */
-  public AccessKeyRotate(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

@@ -10,7 +10,6 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,11 +31,6 @@ public final class AccountCreate extends ClientCommand {
       description =
           "administrator, operator or viewer (may not change anything); operator by default.")
   private AccountRole role = AccountRole.OPERATOR;
-
-  /** Creates a command that finds its cluster in this environment. */
-  public AccountCreate(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

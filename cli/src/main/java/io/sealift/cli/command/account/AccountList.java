@@ -33,11 +33,6 @@ public final class AccountList extends ClientCommand {
   @Parameters(paramLabel = "ACCOUNT", arity = "0..1", description = "Only this account.")
   private @Nullable String accountId;
 
-  /** Creates a command that finds its cluster in this environment. */
-  public AccountList(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {

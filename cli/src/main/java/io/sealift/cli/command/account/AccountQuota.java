@@ -42,11 +42,6 @@ public final class AccountQuota extends ClientCommand {
       description = "The region of the quota.")
   private String region = "";
 
-  /** Creates a command that finds its cluster in this environment. */
-  public AccountQuota(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {

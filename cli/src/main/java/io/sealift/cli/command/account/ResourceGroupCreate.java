@@ -8,7 +8,6 @@ import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -18,11 +17,6 @@ import picocli.CommandLine.Parameters;
 public final class ResourceGroupCreate extends ClientCommand {
   @Parameters(paramLabel = "NAME", description = "The group's name.")
   private String name = "";
-
-  /** Creates a command that finds its cluster in this environment. */
-  public ResourceGroupCreate(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

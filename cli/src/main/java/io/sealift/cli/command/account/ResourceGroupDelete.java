@@ -8,7 +8,6 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -17,11 +16,6 @@ import picocli.CommandLine.Parameters;
 public final class ResourceGroupDelete extends ClientCommand {
   @Parameters(paramLabel = "GROUP", description = "The group's id.")
   private String groupId = "";
-
-  /** Creates a command that finds its cluster in this environment. */
-  public ResourceGroupDelete(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

@@ -32,9 +32,7 @@ public final class ListCommand extends ClientCommand {
 
   private final Listing<?, ?> listing;
 
-  /** Creates a command that prints this listing. */
-  public ListCommand(Map<String, String> environment, Listing<?, ?> listing) {
-    super(environment);
+  public ListCommand(Listing<?, ?> listing) {
     this.listing = listing;
   }
 

@@ -24,9 +24,7 @@ public final class ShowCommand extends ClientCommand {
 
   @Mixin private ObjectArgument object = new ObjectArgument();
 
-  /** Creates a command that shows objects of this kind. */
-  public ShowCommand(Map<String, String> environment, ObjectFinder.Kind kind) {
-    super(environment);
+  public ShowCommand(ObjectFinder.Kind kind) {
     this.kind = kind;
   }
 

@@ -9,7 +9,6 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -18,11 +17,6 @@ import picocli.CommandLine.Mixin;
 public final class SnapshotDelete extends ClientCommand {
 
   @Mixin private ObjectArgument object = new ObjectArgument();
-
-  /** Creates a command that finds its cluster in this environment. */
-  public SnapshotDelete(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

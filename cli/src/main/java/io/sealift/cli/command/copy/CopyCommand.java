@@ -53,9 +53,7 @@ public final class CopyCommand extends FollowingCommand {
   @Option(names = "--wait", description = "Show the progress until the job ends.")
   private boolean wait;
 
-  /** Creates a command that copies images or snapshots. */
-  public CopyCommand(Map<String, String> environment, ObjectFinder.Kind kind) {
-    super(environment);
+  public CopyCommand(ObjectFinder.Kind kind) {
     this.kind = kind;
   }
 

@@ -89,7 +89,6 @@ public final class CopyOptions {
     return dryRun;
   }
 
-  /** The name of the copies. */
   String nameFor(FoundObject source) {
     return name == null || name.equals(source.name()) ? source.family() : name;
   }

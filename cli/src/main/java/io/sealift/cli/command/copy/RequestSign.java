@@ -76,7 +76,6 @@ public final class RequestSign implements Callable<Integer> {
   @Mixin private Printout printout = new Printout();
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** A command that finds the access key in this environment. */
   public RequestSign(Map<String, String> environment, InputStream input, InstantSource clock) {
     this.environment = Map.copyOf(environment);
     this.input = input;

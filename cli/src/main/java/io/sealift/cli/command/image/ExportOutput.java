@@ -28,7 +28,6 @@ final class ExportOutput {
 
   private static final Set<String> WRITTEN = Set.of("raw", "qcow2");
 
-  /** The kinds of outputs. */
   enum Kind {
     FILES,
     DEVICE,

@@ -35,7 +35,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -67,11 +66,6 @@ public final class ImageExport extends ClientCommand {
   @Mixin private TransferOption transfer = new TransferOption();
 
   @Mixin private Connections connections = new Connections();
-
-  /** Creates a command that finds its cluster in this environment. */
-  public ImageExport(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

@@ -94,8 +94,7 @@ public final class ImageImport extends FollowingCommand {
    * Creates a command that finds its cluster in this environment, and reads {@code -} from the
    * input.
    */
-  public ImageImport(Map<String, String> environment, InputStream input) {
-    super(environment);
+  public ImageImport(InputStream input) {
     this.input = input;
   }
 

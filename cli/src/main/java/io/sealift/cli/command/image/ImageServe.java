@@ -79,11 +79,6 @@ public final class ImageServe extends ClientCommand {
               + " a service's log.")
   private @Nullable Path urlFile;
 
-  /** Creates a command that finds its cluster in this environment. */
-  public ImageServe(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   @SuppressWarnings("try") // The NBD server only has to run.
   protected ExitCode run(ApiClient client, Printout printout)

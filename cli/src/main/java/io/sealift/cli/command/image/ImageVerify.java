@@ -15,7 +15,6 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.copy.ImageId;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,11 +25,6 @@ import picocli.CommandLine.Mixin;
     description = "Decrypt and check every block of an image. An agent of its region does it.")
 public final class ImageVerify extends ClientCommand {
   @Mixin private ObjectArgument image = new ObjectArgument();
-
-  /** Creates a command that finds its cluster in this environment. */
-  public ImageVerify(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

@@ -100,7 +100,6 @@ final class ImportState {
     }
   }
 
-  /** The request token of the import. */
   String token() {
     return state.requestToken();
   }

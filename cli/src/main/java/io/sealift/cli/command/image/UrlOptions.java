@@ -73,7 +73,6 @@ final class UrlOptions {
               + " ~/.config/sealift.")
   private @Nullable Path secretFile;
 
-  /** Whether the user gave any of these options. */
   boolean areGiven() {
     return plainHttp
         || Stream.of(listen, host, certificate, privateKey, secretFile).anyMatch(Objects::nonNull);

@@ -16,7 +16,6 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -38,8 +37,7 @@ public final class JobAction extends ClientCommand {
       description = "Only the target in this region; all targets by default.")
   private @Nullable String region;
 
-  public JobAction(Map<String, String> environment, ApiRoute<JobControl, JobJson> route) {
-    super(environment);
+  public JobAction(ApiRoute<JobControl, JobJson> route) {
     this.route = route;
   }
 

@@ -8,7 +8,6 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -33,11 +32,6 @@ public final class JobLimit extends ClientCommand {
       converter = Priority.class,
       description = "Higher runs first.")
   private @Nullable Integer priority;
-
-  /** Creates a command that finds its cluster in this environment. */
-  public JobLimit(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

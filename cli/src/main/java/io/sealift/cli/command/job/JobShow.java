@@ -10,7 +10,6 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -18,11 +17,6 @@ import picocli.CommandLine.Mixin;
 @Command(name = "show", description = "Show a job and its targets.")
 public final class JobShow extends ClientCommand {
   @Mixin private JobArgument job = new JobArgument();
-
-  /** Creates a command that finds its cluster in this environment. */
-  public JobShow(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

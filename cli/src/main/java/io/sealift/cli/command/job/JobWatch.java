@@ -7,7 +7,6 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -15,11 +14,6 @@ import picocli.CommandLine.Mixin;
 @Command(name = "watch", description = "Show a job's progress until it ends.")
 public final class JobWatch extends FollowingCommand {
   @Mixin private JobArgument job = new JobArgument();
-
-  /** Creates a command that finds its cluster in this environment. */
-  public JobWatch(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

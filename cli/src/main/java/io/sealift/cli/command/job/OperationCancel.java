@@ -8,7 +8,6 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -20,11 +19,6 @@ import picocli.CommandLine.Parameters;
 public final class OperationCancel extends ClientCommand {
   @Parameters(paramLabel = "OPERATION", description = "Its id, or the beginning of it.")
   private String given = "";
-
-  /** Creates a command that finds its cluster in this environment. */
-  public OperationCancel(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

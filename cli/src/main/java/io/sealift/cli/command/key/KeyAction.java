@@ -13,7 +13,6 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -27,8 +26,7 @@ public final class KeyAction extends ClientCommand {
 
   @Mixin private ObjectArgument key = new ObjectArgument();
 
-  public KeyAction(Map<String, String> environment, ApiRoute<?, OperationAccepted> route) {
-    super(environment);
+  public KeyAction(ApiRoute<?, OperationAccepted> route) {
     this.route = route;
   }
 

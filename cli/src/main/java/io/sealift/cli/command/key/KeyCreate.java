@@ -15,7 +15,6 @@ import io.sealift.client.report.ExitCode;
 import io.sealift.copy.KeyId;
 import io.sealift.protocol.KeyState;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -47,11 +46,6 @@ public final class KeyCreate extends ClientCommand {
       paramLabel = "TEXT",
       description = "Description.")
   private String description = "";
-
-  /** Creates a command that finds its cluster in this environment. */
-  public KeyCreate(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

@@ -9,7 +9,6 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -28,11 +27,6 @@ public final class KeyName extends ClientCommand {
       paramLabel = "NAME",
       description = "Its name in its region, as in --to south=NAME.")
   private String name = "";
-
-  /** Creates a command that finds its cluster in this environment. */
-  public KeyName(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

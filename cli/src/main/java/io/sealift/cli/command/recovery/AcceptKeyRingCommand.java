@@ -11,7 +11,6 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -32,11 +31,6 @@ public final class AcceptKeyRingCommand extends ClientCommand {
       names = {"-y", "--yes"},
       description = "Give the listed keys and images up.")
   private boolean yes;
-
-  /** Creates a command that finds its cluster in this environment. */
-  public AcceptKeyRingCommand(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

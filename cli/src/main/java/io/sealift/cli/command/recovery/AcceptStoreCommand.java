@@ -12,7 +12,6 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -27,11 +26,6 @@ import picocli.CommandLine.Parameters;
 public final class AcceptStoreCommand extends ClientCommand {
   @Parameters(paramLabel = "REGION", description = "The region whose disk was lost.")
   private String region = "";
-
-  /** Creates a command that finds its cluster in this environment. */
-  public AcceptStoreCommand(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

@@ -56,11 +56,6 @@ public final class ConfirmRestoreCommand extends ClientCommand {
       description = "Confirm. Without this option, the command only lists.")
   private boolean yes;
 
-  /** Creates a command that finds its cluster in this environment. */
-  public ConfirmRestoreCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {

@@ -18,7 +18,6 @@ import io.sealift.copy.ImageId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -45,11 +44,6 @@ public final class ImageRepair extends FollowingCommand {
       paramLabel = "REGION",
       description = "Region of the healthy copy; by default the hub, or else any region.")
   private @Nullable String from;
-
-  /** Creates a command that finds its cluster in this environment. */
-  public ImageRepair(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

@@ -62,11 +62,6 @@ public final class RebuildCommand extends ClientCommand {
   @Option(names = "--dry-run", description = "List the differences, and change nothing.")
   private boolean dryRun;
 
-  /** Creates a command that finds its cluster in this environment. */
-  public RebuildCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {

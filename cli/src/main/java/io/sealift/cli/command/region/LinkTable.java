@@ -1,14 +1,9 @@
 package io.sealift.cli.command.region;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.LinkJson;
 import io.sealift.api.Open;
-import io.sealift.api.RegionApi.LinksJson;
 import io.sealift.cli.terminal.Printout;
-import io.sealift.client.ApiJson;
 import io.sealift.client.report.Amounts;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -69,15 +64,5 @@ public final class LinkTable {
           .formatted(link.address().map(Open::text).orElse(""), link.problem().get());
     }
     return link.roundTripMicros().isPresent() ? "open" : "not probed yet";
-  }
-
-  // Until the last caller takes records.
-  public static void print(JsonNode links, Printout printout) {
-    try {
-      print(
-          ApiJson.decode(ApiJson.tree(Map.of("links", links)), LinksJson.class).links(), printout);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

@@ -15,7 +15,6 @@ import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Principals;
 import java.io.IOException;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -31,11 +30,6 @@ import picocli.CommandLine.Parameters;
 public final class RegionAdd extends ClientCommand {
   @Parameters(paramLabel = "REGION", description = "Name of the region.")
   private String region = "";
-
-  /** Creates a command that finds its cluster in this environment. */
-  public RegionAdd(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

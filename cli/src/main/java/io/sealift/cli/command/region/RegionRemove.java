@@ -13,7 +13,6 @@ import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -39,11 +38,6 @@ public final class RegionRemove extends ClientCommand {
 
   @Option(names = "--dry-run", description = "Only list what would be lost.")
   private boolean dryRun;
-
-  /** Creates a command that finds its cluster in this environment. */
-  public RegionRemove(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

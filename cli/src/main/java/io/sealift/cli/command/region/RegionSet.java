@@ -105,11 +105,6 @@ public final class RegionSet extends ClientCommand {
     }
   }
 
-  /** Creates a command that finds its cluster in this environment. */
-  public RegionSet(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {

@@ -235,7 +235,6 @@ final class FamilyTable {
         + (rule.held() ? "; releases and deletions wait for confirm-restore" : "");
   }
 
-  /** One line about the latest version of a family. */
   static String latest(FamilyJson family) {
     return family
         .latest()

@@ -14,7 +14,6 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.copy.Counted;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,11 +42,6 @@ public final class ImageDelete extends ClientCommand {
 
   @Option(names = "--force", description = "Also if linked disks hold it. They stop working.")
   private boolean force;
-
-  /** Creates a command that finds its cluster in this environment. */
-  public ImageDelete(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

@@ -65,11 +65,6 @@ public final class ImageList extends ClientCommand {
   @Option(names = "--shared", description = "Only the images that other accounts share with you.")
   private boolean shared;
 
-  /** Creates a command that finds its cluster in this environment. */
-  public ImageList(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {

@@ -120,11 +120,6 @@ public final class ImageReplicate extends ClientCommand {
     }
   }
 
-  /** Creates a command that finds its cluster in this environment. */
-  public ImageReplicate(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {

@@ -10,7 +10,6 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,11 +24,6 @@ import picocli.CommandLine.Mixin;
     })
 public final class ImageShare extends ClientCommand {
   @Mixin private ShareArguments share = new ShareArguments();
-
-  /** Creates a command that finds its cluster in this environment. */
-  public ImageShare(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

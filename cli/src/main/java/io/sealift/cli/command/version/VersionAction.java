@@ -38,9 +38,7 @@ public final class VersionAction extends ClientCommand {
   private String version = "";
 
   /** The outcome is the state of the version afterwards, in words. */
-  public VersionAction(
-      Map<String, String> environment, ApiRoute<VersionChange, FamilyJson> route, String outcome) {
-    super(environment);
+  public VersionAction(ApiRoute<VersionChange, FamilyJson> route, String outcome) {
     this.route = route;
     this.outcome = outcome;
   }

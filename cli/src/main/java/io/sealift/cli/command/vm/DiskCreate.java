@@ -29,7 +29,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -74,11 +73,6 @@ public final class DiskCreate extends ClientCommand {
 
   @Option(names = "--plain", description = "Do not encrypt the disk.")
   private boolean plain;
-
-  /** Creates a command that finds its cluster in this environment. */
-  public DiskCreate(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

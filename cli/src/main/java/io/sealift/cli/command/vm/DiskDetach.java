@@ -42,11 +42,6 @@ public final class DiskDetach extends ClientCommand {
       description = "In place of FILE, if the disk or its host is gone: a hold from 'image show'.")
   private @Nullable String holdId;
 
-  /** Creates a command that finds its cluster in this environment. */
-  public DiskDetach(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {

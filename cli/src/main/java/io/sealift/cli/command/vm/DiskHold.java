@@ -13,7 +13,6 @@ import io.sealift.disk.image.VmDiskWriter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -37,11 +36,6 @@ public final class DiskHold extends ClientCommand {
           "First link the disk to this socket, and to the present copy of its version. Stop the VM"
               + " before.")
   private @Nullable Path socket;
-
-  /** Creates a command that finds its cluster in this environment. */
-  public DiskHold(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)

@@ -20,11 +20,6 @@ public final class DiskKeyCommand extends ClientCommand {
   @Parameters(paramLabel = "FILE", description = "The disk. FILE.key must be next to it.")
   private Path file = Path.of("");
 
-  /** Creates a command that finds its cluster in this environment. */
-  public DiskKeyCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {

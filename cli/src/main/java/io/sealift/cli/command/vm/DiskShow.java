@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -24,11 +23,6 @@ public final class DiskShow extends ClientCommand {
       paramLabel = "FILE",
       description = "The system disk. Further disks of its image beside it are shown, too.")
   private Path file = Path.of("");
-
-  /** Creates a command that finds its cluster in this environment. */
-  public DiskShow(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout) throws IOException, CommandFailure {
