@@ -35,17 +35,4 @@ public record CopyRequest(
   public CopyRequest {
     targets = List.copyOf(targets);
   }
-
-  public CopyRequest withTargets(List<CopyTargetRequest> others) {
-    return new CopyRequest(
-        requestToken,
-        region,
-        imageId,
-        snapshotId,
-        others,
-        priority,
-        maxBytesPerSecond,
-        dryRun,
-        transfer);
-  }
 }

@@ -1,17 +1,14 @@
 package io.sealift.cli.argument;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.Reason;
 import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.client.ApiClient;
-import io.sealift.client.ApiJson;
 import io.sealift.client.RestFailure;
 import io.sealift.client.remote.RemoteImages;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ShellWord;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 
 /** Finds the image for a VM or a URL. Its copy may still run. */
@@ -36,9 +33,5 @@ public final class ReadableImage {
     }
     RemoteImages.requireReadable(client, image.image());
     return image;
-  }
-
-  public static JsonNode json(ImageFound found) {
-    return ApiJson.merged(found.image(), Map.of("notice", found.notice()));
   }
 }

@@ -1,6 +1,5 @@
 package io.sealift.cli.argument;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.transfer.TransferOffer;
@@ -11,7 +10,6 @@ import picocli.CommandLine.Option;
 
 /** The option {@code --transfer} of copies, imports and exports. */
 public final class TransferOption {
-  private static final String FIELD = "transfer";
 
   @Option(
       names = "--transfer",
@@ -26,13 +24,6 @@ public final class TransferOption {
   /** The user's choice, as the API names it. */
   public Optional<String> word() {
     return Optional.ofNullable(transfer).map(Transfer::word);
-  }
-
-  /** Adds the user's choice, if there is one. */
-  public void addTo(ObjectNode request) {
-    if (transfer != null) {
-      request.put(FIELD, transfer.word());
-    }
   }
 
   /** Returns the user's choice, or else the value in a coordinator's answer. */

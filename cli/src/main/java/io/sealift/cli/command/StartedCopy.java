@@ -10,6 +10,7 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.copy.CopyJobId;
 import io.sealift.protocol.CopyRequest;
+import io.sealift.protocol.CopyRequestBuilder;
 import io.sealift.protocol.CopyTargetRequest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -62,7 +63,7 @@ public record StartedCopy(AcceptedJob accepted, Map<AcceptedTarget, CopyJobId> j
       StartedCopy others =
           rest.isEmpty()
               ? new StartedCopy(new AcceptedJob(job.jobId(), List.of()), Map.of())
-              : joining(client, request.withTargets(rest), name);
+              : joining(client, CopyRequestBuilder.from(request).withTargets(rest), name);
       return others.join(job, region);
     }
   }

@@ -2,7 +2,7 @@ package io.sealift.cli.help;
 
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.StrictJson;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,8 +21,7 @@ public final class VersionCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     String java = Runtime.version().toString();
-    printout.result(
-        StrictJson.mapper().createObjectNode().put("version", version()).put("java", java));
+    printout.result(Map.of("version", version()), Map.of("java", java));
     printout.line("sealift %s (Java %s)".formatted(version(), java));
     return ExitCode.DONE.value();
   }

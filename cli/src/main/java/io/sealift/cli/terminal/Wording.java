@@ -1,14 +1,10 @@
 package io.sealift.cli.terminal;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.AccessScopeJson;
 import io.sealift.api.JobJson;
 import io.sealift.api.Open;
 import io.sealift.api.VersionJson.VersionCopy;
-import io.sealift.client.ApiJson;
 import io.sealift.client.report.Amounts;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -76,17 +72,5 @@ public final class Wording {
   public static String expiry(Instant time, Instant now) {
     long left = Duration.between(now, time).toSeconds();
     return left > 0 ? "in " + Amounts.duration(left) : "expired";
-  }
-
-  public static String scope(JsonNode json) {
-    try {
-      return scope(ApiJson.decode(json, AccessScopeJson.class));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  public static String expiry(JsonNode time, Instant now) {
-    return expiry(Instant.parse(time.asText()), now);
   }
 }

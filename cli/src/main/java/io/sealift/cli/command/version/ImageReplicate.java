@@ -246,12 +246,14 @@ public final class ImageReplicate extends ClientCommand {
   }
 
   /** When an expired version is deleted, and why some of its images stay. */
-  private static String delay(VersionJson version) {
+  private String delay(VersionJson version) {
     StringBuilder text = new StringBuilder();
     FamilyTable.timeUntilDeletion(version, Instant.now())
         .ifPresent(time -> text.append(" " + time));
     for (VersionCopy copy : version.regions()) {
-      copy.reason().ifPresent(reason -> text.append("; %s: %s".formatted(copy.region(), reason)));
+      copy.reason()
+          .map(reason -> program().after(reason, copy.remedy()))
+          .ifPresent(reason -> text.append("; %s: %s".formatted(copy.region(), reason)));
     }
     return text.toString();
   }
