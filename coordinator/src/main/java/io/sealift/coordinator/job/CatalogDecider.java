@@ -4,21 +4,20 @@ import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
 import io.sealift.coordinator.command.CatalogCommand.CreateSnapshotRequest;
-import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.DecisionContext;
+import io.sealift.coordinator.job.lifecycle.Decider;
+import io.sealift.coordinator.job.lifecycle.HoldDecider;
 import io.sealift.coordinator.job.lifecycle.ImageRemoval;
-import io.sealift.coordinator.job.lifecycle.JobFactory;
-import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
+import io.sealift.coordinator.job.lifecycle.ShareDecider;
 import io.sealift.coordinator.job.version.Releases;
 import io.sealift.coordinator.rules.AccountRules;
 import io.sealift.coordinator.rules.CatalogChange;
-import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.CreateImageRules;
 import io.sealift.coordinator.rules.DeletionRules;
 import io.sealift.coordinator.rules.ImageRules;
 import io.sealift.coordinator.rules.KeyRules;
 import io.sealift.coordinator.rules.SnapshotRules;
 import io.sealift.coordinator.rules.TagRules;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
@@ -29,20 +28,10 @@ import io.sealift.coordinator.state.Version;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RequestToken;
-import java.time.Instant;
 import java.util.Optional;
 
 /** Decides commands about images, snapshots, tags, aliases and accounts. */
-record CatalogDecider(
-    Changes changes,
-    CatalogPolicy policy,
-    JobFactory jobs,
-    TargetLifecycle lifecycle,
-    Instant now) {
-  private ClusterState state() {
-    return changes.state();
-  }
-
+record CatalogDecider(DecisionContext context) implements Decider {
   /** Carries out a command and returns the id of the object. */
   String decide(AccountId account, CatalogCommand command) {
     if (command instanceof CatalogCommand.CreateSnapshot create) {
@@ -51,20 +40,20 @@ record CatalogDecider(
       return createImage(account, create.request());
     } else if (command instanceof CatalogCommand.CancelCopy cancel) {
       Image image = DeletionRules.cancelled(state(), account, cancel);
-      lifecycle.cancel(state().target(new TargetId(image.jobId(), image.region())).orElseThrow());
+      lifecycle().cancel(state().target(new TargetId(image.jobId(), image.region())).orElseThrow());
       return image.imageId().value();
     } else if (command instanceof CatalogCommand.DeleteImage delete) {
       return deleteImage(account, delete);
     } else if (command instanceof CatalogCommand.AddHold add) {
-      return lifecycle.holds().add(account, add);
+      return new HoldDecider(context).add(account, add);
     } else if (command instanceof CatalogCommand.RemoveHold remove) {
-      return lifecycle.holds().remove(account, remove);
+      return new HoldDecider(context).remove(account, remove);
     } else if (command instanceof CatalogCommand.DeleteSnapshot delete) {
       return deleteSnapshot(account, delete);
     } else if (command instanceof CatalogCommand.ModifyImage modify) {
       return modifyImage(account, modify.change());
     } else if (command instanceof CatalogCommand.ShareImage share) {
-      return lifecycle.versions().shares().changeImage(policy, account, share);
+      return new ShareDecider(context).changeImage(account, share);
     }
     return apply(change(account, command));
   }
@@ -95,7 +84,7 @@ record CatalogDecider(
 
   private CatalogChange change(AccountId caller, AccountCommand command) {
     if (command instanceof AccountCommand.CreateAccount create) {
-      return AccountRules.create(state(), caller, create, now);
+      return AccountRules.create(state(), caller, create, now());
     } else if (command instanceof AccountCommand.AddAccessKey add) {
       return AccountRules.addKey(state(), caller, add);
     } else if (command instanceof AccountCommand.RecordKeyUses uses) {
@@ -103,30 +92,31 @@ record CatalogDecider(
     } else if (command instanceof AccountCommand.ChangeAccessKey change) {
       return AccountRules.changeKey(state(), caller, change);
     } else if (command instanceof AccountCommand.CreateGroup create) {
-      return AccountRules.createGroup(state(), caller, create, now);
+      return AccountRules.createGroup(state(), caller, create, now());
     }
     return AccountRules.deleteGroup(state(), caller, (AccountCommand.DeleteGroup) command);
   }
 
   private String apply(CatalogChange change) {
-    change.put().forEach(changes::put);
-    change.removed().forEach(changes::remove);
+    change.put().forEach(changes()::put);
+    change.removed().forEach(changes()::remove);
     return change.subject();
   }
 
   private String createImage(AccountId account, CreateImageRequest request) {
-    if (jobs.accepted(account, request.token(), request).isPresent()) {
+    if (jobs().accepted(account, request.token(), request).isPresent()) {
       return CreateImageRules.idOf(account, request.token()).value();
     }
-    CatalogChange change = CreateImageRules.create(state(), policy, account, request, now);
+    CatalogChange change =
+        CreateImageRules.create(state(), policy().catalog(), account, request, now());
     String imageId = apply(change);
     if (!change.put().isEmpty()) {
       Image image = state().image(imageId).orElseThrow();
-      lifecycle.versions().entered(image, Optional.empty(), Optional.empty());
-      lifecycle.versions().finished(image);
+      ledger().entered(image, Optional.empty(), Optional.empty());
+      ledger().finished(image);
     }
     Snapshot system = state().snapshot(request.snapshots().get(0)).orElseThrow();
-    jobs.remember(account, new RequestToken(request.token()), system.jobId(), request);
+    jobs().remember(account, new RequestToken(request.token()), system.jobId(), request);
     return imageId;
   }
 
@@ -136,12 +126,11 @@ record CatalogDecider(
     String id = apply(ImageRules.modify(state(), account, change));
     Image image = state().image(id).orElseThrow();
     if (!image.version().equals(before.orElseThrow().version())) {
-      lifecycle.versions().entered(image, Optional.empty(), Optional.empty());
-      lifecycle.versions().left(before.get());
+      ledger().entered(image, Optional.empty(), Optional.empty());
+      ledger().left(before.get());
     }
     Releases releases =
-        new Releases(
-            changes, lifecycle.versions(), new FamilyVersions(state(), image.version().family()));
+        new Releases(context, new FamilyVersions(state(), image.version().family()));
     Version version = Version.of(state(), image.version());
     if (ImageProfile.of(state(), image.imageId()).status() == ImageProfile.Status.DEPRECATED) {
       releases.withdraw(version, false);
@@ -153,10 +142,12 @@ record CatalogDecider(
 
   private String createSnapshot(AccountId account, CreateSnapshotRequest request) {
     CopyJobId jobId =
-        jobs.accepted(account, request.token(), request)
+        jobs()
+            .accepted(account, request.token(), request)
             .orElseGet(
                 () ->
-                    jobs.copy(account, SnapshotRules.create(state(), account, request), request)
+                    jobs()
+                        .copy(account, SnapshotRules.create(state(), account, request), request)
                         .jobId());
     TargetCopy target = state().targets(state().job(jobId).orElseThrow()).get(0);
     return target.snapshots().get(0).value();
@@ -164,7 +155,7 @@ record CatalogDecider(
 
   private String deleteImage(AccountId account, CatalogCommand.DeleteImage delete) {
     Image image = DeletionRules.image(state(), account, delete);
-    new ImageRemoval(changes, lifecycle).delete(image, delete.snapshots());
+    new ImageRemoval(context).delete(image, delete.snapshots());
     return image.imageId().value();
   }
 
@@ -172,9 +163,9 @@ record CatalogDecider(
     Snapshot snapshot = DeletionRules.snapshot(state(), account, delete.snapshotId());
     Optional<TargetCopy> making = state().work().openTargetOf(snapshot.snapshotId());
     if (making.isPresent()) {
-      lifecycle.cancel(making.get());
+      lifecycle().cancel(making.get());
     } else {
-      lifecycle.discard(snapshot.region(), snapshot.snapshotId());
+      lifecycle().discard(snapshot.region(), snapshot.snapshotId());
     }
     return snapshot.snapshotId().value();
   }

@@ -14,17 +14,12 @@ import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.coordinator.command.JoinTokenCommand;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.command.StackCommand;
-import io.sealift.coordinator.job.batch.AgentRoster;
 import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.batch.JobEvents;
-import io.sealift.coordinator.job.batch.Policy;
-import io.sealift.coordinator.job.batch.TaskLiveness;
+import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.key.KeyCommands;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.job.lifecycle.JobControl;
-import io.sealift.coordinator.job.lifecycle.JobFactory;
 import io.sealift.coordinator.job.lifecycle.Rebuilding;
-import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
-import io.sealift.coordinator.job.lifecycle.TargetRights;
 import io.sealift.coordinator.job.region.KeyRingReplacement;
 import io.sealift.coordinator.job.region.RegionDecider;
 import io.sealift.coordinator.job.region.Restoring;
@@ -41,7 +36,6 @@ import io.sealift.coordinator.rules.KeyRules;
 import io.sealift.coordinator.rules.OperationRules;
 import io.sealift.coordinator.rules.QuotaRules;
 import io.sealift.coordinator.rules.UsableImages;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
@@ -53,12 +47,10 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.CopyRequest;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -67,49 +59,25 @@ import java.util.Optional;
  * Decides a command of an API. The outcome is always journaled. A refused command changes nothing
  * else.
  */
-final class CommandDecider {
-  private final Changes changes;
-  private final Policy policy;
-  private final AgentRoster roster;
-  private final IdSource ids;
-  private final Instant now;
-  private final TargetLifecycle lifecycle;
-  private final JobFactory jobs;
-
-  CommandDecider(
-      Changes changes,
-      Policy policy,
-      AgentRoster roster,
-      TaskLiveness liveness,
-      IdSource ids,
-      Instant now) {
-    this.roster = roster;
-    this.changes = changes;
-    this.policy = policy;
-    this.ids = ids;
-    this.now = now;
-    this.lifecycle = new TargetLifecycle(changes, liveness::bytesDone, ids, now);
-    this.jobs = new JobFactory(changes, ids, now);
-  }
-
+record CommandDecider(DecisionContext context) implements Decider {
   void decide(CommandMessage message) {
     if (state().find(CommandOutcome.key(message.commandId())).isPresent()) {
       return; // Read again after a crash, before the consumer's offset was committed.
     }
     Optional<String> subject = Optional.empty();
     Optional<Refusal> refusal = Optional.empty();
-    Changes.Mark before = changes.mark();
+    Changes.Mark before = changes().mark();
     try {
       subject = Optional.of(carryOut(message.account(), message.command()));
-      List<Entity> weakened = changes.weakened(before);
+      List<Entity> weakened = changes().weakened(before);
       if (!weakened.isEmpty()) {
-        rights().endLost(lifecycle, weakened);
+        rights().endLost(lifecycle(), weakened);
       }
     } catch (RefusedException e) {
-      changes.undo(before);
+      changes().undo(before);
       refusal = Optional.of(e.refusal());
     }
-    changes.put(new CommandOutcome(message.commandId(), subject, refusal, changes.time()));
+    changes().put(new CommandOutcome(message.commandId(), subject, refusal, engineTime()));
   }
 
   private String carryOut(AccountId account, Command command) {
@@ -124,7 +92,8 @@ final class CommandDecider {
     } else if (command instanceof Command.CancelAnyJob cancel) {
       return cancelAny(account, cancel);
     } else if (command instanceof Command.CancelOperation cancel) {
-      OperationRules.toCancel(state(), account, cancel.operationId()).ifPresent(lifecycle::cancel);
+      OperationRules.toCancel(state(), account, cancel.operationId())
+          .ifPresent(lifecycle()::cancel);
       return cancel.operationId().value();
     } else if (command instanceof Command.SetQuota quota) {
       return setQuota(account, quota);
@@ -144,32 +113,31 @@ final class CommandDecider {
       RegionId region = Rebuilding.allowed(state(), account, rebuild);
       return operate(account, region, Rebuilding.begun(rebuild.effect()));
     } else if (command instanceof Command.ConfirmRestore confirm) {
-      return new Restoring(changes, policy, lifecycle, ids, now).confirm(account, confirm);
+      return new Restoring(context).confirm(account, confirm);
     } else if (command instanceof Command.AcceptStore accept) {
-      return new StoreReplacement(changes, lifecycle, ids, now)
+      return new StoreReplacement(context)
           .accept(account, FieldRules.region("region", accept.region(), state().regions()));
     } else if (command instanceof Command.AcceptKeyRing accept) {
-      return new KeyRingReplacement(changes, lifecycle, ids, now)
+      return new KeyRingReplacement(context)
           .accept(
               account,
               FieldRules.region("region", accept.region(), state().regions()),
               accept.effect());
     } else if (command instanceof CatalogCommand wanted) {
-      return catalog().decide(account, wanted);
+      return new CatalogDecider(context).decide(account, wanted);
     } else if (command instanceof AccountCommand wanted) {
-      return catalog().decide(account, wanted);
+      return new CatalogDecider(context).decide(account, wanted);
 
     } else if (command instanceof RegionCommand regions) {
-      return new RegionDecider(changes, policy, lifecycle, ids, now).decide(account, regions);
+      return new RegionDecider(context).decide(account, regions);
     } else if (command instanceof JoinTokenCommand tokens) {
-      return new RegionDecider(changes, policy, lifecycle, ids, now).decide(account, tokens);
+      return new RegionDecider(context).decide(account, tokens);
     } else if (command instanceof HealthCommand.RepairImage repair) {
-      return new Repairs(changes, lifecycle, policy.catalog(), roster, ids, now)
-          .requested(account, repair);
+      return new Repairs(context).requested(account, repair);
     } else if (command instanceof FamilyCommand versions) {
-      return new VersionDecider(changes, policy.catalog(), lifecycle, account).decide(versions);
+      return new VersionDecider(context, account).decide(versions);
     } else if (command instanceof StackCommand stack) {
-      return new StackDecider(changes, policy, jobs, lifecycle).decide(account, stack, now);
+      return new StackDecider(context).decide(account, stack);
     }
     throw new IllegalStateException("no such command: " + command.getClass().getSimpleName());
   }
@@ -177,13 +145,11 @@ final class CommandDecider {
   private String control(CopyJob job, Command.ControlJob control) {
     Optional<CopyJobId> again =
         control.action() == Command.Action.RETRY
-            ? new Replicator(changes, policy.catalog(), roster, lifecycle, ids, now)
-                .retry(job, control.region())
+            ? new Replicator(context).retry(job, control.region())
             : Optional.empty();
     return again
         .map(CopyJobId::value)
-        .orElseGet(
-            () -> new JobControl(changes, lifecycle, rights(), jobs, now).control(job, control));
+        .orElseGet(() -> new JobControl(context).control(job, control));
   }
 
   private String cancelAny(AccountId caller, Command.CancelAnyJob cancel) {
@@ -199,8 +165,8 @@ final class CommandDecider {
     RegionId region = wanted.region();
     Optional<Quota> quota = wanted.bytes().map(bytes -> new Quota(account, region, bytes));
     if (!quota.equals(Quota.of(state(), account, region))) {
-      quota.ifPresentOrElse(changes::put, () -> changes.remove(Quota.key(account, region)));
-      changes.tell(new JobEvents(ids).quota(state().usage().of(account, region), now));
+      quota.ifPresentOrElse(changes()::put, () -> changes().remove(Quota.key(account, region)));
+      changes().tell(events().quota(state().usage().of(account, region)));
     }
     return account.value();
   }
@@ -212,55 +178,47 @@ final class CommandDecider {
         .name()
         .ifPresent(
             name ->
-                changes.put(
-                    KeyRules.named(
-                        state(), account, wanted.region(), name, wanted.change().keyId())));
+                changes()
+                    .put(
+                        KeyRules.named(
+                            state(), account, wanted.region(), name, wanted.change().keyId())));
     return operate(account, wanted);
   }
 
   CopyJobId copy(AccountId account, Command.SubmitCopy submit) {
     CopyRequest request = submit.request();
-    return jobs.accepted(account, request.requestToken(), request)
-        .orElseGet(() -> jobs.copy(account, plan(account, submit), request).jobId());
+    return jobs()
+        .accepted(account, request.requestToken(), request)
+        .orElseGet(() -> jobs().copy(account, plan(account, submit), request).jobId());
   }
 
   private CopyPlan plan(AccountId account, Command.SubmitCopy submit) {
     if (submit.request().dryRun().orElse(false)) {
       throw RefusedException.invalid("dryRun", "available only over HTTP");
     }
-    return new CopyRules(state(), policy.catalog(), policy.maxTargets(), account)
+    return new CopyRules(state(), policy().catalog(), policy().maxTargets(), account)
         .check(submit.request(), submit.options());
   }
 
   private CopyJobId importImage(AccountId account, ImportRequest request) {
-    return jobs.accepted(account, request.requestToken(), request)
+    return jobs()
+        .accepted(account, request.requestToken(), request)
         .orElseGet(
             () ->
-                jobs.importImage(
+                jobs()
+                    .importImage(
                         account,
-                        ImportRules.upload(state(), policy.catalog(), account, request),
+                        ImportRules.upload(state(), policy().catalog(), account, request),
                         request)
                     .jobId());
-  }
-
-  private ClusterState state() {
-    return changes.state();
   }
 
   private AccountResources own(AccountId account) {
     return new AccountResources(state(), account);
   }
 
-  private CatalogDecider catalog() {
-    return new CatalogDecider(changes, policy.catalog(), jobs, lifecycle, now);
-  }
-
   private KeyCommands keys() {
-    return new KeyCommands(state(), ids, now);
-  }
-
-  private TargetRights rights() {
-    return new TargetRights(state(), policy.catalog());
+    return new KeyCommands(state(), ids(), now());
   }
 
   private String completeImport(AccountId account, Command.CompleteImport complete) {
@@ -298,7 +256,7 @@ final class CommandDecider {
       }
     }
     if (!isRepeated) {
-      lifecycle.commit(target);
+      lifecycle().commit(target);
     }
     return job.jobId().value();
   }
@@ -312,10 +270,11 @@ final class CommandDecider {
     if (job.state() != JobState.RUNNING) {
       throw RefusedException.conflict("jobId", "job %s has ended".formatted(job.jobId()));
     }
-    changes.put(
-        job.withPriority(FieldRules.priority(limit.priority(), job.priority()))
-            .withMaxBytesPerSecond(rate));
-    changes.direct(job.jobId());
+    changes()
+        .put(
+            job.withPriority(FieldRules.priority(limit.priority(), job.priority()))
+                .withMaxBytesPerSecond(rate));
+    changes().direct(job.jobId());
     return job.jobId().value();
   }
 
@@ -335,9 +294,8 @@ final class CommandDecider {
 
   private String operate(AccountId account, RegionId region, Operation.Kind kind) {
     Operation operation =
-        Operation.begun(new CopyJobId(CopyJobId.PREFIX + ids.next()), account, region, kind, now)
-            .withTrace(changes.cause());
-    lifecycle.operate(operation);
+        Operation.begun(newJobId(), account, region, kind, now()).withTrace(changes().cause());
+    lifecycle().operate(operation);
     return operation.operationId().value();
   }
 }

@@ -1,16 +1,13 @@
 package io.sealift.coordinator.job;
 
-import io.sealift.coordinator.job.batch.AgentRoster;
-import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.Decision;
+import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.job.batch.RegionVisits;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.job.lifecycle.HubCopies;
 import io.sealift.coordinator.job.lifecycle.Rebuilding;
-import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
-import io.sealift.coordinator.job.lifecycle.TargetRights;
 import io.sealift.coordinator.job.region.Restoring;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.RegionRate;
 import io.sealift.coordinator.state.Restore;
@@ -20,11 +17,9 @@ import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.AgentMessage;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -36,53 +31,39 @@ import java.util.Set;
  * Hands out work: starts waiting targets, keeps a small window of segment tasks in each region, and
  * has garbage deleted.
  */
-final class Dispatcher {
+final class Dispatcher implements Decider {
   /** The maximum number of snapshots in one deletion task. */
   private static final int SNAPSHOTS_PER_DELETION = 100;
 
   /** The maximum number of segments per turn, so that the next reports do not wait long. */
   private static final int SEGMENTS_AT_ONCE = 300;
 
-  private final Changes changes;
-  private final Policy policy;
-  private final AgentRoster roster;
-  private final TargetLifecycle lifecycle;
-  private final TargetRights rights;
+  private final DecisionContext context;
   private final RegionVisits visits;
-  private final IdSource ids;
-  private final Instant now;
   private int room = SEGMENTS_AT_ONCE;
 
-  /** Creates the dispatcher of one turn. */
-  Dispatcher(
-      Changes changes,
-      Policy policy,
-      AgentRoster roster,
-      IdSource ids,
-      Instant now,
-      RegionVisits visits) {
-    this.changes = changes;
-    this.policy = policy;
-    this.roster = roster;
-    this.lifecycle = new TargetLifecycle(changes, ids, now);
+  Dispatcher(DecisionContext context, RegionVisits visits) {
+    this.context = context;
     this.visits = visits;
-    this.ids = ids;
-    this.now = now;
-    this.rights = new TargetRights(changes.state(), policy.catalog());
+  }
+
+  @Override
+  public DecisionContext context() {
+    return context;
   }
 
   /** Returns the decisions that start waiting targets, and that hand out work in these regions. */
   List<Decision> dispatches(Collection<RegionId> visited) {
     List<Decision> dispatches = new ArrayList<>();
     Set<RegionId> regions = new LinkedHashSet<>(visited);
-    for (TargetId id : state().queue().next(policy.runningPerAccountAndRegion())) {
+    for (TargetId id : state().queue().next(policy().runningPerAccountAndRegion())) {
       if (!Restore.holds(state(), id.region())) {
         dispatches.add(admission(TargetCopy.KIND + id));
         // A resumed target has segments at once.
         regions.add(id.region());
       }
     }
-    VerificationStarter verifications = new VerificationStarter(changes, roster, lifecycle, now);
+    VerificationStarter verifications = new VerificationStarter(context);
     for (RegionId region : regions) {
       dispatches.add(Decision.repeated("rate of region " + region, () -> followCalendar(region)));
       dispatches.add(Decision.repeated("store of region " + region, () -> compare(region)));
@@ -91,8 +72,7 @@ final class Dispatcher {
       }
       dispatches.add(
           Decision.repeated(
-              "copies via region " + region,
-              () -> new HubCopies(changes, lifecycle).advance(region)));
+              "copies via region " + region, () -> new HubCopies(context).advance(region)));
       dispatches.add(Decision.repeated("segments of region " + region, () -> fillWindow(region)));
       dispatches.add(
           Decision.repeated("images of region " + region, () -> verifications.start(region)));
@@ -103,16 +83,16 @@ final class Dispatcher {
 
   /** A region with agents is visited every two seconds, so a new window holds within that time. */
   private void followCalendar(RegionId region) {
-    RegionRate rate = RegionRate.at(state(), region, roster.agents(region, changes.time()), now);
+    RegionRate rate = RegionRate.at(state(), region, roster().agents(region, engineTime()), now());
     if (!rate.equals(RegionRate.of(state(), region))) {
-      changes.put(rate);
+      changes().put(rate);
     }
   }
 
   private void compare(RegionId region) {
-    if (roster.agents(region, changes.time()) > 0) {
-      new Restoring(changes, policy, lifecycle, ids, now).compare(region);
-      Rebuilding.readUnread(changes, lifecycle, region, ids, now);
+    if (hasAgent(region)) {
+      new Restoring(context).compare(region);
+      new Rebuilding(context).readUnread(region);
     }
   }
 
@@ -121,16 +101,17 @@ final class Dispatcher {
         key,
         () -> waiting(key).ifPresent(this::admit),
         reason ->
-            waiting(key).ifPresent(target -> lifecycle.fail(target, FailureCode.INTERNAL, reason)));
+            waiting(key)
+                .ifPresent(target -> lifecycle().fail(target, FailureCode.INTERNAL, reason)));
   }
 
   /** Checks the rights again, because the target may have waited for a long time. */
   private void admit(TargetCopy target) {
-    rights
+    rights()
         .loss(target)
         .ifPresentOrElse(
-            loss -> lifecycle.fail(target, loss.code(), loss.reason()),
-            () -> lifecycle.admit(target));
+            loss -> lifecycle().fail(target, loss.code(), loss.reason()),
+            () -> lifecycle().admit(target));
   }
 
   /** Returns the target, unless another decision of this batch has ended it. */
@@ -138,10 +119,6 @@ final class Dispatcher {
     return state()
         .find(TargetCopy.class, key)
         .filter(target -> target.state() instanceof TargetState.Waiting);
-  }
-
-  private ClusterState state() {
-    return changes.state();
   }
 
   /**
@@ -154,8 +131,8 @@ final class Dispatcher {
       // In the next turn, this region comes before the ones that got segments now.
       visits.add(region);
     }
-    int slots = roster.slots(region, changes.time());
-    int beside = roster.agents(region, changes.time()) * AgentMessage.LIMITED_BESIDE_SLOTS;
+    int slots = roster().slots(region, engineTime());
+    int beside = roster().agents(region, engineTime()) * AgentMessage.LIMITED_BESIDE_SLOTS;
     RegionRate rate = RegionRate.of(state(), region);
     for (;
         room > 0
@@ -167,7 +144,7 @@ final class Dispatcher {
         return;
       }
       SegmentRef ref = state().work().pending(next.get()).first();
-      lifecycle.start(next.get(), new CopyTask.Segment(ref.snapshotId(), ref.segment()));
+      lifecycle().start(next.get(), new CopyTask.Segment(ref.snapshotId(), ref.segment()));
     }
   }
 
@@ -179,15 +156,13 @@ final class Dispatcher {
 
   private void deleteGarbage(RegionId region) {
     Set<SnapshotId> waiting = state().garbage().waiting(region);
-    if (waiting.isEmpty()
-        || roster.agents(region, changes.time()) == 0
-        || !Rebuilding.mayDelete(state(), region)) {
+    if (waiting.isEmpty() || !hasAgent(region) || !Rebuilding.mayDelete(state(), region)) {
       return;
     }
     List<SnapshotId> some = waiting.stream().limit(SNAPSHOTS_PER_DELETION).toList();
     // A deletion has no job. Its id is derived from its first snapshot.
     CopyJobId id =
         new CopyJobId(CopyJobId.PREFIX + some.get(0).value().substring(SnapshotId.PREFIX.length()));
-    lifecycle.start(new TargetId(id, region), new CopyTask.Delete(some));
+    lifecycle().start(new TargetId(id, region), new CopyTask.Delete(some));
   }
 }

@@ -9,16 +9,14 @@ import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.job.batch.AgentRoster;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.Decision;
+import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.batch.EngineTime;
 import io.sealift.coordinator.job.batch.JobEvents;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.job.batch.RefusedRequest;
 import io.sealift.coordinator.job.batch.RegionVisits;
 import io.sealift.coordinator.job.batch.TaskLiveness;
-import io.sealift.coordinator.job.key.KeyReports;
 import io.sealift.coordinator.job.key.KeyRingDecider;
-import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
-import io.sealift.coordinator.job.lifecycle.TargetRights;
 import io.sealift.coordinator.job.region.RegionDecider;
 import io.sealift.coordinator.job.region.StoreDecider;
 import io.sealift.coordinator.job.scrub.DamagedInTurn;
@@ -85,20 +83,23 @@ public final class JobDecider {
     return roster;
   }
 
+  private DecisionContext context(Changes changes, Instant now) {
+    return new DecisionContext(changes, policy, roster, liveness, ids, now);
+  }
+
   /** Makes the first decisions of a new owner. */
   public void claimed(Changes changes, Instant now) {
-    new RegionDecider(changes, policy, new TargetLifecycle(changes, ids, now), ids, now)
-        .reconcile();
+    new RegionDecider(context(changes, now)).reconcile();
   }
 
   public void command(Changes changes, CommandMessage message, Instant now) {
     Changes.Mark before = changes.mark();
-    new CommandDecider(changes, policy, roster, liveness, ids, now).decide(message);
+    new CommandDecider(context(changes, now)).decide(message);
     if (message.command() instanceof RegionCommand) {
       // Rules may cover other regions now.
       families.forget();
     }
-    new JobEvents(ids).keyRings(changes, before, now);
+    new JobEvents(ids, now).keyRings(changes, before);
   }
 
   /** The result of a copy request from Kafka. */
@@ -125,13 +126,13 @@ public final class JobDecider {
       Instant now) {
     Changes.Mark mark = changes.mark();
     try {
-      CommandDecider decider = new CommandDecider(changes, policy, roster, liveness, ids, now);
+      CommandDecider decider = new CommandDecider(context(changes, now));
       boolean before = changes.state().find(requestKey(account, request)).isPresent();
       CopyJobId id = decider.copy(account, new Command.SubmitCopy(request));
       CopyJob job = changes.state().job(id).orElseThrow();
       if (before) {
         // A repeated request is answered again.
-        changes.tell(new JobEvents(ids).accepted(job, now));
+        changes.tell(new JobEvents(ids, now).accepted(job));
       }
       return new RequestVerdict.Accepted(job);
     } catch (RefusedException e) {
@@ -153,7 +154,7 @@ public final class JobDecider {
   }
 
   public void refuse(Changes changes, RefusedRequest request, Instant now) {
-    changes.tell(new JobEvents(ids).refused(request, now));
+    changes.tell(new JobEvents(ids, now).refused(request));
   }
 
   /** Records that a command could not be decided. */
@@ -170,7 +171,7 @@ public final class JobDecider {
   public void report(Changes changes, ReportMessage message, Instant now) {
     Changes.Mark before = changes.mark();
     decide(changes, message, now);
-    new JobEvents(ids).keyRings(changes, before, now);
+    new JobEvents(ids, now).keyRings(changes, before);
   }
 
   private void decide(Changes changes, ReportMessage message, Instant now) {
@@ -179,11 +180,8 @@ public final class JobDecider {
       return;
     }
     if (message instanceof ReportMessage.KeyRingChecked checked) {
-      TargetLifecycle lifecycle = new TargetLifecycle(changes, liveness::bytesDone, ids, now);
-      KeyReports keys =
-          new KeyReports(
-              changes, lifecycle, new TargetRights(changes.state(), policy.catalog()), now);
-      new KeyRingDecider(changes, roster, keys).checked(checked);
+
+      new KeyRingDecider(context(changes, now)).checked(checked);
       return;
     }
     if (message instanceof ReportMessage.AttemptReport report && !heard(changes, report.head())) {
@@ -193,7 +191,7 @@ public final class JobDecider {
       liveness.uploaded(
           new TargetId(sealed.head().jobId(), sealed.head().region()), changes.time());
     }
-    new ReportDecider(changes, policy, liveness, ids, now).decide(message);
+    new ReportDecider(context(changes, now)).decide(message);
   }
 
   private void running(Changes changes, ReportMessage.RunningAttempt attempt) {
@@ -233,7 +231,7 @@ public final class JobDecider {
    * not count.
    */
   public boolean acceptsStore(Changes changes, AgentMessage.AgentRegistered agent, Instant now) {
-    return new StoreDecider(changes, roster, ids, now).accepts(agent);
+    return new StoreDecider(context(changes, now)).accepts(agent);
   }
 
   /**
@@ -241,7 +239,7 @@ public final class JobDecider {
    * registers.
    */
   public void storeOffered(Changes changes, AgentMessage.StoreOffered offer, Instant now) {
-    new StoreDecider(changes, roster, ids, now).offered(offer);
+    new StoreDecider(context(changes, now)).offered(offer);
   }
 
   /**
@@ -282,7 +280,7 @@ public final class JobDecider {
    * @param isSkipped whether the decision with this subject is left out
    */
   public List<Decision> due(Changes changes, Instant now, Predicate<String> isSkipped) {
-    TaskClock clock = new TaskClock(changes, policy, roster, liveness, ids, now);
+    TaskClock clock = new TaskClock(context(changes, now));
     List<RegionId> regions = visits.next(changes.state());
     List<Decision> due = new ArrayList<>(clock.checks(regions));
     if (lastExpiry.plus(EXPIRY_INTERVAL).isBefore(changes.time())) {
@@ -291,7 +289,7 @@ public final class JobDecider {
       }
       due.addAll(clock.expiries(isSkipped));
     }
-    due.addAll(new Dispatcher(changes, policy, roster, ids, now, visits).dispatches(regions));
+    due.addAll(new Dispatcher(context(changes, now), visits).dispatches(regions));
     due.addAll(shares.decisions(changes, regions));
     for (RegionId region : regions) {
       due.add(
@@ -306,21 +304,16 @@ public final class JobDecider {
   }
 
   private void replicate(Changes changes, FamilyId family, Instant now) {
-    TargetLifecycle lifecycle = new TargetLifecycle(changes, liveness::bytesDone, ids, now);
+
     families.visitAt(
-        family,
-        new Replicator(changes, policy.catalog(), roster, lifecycle, ids, now)
-            .advance(family)
-            .map(changes.time()::plus));
+        family, new Replicator(context(changes, now)).advance(family).map(changes.time()::plus));
   }
 
   private void maintain(Changes changes, RegionId region, Instant now) {
     if (roster.agents(region, changes.time()) > 0
         && SnapshotChecks.mayRun(changes.state(), region)) {
-      new Scrubs(changes, ids, now).advance(region);
-      new Repairs(
-              changes, new TargetLifecycle(changes, ids, now), policy.catalog(), roster, ids, now)
-          .startDue(damaged.next(changes.state(), region));
+      new Scrubs(context(changes, now)).advance(region);
+      new Repairs(context(changes, now)).startDue(damaged.next(changes.state(), region));
     }
   }
 }

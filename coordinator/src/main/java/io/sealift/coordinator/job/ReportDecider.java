@@ -2,18 +2,15 @@ package io.sealift.coordinator.job;
 
 import io.sealift.api.JobKind;
 import io.sealift.api.OperationState;
-import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.batch.Policy;
-import io.sealift.coordinator.job.batch.TaskLiveness;
 import io.sealift.coordinator.job.key.KeyReports;
 import io.sealift.coordinator.job.lifecycle.CommitBatch;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.job.lifecycle.Rebuilding;
-import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
-import io.sealift.coordinator.job.lifecycle.TargetRights;
 import io.sealift.coordinator.job.region.RebuildReports;
 import io.sealift.coordinator.job.scrub.SnapshotChecks;
 import io.sealift.coordinator.rules.QuotaRules;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Operation;
@@ -25,7 +22,6 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.FailureCode;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.CopyMode;
@@ -33,7 +29,6 @@ import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.ReportMessage.AttemptReport;
 import io.sealift.schedule.Backoff;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,26 +37,7 @@ import java.util.Optional;
  * Late and repeated reports refer to a task or target that is gone or has changed. They are ignored
  * and counted as fenced.
  */
-final class ReportDecider {
-
-  private final Changes changes;
-  private final Policy policy;
-  private final TaskLiveness liveness;
-  private final IdSource ids;
-  private final Instant now;
-  private final TargetLifecycle lifecycle;
-  private final SnapshotChecks checks;
-
-  ReportDecider(Changes changes, Policy policy, TaskLiveness liveness, IdSource ids, Instant now) {
-    this.changes = changes;
-    this.policy = policy;
-    this.liveness = liveness;
-    this.checks = new SnapshotChecks(changes, ids, now);
-    this.ids = ids;
-    this.now = now;
-    this.lifecycle = new TargetLifecycle(changes, liveness::bytesDone, ids, now);
-  }
-
+record ReportDecider(DecisionContext context) implements Decider {
   void decide(ReportMessage message) {
     if (message instanceof ReportMessage.TargetPrepared prepared) {
       prepared(prepared);
@@ -71,18 +47,18 @@ final class ReportDecider {
       committed(committed);
     } else if (message instanceof ReportMessage.SnapshotsDeleted deleted) {
       deleted(deleted);
-      task(deleted).ifPresent(task -> changes.remove(task.key()));
+      task(deleted).ifPresent(task -> changes().remove(task.key()));
     } else if (message instanceof ReportMessage.SnapshotsVerified verified) {
-      checks.verified(verified, operation(verified));
+      checks().verified(verified, operation(verified));
     } else if (message instanceof ReportMessage.DamageSuspected suspected) {
-      checks.suspect(suspected.region(), suspected.snapshotId(), suspected.segment());
+      checks().suspect(suspected.region(), suspected.snapshotId(), suspected.segment());
     } else if (message instanceof ReportMessage.KeyChanged changed) {
       keyChanged(changed);
 
     } else if (message instanceof ReportMessage.ManifestPage page) {
-      new RebuildReports(changes, policy, lifecycle, ids, now).page(page, operation(page));
+      new RebuildReports(context).page(page, operation(page));
     } else if (message instanceof ReportMessage.ManifestsRead read) {
-      new RebuildReports(changes, policy, lifecycle, ids, now).read(read, operation(read));
+      new RebuildReports(context).read(read, operation(read));
     } else if (message instanceof ReportMessage.StoreInventory inventory) {
       inventory(inventory);
     } else if (message instanceof ReportMessage.AttemptFailed failed) {
@@ -90,8 +66,12 @@ final class ReportDecider {
     }
   }
 
-  private ClusterState state() {
-    return changes.state();
+  private TaskWaits waits() {
+    return new TaskWaits(context);
+  }
+
+  private SnapshotChecks checks() {
+    return new SnapshotChecks(context);
   }
 
   private Optional<CopyTask> task(AttemptReport report) {
@@ -112,7 +92,7 @@ final class ReportDecider {
             && target.get().state() instanceof TargetState.Preflight
             && target.get().snapshots().equals(named);
     if (!counts) {
-      changes.fence();
+      changes().fence();
       return;
     }
     OlderVersions olderVersions = new OlderVersions(state());
@@ -122,10 +102,10 @@ final class ReportDecider {
           snapshot.base().isPresent()
               ? snapshot.base()
               : olderVersions.best(target.get(), disk, snapshot);
-      changes.put(snapshot.prepared(report.snapshots().get(disk)).withBase(base));
+      changes().put(snapshot.prepared(report.snapshots().get(disk)).withBase(base));
     }
-    task(report).ifPresent(task -> changes.remove(task.key()));
-    lifecycle.create(target.get());
+    task(report).ifPresent(task -> changes().remove(task.key()));
+    lifecycle().create(target.get());
   }
 
   private void segmentSealed(ReportMessage.SegmentSealed report) {
@@ -134,30 +114,30 @@ final class ReportDecider {
     boolean known =
         target.isPresent()
             && target.get().id().equals(new TargetId(report.head().jobId(), report.head().region()))
-            && lifecycle.isPrepared(target.get())
+            && lifecycle().isPrepared(target.get())
             && !(target.get().state() instanceof TargetState.Committing)
             && isWanted(target.get(), ref);
     boolean first = state().find(SealedSegment.key(ref.snapshotId(), ref.segment())).isEmpty();
     if (!known || !first) {
-      changes.fence();
+      changes().fence();
       return;
     }
     Optional<String> excess = excess(target.get(), report.receipt().storedBytes());
     if (excess.isPresent()) {
-      lifecycle.fail(target.get(), FailureCode.QUOTA_EXCEEDED, excess.get());
+      lifecycle().fail(target.get(), FailureCode.QUOTA_EXCEEDED, excess.get());
       return;
     }
-    changes.put(new SealedSegment(ref.snapshotId(), report.receipt(), report.transferredBytes()));
+    changes().put(new SealedSegment(ref.snapshotId(), report.receipt(), report.transferredBytes()));
     state()
         .work()
         .taskFor(ref)
         .flatMap(state()::task)
         .ifPresent(
             task -> {
-              changes.remove(task.key());
+              changes().remove(task.key());
               endOutage(task);
             });
-    lifecycle.commitIfComplete(target.get());
+    lifecycle().commitIfComplete(target.get());
   }
 
   /**
@@ -178,7 +158,7 @@ final class ReportDecider {
       state()
           .tasks()
           .parkedByOutage(task.targetId())
-          .forEach(other -> changes.put(other.parked(changes.time())));
+          .forEach(other -> changes().put(other.parked(engineTime())));
     }
   }
 
@@ -206,10 +186,10 @@ final class ReportDecider {
             && target.get().state() instanceof TargetState.Committing
             && CommitBatch.of(state(), target.get()).equals(named);
     if (!counts) {
-      changes.fence();
+      changes().fence();
       return;
     }
-    lifecycle.committed(target.get(), report.snapshots());
+    lifecycle().committed(target.get(), report.snapshots());
   }
 
   /** During a rebuild, the records stay. The deletion is repeated afterwards. */
@@ -221,7 +201,7 @@ final class ReportDecider {
       state()
           .find(Garbage.class, Garbage.key(id))
           .filter(garbage -> garbage.region().equals(report.head().region()))
-          .ifPresent(garbage -> changes.remove(garbage.key()));
+          .ifPresent(garbage -> changes().remove(garbage.key()));
     }
   }
 
@@ -232,9 +212,9 @@ final class ReportDecider {
   }
 
   private void keyChanged(ReportMessage.KeyChanged report) {
-    TargetRights rights = new TargetRights(state(), policy.catalog());
-    new KeyReports(changes, lifecycle, rights, now).keyChanged(report, operation(report));
-    task(report).ifPresent(task -> changes.remove(task.key()));
+
+    new KeyReports(context).keyChanged(report, operation(report));
+    task(report).ifPresent(task -> changes().remove(task.key()));
   }
 
   /** Marks snapshots for deletion that have no manifest and are unknown to the journal. */
@@ -250,7 +230,7 @@ final class ReportDecider {
       Optional<Snapshot> snapshot = state().snapshot(id);
       boolean unwanted = snapshot.isEmpty() && state().find(Garbage.key(id)).isEmpty();
       if (unwanted && room-- > 0) {
-        changes.put(new Garbage(inventory.region(), id, true));
+        changes().put(new Garbage(inventory.region(), id, true));
       }
     }
   }
@@ -258,13 +238,13 @@ final class ReportDecider {
   private void failed(ReportMessage.AttemptFailed report) {
     Optional<CopyTask> found = task(report).filter(t -> t.phase() == CopyTask.Phase.DISPATCHED);
     if (found.isEmpty() || found.get().dispatch() != report.head().dispatch()) {
-      changes.fence();
+      changes().fence();
       return;
     }
     CopyTask task = found.get();
     FailureCode code = report.code();
     if (code == FailureCode.AGENT_STOPPING) {
-      changes.put(task.parked(changes.time()));
+      changes().put(task.parked(engineTime()));
       return;
     }
     if (code == FailureCode.NO_TICKET || code == FailureCode.NO_AGENT) {
@@ -274,8 +254,8 @@ final class ReportDecider {
     if (code == FailureCode.PAUSED || code == FailureCode.CANCELLED) {
       // Paused and cancelled targets have no tasks. The agent has followed an old directive, which
       // a resume or retry has replaced.
-      changes.put(task.parked(changes.time().plus(Backoff.TASK.after(1))));
-      changes.direct(task.jobId());
+      changes().put(task.parked(engineTime().plus(Backoff.TASK.after(1))));
+      changes().direct(task.jobId());
       return;
     }
     attemptFailed(task, code, report.reason());
@@ -287,7 +267,7 @@ final class ReportDecider {
    * for a store or a key service, because their user is waiting.
    */
   void attemptFailed(CopyTask task, FailureCode code, String reason) {
-    CopyTask failed = task.afterFailure(liveness.bytesDone(task.taskId()));
+    CopyTask failed = task.afterFailure(liveness().bytesDone(task.taskId()));
     boolean again = code.retryable() && failed.failures() < Policy.ATTEMPTS_PER_TASK;
     if (task.work() instanceof CopyTask.Delete) {
       waits().tryLater(failed);
@@ -298,7 +278,7 @@ final class ReportDecider {
       if (again || (code.isOutage() && code != FailureCode.STALLED)) {
         waits().tryLater(failed);
       } else {
-        checks.ended(task, check, check.snapshots().size());
+        checks().ended(task, check, check.snapshots().size());
       }
       return;
     }
@@ -310,11 +290,11 @@ final class ReportDecider {
     }
     Optional<TargetCopy> target = state().target(task.targetId());
     if (target.isEmpty() || target.get().state().isEnd()) {
-      changes.remove(task.key());
+      changes().remove(task.key());
       return;
     }
     TargetCopy counted = target.get().withFailedAttempt();
-    changes.put(counted);
+    changes().put(counted);
     if (code.isServiceOutage() || (code.isOutage() && counted.mode() != CopyMode.IMPORTED)) {
       waits().heldUp(task, counted, code, reason);
     } else if (again && code == FailureCode.STALLED) {
@@ -323,9 +303,9 @@ final class ReportDecider {
       waits().tryLater(failed);
     } else {
       if (code.mayBeDamage()) {
-        checks.suspectSources(counted, task);
+        checks().suspectSources(counted, task);
       }
-      lifecycle.fail(counted, code, reason);
+      lifecycle().fail(counted, code, reason);
     }
   }
 
@@ -336,11 +316,7 @@ final class ReportDecider {
     }
     state()
         .operation(failed.jobId())
-        .ifPresent(operation -> KeyReports.failed(changes, operation, reason, now));
-    changes.remove(failed.key());
-  }
-
-  private TaskWaits waits() {
-    return new TaskWaits(changes, lifecycle);
+        .ifPresent(operation -> new KeyReports(context).failed(operation, reason));
+    changes().remove(failed.key());
   }
 }

@@ -7,17 +7,15 @@ import io.sealift.coordinator.command.StackCommand;
 import io.sealift.coordinator.command.StackCommand.Kept;
 import io.sealift.coordinator.command.StackCommand.OnFailure;
 import io.sealift.coordinator.command.StackCommand.StackRequest;
-import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.Decision;
+import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.batch.Policy;
-import io.sealift.coordinator.job.lifecycle.JobFactory;
-import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.DeletionRules;
 import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.rules.StackRules;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Restore;
@@ -27,7 +25,6 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,27 +32,23 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Checks commands about stacks against the rules of the ROS interface and carries them out. */
-record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifecycle lifecycle) {
-  String decide(AccountId account, StackCommand command, Instant now) {
+record StackDecider(DecisionContext context) implements Decider {
+  String decide(AccountId account, StackCommand command) {
     if (command instanceof StackCommand.CreateStack create) {
-      return create(account, create.request(), now);
+      return create(account, create.request());
     }
     return command instanceof StackCommand.UpdateStack update
         ? update(account, update)
         : delete(account, (StackCommand.DeleteStack) command);
   }
 
-  private ClusterState state() {
-    return changes.state();
-  }
-
-  private String create(AccountId account, StackRequest request, Instant now) {
-    Optional<CopyJobId> before = jobs.accepted(account, request.copy().requestToken(), request);
+  private String create(AccountId account, StackRequest request) {
+    Optional<CopyJobId> before = jobs().accepted(account, request.copy().requestToken(), request);
     if (before.isPresent()) {
       return StackRules.idOf(before.get());
     }
     CopyPlan plan = plan(account, request);
-    CopyJobId jobId = jobs.copy(account, plan, request).jobId();
+    CopyJobId jobId = jobs().copy(account, plan, request).jobId();
     Stack stack =
         new Stack(
             StackRules.idOf(jobId),
@@ -69,17 +62,17 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
             request.onFailure() == OnFailure.ROLL_BACK
                 ? Optional.of(Rollback.ON_FAILURE)
                 : Optional.empty(),
-            now,
+            now(),
             request.parameters(),
             Optional.empty(),
             request.template());
-    changes.put(stack);
+    changes().put(stack);
     return stack.stackId();
   }
 
   private CopyPlan plan(AccountId account, StackRequest request) {
     StackRules.check(state(), account, request);
-    return new CopyRules(state(), policy.catalog(), policy.maxTargets(), account)
+    return new CopyRules(state(), policy().catalog(), policy().maxTargets(), account)
         .check(request.copy(), CopyOption.ECS);
   }
 
@@ -96,12 +89,13 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
                         ? Optional.of(Rollback.ON_FAILURE)
                         : Optional.<Rollback>empty())
             .orElse(stack.rollback());
-    changes.put(
-        stack
-            .updated(changes.time())
-            .withTimeoutMinutes(update.timeoutMinutes().or(stack::timeoutMinutes))
-            .withRollback(rollback)
-            .withTemplate(update.template()));
+    changes()
+        .put(
+            stack
+                .updated(engineTime())
+                .withTimeoutMinutes(update.timeoutMinutes().or(stack::timeoutMinutes))
+                .withRollback(rollback)
+                .withTemplate(update.template()));
     return stack.stackId();
   }
 
@@ -115,8 +109,8 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
     List<ImageId> finished = delete.images() == Kept.ALL ? List.of() : finished(account, targets);
     targets.forEach(target -> HoldRules.requireCancellable(state(), target));
     end(targets);
-    finished.forEach(lifecycle::forget);
-    changes.put(stack.deleted(changes.time()));
+    finished.forEach(lifecycle()::forget);
+    changes().put(stack.deleted(engineTime()));
     return stack.stackId();
   }
 
@@ -129,7 +123,7 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
   }
 
   private void end(List<TargetCopy> targets) {
-    targets.stream().filter(target -> !target.state().isEnd()).forEach(lifecycle::cancel);
+    targets.stream().filter(target -> !target.state().isEnd()).forEach(lifecycle()::cancel);
   }
 
   /**
@@ -163,8 +157,8 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
    */
   List<Decision> expiries(Predicate<String> isSkipped) {
     return Stream.concat(
-            state().stacks().dueBefore(changes.time()),
-            state().stacks().deletedBefore(changes.time().minus(Policy.STACK_RETENTION)))
+            state().stacks().dueBefore(engineTime()),
+            state().stacks().deletedBefore(engineTime().minus(Policy.STACK_RETENTION)))
         .filter(stack -> !isSkipped.test(stack.key()) && !isHeld(stack))
         .limit(Policy.STACKS_AT_ONCE)
         .map(stack -> Decision.repeated(stack.key(), () -> expire(stack)))
@@ -180,10 +174,10 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
 
   private void expire(Stack stack) {
     if (stack.isDeleted()) {
-      changes.remove(stack.key());
+      changes().remove(stack.key());
       return;
     }
-    if (state().stacks().deadline(stack).filter(changes.time()::isAfter).isPresent()) {
+    if (state().stacks().deadline(stack).filter(engineTime()::isAfter).isPresent()) {
       end(state().stacks().underTimeout(stack));
     }
     if (state().stacks().mustRollBack(stack)) {
@@ -198,9 +192,9 @@ record StackDecider(Changes changes, Policy policy, JobFactory jobs, TargetLifec
   private void rollBack(Stack stack) {
     end(targets(stack));
     for (TargetCopy target : targets(stack)) {
-      removable(stack, target).ifPresent(lifecycle::forget);
+      removable(stack, target).ifPresent(lifecycle()::forget);
     }
-    changes.put(stack.rolledBack());
+    changes().put(stack.rolledBack());
   }
 
   private Optional<ImageId> removable(Stack stack, TargetCopy target) {

@@ -1,22 +1,17 @@
 package io.sealift.coordinator.job;
 
-import io.sealift.coordinator.job.batch.AgentRoster;
-import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.Decision;
+import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.batch.Policy;
-import io.sealift.coordinator.job.batch.TaskLiveness;
-import io.sealift.coordinator.job.lifecycle.JobFactory;
-import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.ArchivedWork;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionRate;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.copy.FailureCode;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.RegionId;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,37 +27,7 @@ import java.util.stream.Stream;
  * Decides the changes that depend only on time: publishes parked and silent tasks again, and
  * removes or archives old records.
  */
-final class TaskClock {
-  private final Changes changes;
-  private final AgentRoster roster;
-  private final TaskLiveness liveness;
-  private final ReportDecider reports;
-  private final TargetLifecycle lifecycle;
-  private final StackDecider stacks;
-  private final Policy policy;
-  private final Instant now;
-
-  TaskClock(
-      Changes changes,
-      Policy policy,
-      AgentRoster roster,
-      TaskLiveness liveness,
-      IdSource ids,
-      Instant now) {
-    this.changes = changes;
-    this.policy = policy;
-    this.now = now;
-    this.roster = roster;
-    this.liveness = liveness;
-    this.reports = new ReportDecider(changes, policy, liveness, ids, now);
-    this.lifecycle = new TargetLifecycle(changes, liveness::bytesDone, ids, now);
-    this.stacks = new StackDecider(changes, policy, new JobFactory(changes, ids, now), lifecycle);
-  }
-
-  private ClusterState state() {
-    return changes.state();
-  }
-
+record TaskClock(DecisionContext context) implements Decider {
   /**
    * Returns one decision for each task that must be published again or has failed.
    *
@@ -70,12 +35,12 @@ final class TaskClock {
    */
   List<Decision> checks(Collection<RegionId> regions) {
     List<Decision> checks = new ArrayList<>();
-    state().tasks().due(changes.time()).forEach(task -> checks.add(check(task, this::again)));
-    liveness.follow(state(), changes.time());
+    state().tasks().due(engineTime()).forEach(task -> checks.add(check(task, this::again)));
+    liveness().follow(state(), engineTime());
     for (RegionId region : regions) {
-      roster
-          .heardSince(region, changes.time())
-          .map(liveness::listening)
+      roster()
+          .heardSince(region, engineTime())
+          .map(liveness()::listening)
           .ifPresent(listening -> checks.addAll(published(region, listening)));
     }
     return checks;
@@ -91,17 +56,17 @@ final class TaskClock {
    */
   private List<Decision> published(RegionId region, Instant listening) {
     List<Decision> checks = new ArrayList<>();
-    Instant silence = changes.time().minus(Policy.SILENCE);
-    liveness
+    Instant silence = engineTime().minus(Policy.SILENCE);
+    liveness()
         .silent(state(), region, listening, silence)
         .forEach(task -> checks.add(check(task, this::fallenSilent)));
-    Instant start = changes.time().minus(Policy.START_DEADLINE);
+    Instant start = engineTime().minus(Policy.START_DEADLINE);
     if (listening.isBefore(start)) {
       // Agents take tasks in the order of publication. So a task is lost if slots have been free
       // for some time, or if agents have started much later ones.
-      boolean free = roster.isFreeSince(region, start, changes.time());
-      Instant lost = free ? start : liveness.newestStarted(region).minus(Policy.START_DEADLINE);
-      liveness
+      boolean free = roster().isFreeSince(region, start, engineTime());
+      Instant lost = free ? start : liveness().newestStarted(region).minus(Policy.START_DEADLINE);
+      liveness()
           .notStarted(state(), region, lost)
           .forEach(task -> checks.add(check(task, this::again)));
     }
@@ -117,28 +82,29 @@ final class TaskClock {
             work.accept(task);
           }
         },
-        reason -> reports.attemptFailed(task, FailureCode.INTERNAL, reason));
+        reason -> new ReportDecider(context).attemptFailed(task, FailureCode.INTERNAL, reason));
   }
 
   private void fallenSilent(CopyTask task) {
-    reports.attemptFailed(
-        task,
-        FailureCode.NO_AGENT,
-        "the agent stopped reporting, " + (task.failures() + 1) + " times");
-    liveness.forget(task.taskId());
+    new ReportDecider(context)
+        .attemptFailed(
+            task,
+            FailureCode.NO_AGENT,
+            "the agent stopped reporting, " + (task.failures() + 1) + " times");
+    liveness().forget(task.taskId());
   }
 
   private boolean isOver(Instant since, Duration wait) {
-    return since.plus(wait).isBefore(changes.time());
+    return since.plus(wait).isBefore(engineTime());
   }
 
   private void again(CopyTask task) {
-    liveness.forget(task.taskId());
+    liveness().forget(task.taskId());
     if (exceedsRate(task)) {
       // The segment waits in the queue again.
-      changes.remove(task.key());
+      changes().remove(task.key());
     } else {
-      changes.dispatch(task.redispatched(changes.time()));
+      changes().dispatch(task.redispatched(engineTime()));
     }
   }
 
@@ -158,12 +124,13 @@ final class TaskClock {
    * limit.
    */
   private void endAbandonedImports() {
-    for (TargetId id : liveness.nextUploads(state().work().uploading())) {
-      if (isOver(liveness.lastUpload(id, changes.time()), Policy.UPLOAD_TIMEOUT)) {
-        lifecycle.fail(
-            state().target(id).orElseThrow(),
-            FailureCode.UPLOAD_ABANDONED,
-            "nothing was uploaded for %d hours".formatted(Policy.UPLOAD_TIMEOUT.toHours()));
+    for (TargetId id : liveness().nextUploads(state().work().uploading())) {
+      if (isOver(liveness().lastUpload(id, engineTime()), Policy.UPLOAD_TIMEOUT)) {
+        lifecycle()
+            .fail(
+                state().target(id).orElseThrow(),
+                FailureCode.UPLOAD_ABANDONED,
+                "nothing was uploaded for %d hours".formatted(Policy.UPLOAD_TIMEOUT.toHours()));
       }
     }
   }
@@ -174,13 +141,13 @@ final class TaskClock {
    * @param isSkipped whether to leave out this key, so that it does not use up the limit
    */
   List<Decision> expiries(Predicate<String> isSkipped) {
-    List<Decision> expiries = new ArrayList<>(stacks.expiries(isSkipped));
+    List<Decision> expiries = new ArrayList<>(new StackDecider(context).expiries(isSkipped));
     expiries.add(Decision.repeated("outcomes and request tokens", this::expire));
     expiries.add(Decision.repeated("abandoned imports", this::endAbandonedImports));
     // The times of users' objects come from this machine's clock.
     state()
         .expiry()
-        .endedBefore(now.minus(policy.archiveAfter()))
+        .endedBefore(now().minus(policy().archiveAfter()))
         .filter(isSkipped.negate())
         .limit(Policy.ARCHIVED_AT_ONCE)
         .forEach(key -> expiries.add(Decision.repeated(key, () -> archive(key))));
@@ -189,32 +156,32 @@ final class TaskClock {
 
   private void archive(String key) {
     state().find(CopyJob.class, key).ifPresent(this::archive);
-    state().find(Operation.class, key).map(ArchivedWork::of).ifPresent(changes::archive);
+    state().find(Operation.class, key).map(ArchivedWork::of).ifPresent(changes()::archive);
   }
 
   private void archive(CopyJob job) {
-    changes.archive(ArchivedWork.of(state(), job));
+    changes().archive(ArchivedWork.of(state(), job));
     String request = AcceptedRequest.key(job.account(), job.requestToken());
     state()
         .find(AcceptedRequest.class, request)
         .filter(accepted -> accepted.jobId().equals(job.jobId()))
-        .ifPresent(accepted -> changes.remove(request));
+        .ifPresent(accepted -> changes().remove(request));
   }
 
   private void expire() {
-    expired().forEach(changes::remove);
+    expired().forEach(changes()::remove);
   }
 
   /** Whether expired records or stacks may remain after {@link #expiries}. */
   boolean isBehind(Predicate<String> isSkipped) {
     return expired().size() == Policy.EXPIRED_AT_ONCE
-        || stacks.expiries(isSkipped).size() == Policy.STACKS_AT_ONCE;
+        || new StackDecider(context).expiries(isSkipped).size() == Policy.STACKS_AT_ONCE;
   }
 
   private List<String> expired() {
     return Stream.concat(
-            state().expiry().outcomesBefore(changes.time().minus(Policy.OUTCOME_RETENTION)),
-            state().expiry().requestsBefore(changes.time().minus(Policy.REQUEST_RETENTION)))
+            state().expiry().outcomesBefore(engineTime().minus(Policy.OUTCOME_RETENTION)),
+            state().expiry().requestsBefore(engineTime().minus(Policy.REQUEST_RETENTION)))
         .limit(Policy.EXPIRED_AT_ONCE)
         .toList();
   }

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.job;
 
-import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.batch.Policy;
-import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionRate;
@@ -12,11 +12,11 @@ import io.sealift.schedule.Backoff;
 import java.time.Instant;
 
 /** Parks a task after a failed attempt, until it is published again. */
-record TaskWaits(Changes changes, TargetLifecycle lifecycle) {
+record TaskWaits(DecisionContext context) implements Decider {
   private static final int SILENT_TRIES = 3;
 
   void tryLater(CopyTask failed) {
-    changes.put(failed.parked(changes.time().plus(Backoff.TASK.after(failed.failures()))));
+    changes().put(failed.parked(engineTime().plus(Backoff.TASK.after(failed.failures()))));
   }
 
   /**
@@ -25,25 +25,25 @@ record TaskWaits(Changes changes, TargetLifecycle lifecycle) {
    * After several failed tries, users see the reason for the wait.
    */
   void handedBack(CopyTask task, FailureCode code, String reason) {
-    Instant next = changes.time().plus(Backoff.TASK.after(task.dispatch()));
-    Instant since = task.outage().map(CopyTask.Outage::since).orElse(changes.time());
-    changes.put(
-        task.dispatch() <= SILENT_TRIES
-            ? task.parked(next)
-            : task.heldUp(new CopyTask.Outage(code, reason, since), next));
+    Instant next = engineTime().plus(Backoff.TASK.after(task.dispatch()));
+    Instant since = task.outage().map(CopyTask.Outage::since).orElse(engineTime());
+    changes()
+        .put(
+            task.dispatch() <= SILENT_TRIES
+                ? task.parked(next)
+                : task.heldUp(new CopyTask.Outage(code, reason, since), next));
   }
 
   void heldUp(CopyTask task, TargetCopy target, FailureCode code, String reason) {
     if (!holds(task, code, reason)) {
-      lifecycle.fail(target, code, reason);
+      lifecycle().fail(target, code, reason);
     }
   }
 
   /** Parks an operation that waits for a service. A key must not change long after its request. */
   boolean holdsOperation(CopyTask task, FailureCode code, String reason) {
     return code.isServiceOutage()
-        && changes
-            .state()
+        && state()
             .operation(task.jobId())
             .filter(operation -> !(operation.kind() instanceof Operation.KeyChange))
             .isPresent()
@@ -53,12 +53,12 @@ record TaskWaits(Changes changes, TargetLifecycle lifecycle) {
   /** Returns false if the outage has lasted too long. */
   private boolean holds(CopyTask task, FailureCode code, String reason) {
     // While the calendar is off, the link may be down on purpose.
-    boolean isOff = RegionRate.of(changes.state(), task.region()).isOff();
+    boolean isOff = RegionRate.of(state(), task.region()).isOff();
     Instant since =
-        task.outage().filter(outage -> !isOff).map(CopyTask.Outage::since).orElse(changes.time());
-    if (since.plus(Policy.OUTAGE_TIMEOUT).isAfter(changes.time())) {
+        task.outage().filter(outage -> !isOff).map(CopyTask.Outage::since).orElse(engineTime());
+    if (since.plus(Policy.OUTAGE_TIMEOUT).isAfter(engineTime())) {
       CopyTask.Outage outage = new CopyTask.Outage(code, reason, since);
-      changes.put(task.heldUp(outage, changes.time().plus(Backoff.TASK.after(task.dispatch()))));
+      changes().put(task.heldUp(outage, engineTime().plus(Backoff.TASK.after(task.dispatch()))));
       return true;
     }
     return false;

@@ -220,7 +220,7 @@ class RepairTest {
     Image copy = world.copy(image, SOUTH);
     for (Image each : List.of(image, copy)) {
       Snapshot broken = cluster.state.snapshot(each.snapshots().get(0)).orElseThrow();
-      new SnapshotHealth(new Changes(cluster.state, cluster.now), cluster::next, cluster.now)
+      new SnapshotHealth(cluster.context(new Changes(cluster.state, cluster.now)))
           .damaged(broken, "a flipped bit");
     }
 
@@ -289,7 +289,7 @@ class RepairTest {
   @Test
   void aLostImageIsRepairedOnlyOnRequest() {
     world.copy(image, SOUTH);
-    new SnapshotHealth(new Changes(cluster.state, cluster.now), cluster::next, cluster.now)
+    new SnapshotHealth(cluster.context(new Changes(cluster.state, cluster.now)))
         .lost(cluster.state.snapshot(disk).orElseThrow());
     assertNoRepairWithin(Duration.ofMinutes(1));
 

@@ -198,7 +198,7 @@ class ReportTest {
     cluster.decider().report(changes, sealed(last.head(), snapshot(), last.segment()), cluster.now);
     assertThat(changes.tasks()).hasSize(1);
 
-    new TargetLifecycle(changes, () -> "0", cluster.now)
+    new TargetLifecycle(cluster.context(changes))
         .fail(cluster.again(target), FailureCode.KEY_DISABLED, "because");
 
     assertThat(changes.tasks()).isEmpty();

@@ -111,7 +111,7 @@ class RetentionTest {
   void aVersionThatIsDamagedEverywhereDoesNotCount() {
     for (RegionId region : List.of(NORTH, SOUTH)) {
       Snapshot disk = cluster.state.snapshot(web.image(2, region).snapshots().get(0)).orElseThrow();
-      new SnapshotHealth(new Changes(cluster.state, cluster.now), cluster::next, cluster.now)
+      new SnapshotHealth(cluster.context(new Changes(cluster.state, cluster.now)))
           .damaged(disk, "a flipped bit");
     }
 

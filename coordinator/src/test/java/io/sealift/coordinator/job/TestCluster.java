@@ -9,8 +9,10 @@ import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.job.batch.RefusedRequest;
+import io.sealift.coordinator.job.batch.TaskLiveness;
 import io.sealift.coordinator.job.message.TaskMessages;
 import io.sealift.coordinator.job.message.TaskTickets;
 import io.sealift.coordinator.state.ClusterState;
@@ -376,5 +378,11 @@ final class TestCluster {
 
   Optional<RegionKey> key(KeyId id) {
     return state.find(RegionKey.class, RegionKey.KIND + id);
+  }
+
+  /** For tests that call one decider directly. */
+  DecisionContext context(Changes changes) {
+    return new DecisionContext(
+        changes, decider.policy(), decider.roster(), new TaskLiveness(), this::next, now);
   }
 }

@@ -204,7 +204,7 @@ final class TestStores {
 
   void repair(Image image, int disk) {
     Snapshot broken = cluster.state.snapshot(image.snapshots().get(disk)).orElseThrow();
-    new SnapshotHealth(new Changes(cluster.state, cluster.now), cluster::next, cluster.now)
+    new SnapshotHealth(cluster.context(new Changes(cluster.state, cluster.now)))
         .damaged(broken, "a flipped bit");
     cluster.now = cluster.now.plusSeconds(1);
     cluster.done(image.account(), new HealthCommand.RepairImage(image.imageId(), Optional.empty()));

@@ -33,14 +33,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Builds the events that users can follow on Kafka. */
-public record JobEvents(IdSource ids) {
+public record JobEvents(IdSource ids, Instant now) {
   private static final String TYPE = "io.sealift.";
 
-  public JobEventMessage accepted(CopyJob job, Instant now) {
-    return event("job.accepted", job.jobId().value(), now, jobData(job));
+  public JobEventMessage accepted(CopyJob job) {
+    return event("job.accepted", job.jobId().value(), jobData(job));
   }
 
-  public JobEventMessage refused(RefusedRequest request, Instant now) {
+  public JobEventMessage refused(RefusedRequest request) {
     RefusedRequest.Sent sent = request.sent();
     Map<String, Object> data = new LinkedHashMap<>();
     data.put("partition", sent.partition());
@@ -55,11 +55,11 @@ public record JobEvents(IdSource ids) {
             .token()
             .map(RequestToken::value)
             .orElseGet(() -> "%d@%d".formatted(sent.partition(), sent.offset()));
-    return event("job.refused", subject, now, data);
+    return event("job.refused", subject, data);
   }
 
-  public JobEventMessage ended(CopyJob job, Instant now) {
-    return event("job." + word(job.state()), job.jobId().value(), now, jobData(job));
+  public JobEventMessage ended(CopyJob job) {
+    return event("job." + word(job.state()), job.jobId().value(), jobData(job));
   }
 
   /**
@@ -67,7 +67,7 @@ public record JobEvents(IdSource ids) {
    *
    * @param plainBytes size of the blocks with data that the target has now
    */
-  public JobEventMessage target(TargetCopy target, long plainBytes, Instant now) {
+  public JobEventMessage target(TargetCopy target, long plainBytes) {
     Map<String, Object> data = new LinkedHashMap<>();
     data.put("jobId", target.jobId().value());
     data.put("account", target.account().value());
@@ -81,7 +81,7 @@ public record JobEvents(IdSource ids) {
       data.put("code", failed.code().name());
       data.put("reason", failed.reason());
     }
-    return event("target." + target.state().word(), target.jobId().value(), now, data);
+    return event("target." + target.state().word(), target.jobId().value(), data);
   }
 
   /**
@@ -90,11 +90,7 @@ public record JobEvents(IdSource ids) {
    * @param change {@code damaged}, {@code intact} or {@code repaired}
    */
   public JobEventMessage snapshot(
-      String change,
-      ClusterState state,
-      Snapshot snapshot,
-      Map<String, Object> details,
-      Instant now) {
+      String change, ClusterState state, Snapshot snapshot, Map<String, Object> details) {
     Map<String, Object> data = new LinkedHashMap<>(details);
     data.put("snapshotId", snapshot.snapshotId().value());
     data.put("account", snapshot.account().value());
@@ -102,17 +98,16 @@ public record JobEvents(IdSource ids) {
     data.put(
         "imageIds",
         state.images().madeOf(snapshot.snapshotId()).stream().map(Object::toString).toList());
-    return event("snapshot." + change, snapshot.snapshotId().value(), now, data);
+    return event("snapshot." + change, snapshot.snapshotId().value(), data);
   }
 
   /** Builds the event of a region that was compared with its store after a restore. */
-  public JobEventMessage compared(Operation comparison, Instant now) {
+  public JobEventMessage compared(Operation comparison) {
     RebuildTally tally = ((Operation.Rebuild) comparison.kind()).tally();
     String region = comparison.region().value();
     return event(
         "region.compared",
         region,
-        now,
         Map.of(
             "region",
             region,
@@ -131,11 +126,7 @@ public record JobEvents(IdSource ids) {
    * @param lastImage the image with which a deleted version ended
    */
   public JobEventMessage version(
-      String change,
-      FamilyVersions family,
-      Version version,
-      Optional<ImageId> lastImage,
-      Instant now) {
+      String change, FamilyVersions family, Version version, Optional<ImageId> lastImage) {
     Map<String, Object> data = new LinkedHashMap<>();
     data.put("account", family.id().account().value());
     data.put("name", family.id().name());
@@ -162,27 +153,26 @@ public record JobEvents(IdSource ids) {
                     (one, other) -> one,
                     TreeMap::new)));
     lastImage.ifPresent(id -> data.put("lastImage", id.value()));
-    return event("version." + change, family.id().toString(), now, data);
+    return event("version." + change, family.id().toString(), data);
   }
 
-  public JobEventMessage share(String change, FamilyShare share, Instant now) {
+  public JobEventMessage share(String change, FamilyShare share) {
     Map<String, Object> data = shareData(share.family(), share.account());
     share.number().ifPresent(number -> data.put("version", number));
-    return event("share." + change, share.family().toString(), now, data);
+    return event("share." + change, share.family().toString(), data);
   }
 
-  public JobEventMessage share(String change, Image image, AccountId receiver, Instant now) {
+  public JobEventMessage share(String change, Image image, AccountId receiver) {
     Map<String, Object> data = shareData(image.version().family(), receiver);
     data.put("version", image.version().number());
     data.put("imageId", image.imageId().value());
-    return event("share." + change, image.version().family().toString(), now, data);
+    return event("share." + change, image.version().family().toString(), data);
   }
 
-  public JobEventMessage hold(String change, Hold hold, Instant now) {
+  public JobEventMessage hold(String change, Hold hold) {
     return event(
         "hold." + change,
         hold.imageId().value(),
-        now,
         new TreeMap<>(
             Map.of(
                 "account",
@@ -207,7 +197,7 @@ public record JobEvents(IdSource ids) {
   }
 
   /** Announces each key ring that has changed its condition since the mark. */
-  public void keyRings(Changes changes, Changes.Mark since, Instant now) {
+  public void keyRings(Changes changes, Changes.Mark since) {
     changes
         .before(since, KeyRingRecord.class)
         .forEach(
@@ -217,11 +207,7 @@ public record JobEvents(IdSource ids) {
                   != before.map(KeyRingRecord::condition).orElse(KeyRingCondition.IN_ORDER)) {
                 String region = ring.region().value();
                 changes.tell(
-                    event(
-                        "key-ring." + word(ring.condition()),
-                        region,
-                        now,
-                        Map.of("region", region)));
+                    event("key-ring." + word(ring.condition()), region, Map.of("region", region)));
               }
             });
   }
@@ -230,7 +216,7 @@ public record JobEvents(IdSource ids) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  public JobEventMessage quota(StorageUsage usage, Instant now) {
+  public JobEventMessage quota(StorageUsage usage) {
     Map<String, Object> data = new LinkedHashMap<>();
     data.put("account", usage.accountId().value());
     data.put("region", usage.region().value());
@@ -239,16 +225,15 @@ public record JobEvents(IdSource ids) {
     return event(
         usage.quotaBytes().isPresent() ? "quota.set" : "quota.removed",
         usage.accountId().value(),
-        now,
         data);
   }
 
-  public JobEventMessage region(String what, RegionId region, Instant now) {
-    return event("region." + what, region.value(), now, Map.of("region", region.value()));
+  public JobEventMessage region(String what, RegionId region) {
+    return event("region." + what, region.value(), Map.of("region", region.value()));
   }
 
-  public JobEventMessage confirmed(AccountId administrator, Instant now) {
-    return event("restore.confirmed", "restore", now, Map.of("account", administrator.value()));
+  public JobEventMessage confirmed(AccountId administrator) {
+    return event("restore.confirmed", "restore", Map.of("account", administrator.value()));
   }
 
   private static Map<String, Object> jobData(CopyJob job) {
@@ -261,8 +246,7 @@ public record JobEvents(IdSource ids) {
     return data;
   }
 
-  private JobEventMessage event(
-      String type, String subject, Instant now, Map<String, Object> data) {
+  private JobEventMessage event(String type, String subject, Map<String, Object> data) {
     return JobEventMessage.of("e-" + ids.next(), TYPE + type, subject, now, data);
   }
 }

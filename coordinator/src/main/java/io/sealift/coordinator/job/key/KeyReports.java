@@ -1,8 +1,7 @@
 package io.sealift.coordinator.job.key;
 
-import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
-import io.sealift.coordinator.job.lifecycle.TargetRights;
+import io.sealift.coordinator.job.batch.DecisionContext;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.KeyProfile;
@@ -14,7 +13,6 @@ import io.sealift.copy.KeyReference;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
 import io.sealift.protocol.ReportMessage.KeyChanged;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
@@ -22,8 +20,7 @@ import java.util.Optional;
  * Applies an agent's report about a key: updates the key, and ends the copies that can no longer
  * use it.
  */
-public record KeyReports(
-    Changes changes, TargetLifecycle lifecycle, TargetRights rights, Instant now) {
+public record KeyReports(DecisionContext context) implements Decider {
   /**
    * A region creates only a few keys for itself. The limit is needed because an agent could report
    * keys that do not exist.
@@ -41,7 +38,7 @@ public record KeyReports(
     // operation is a change that the key service made on its own.
     boolean late = state().operation(report.head().jobId()).isPresent() && asked.isEmpty();
     if (late || !key.region().equals(report.head().region())) {
-      changes.fence();
+      changes().fence();
       return;
     }
     if (asked.isEmpty()) {
@@ -50,23 +47,24 @@ public record KeyReports(
     }
     Optional<RegionKey> known = state().key(key.keyId());
     if (known.filter(before -> !isSame(before.description(), key)).isPresent()) {
-      changes.fence();
+      changes().fence();
       return;
     }
     // The key service may have reported a new version before this report arrived.
-    changes.put(known.map(before -> before.described(key)).orElseGet(() -> new RegionKey(key)));
+    changes().put(known.map(before -> before.described(key)).orElseGet(() -> new RegionKey(key)));
     String ended = key.state() == KeyState.ENABLED ? "" : "; " + withdraw(key);
     asked.ifPresent(
         operation ->
-            changes.put(
-                operation.succeeded(
-                    "key %s, version %d, is %s%s"
-                        .formatted(
-                            KeyAlias.nameOf(changes.state(), KeyReference.of(key.keyId())),
-                            key.version(),
-                            key.state().words(),
-                            ended),
-                    now)));
+            changes()
+                .put(
+                    operation.succeeded(
+                        "key %s, version %d, is %s%s"
+                            .formatted(
+                                KeyAlias.nameOf(state(), KeyReference.of(key.keyId())),
+                                key.version(),
+                                key.state().words(),
+                                ended),
+                        now())));
   }
 
   /** Takes a key that no operation asked for. Only a rebuild adds the keys of customers. */
@@ -74,17 +72,17 @@ public record KeyReports(
     Optional<RegionKey> known = state().key(key.keyId());
     if (known.isPresent() && isSame(known.get().description(), key)) {
       RegionKey joined = joined(state(), known.get(), key);
-      changes.ensure(joined);
+      changes().ensure(joined);
       if (joined.description().state() != known.get().description().state()) {
-        rights.endLost(lifecycle, KeyReference.of(key.keyId()));
+        rights().endLost(lifecycle(), KeyReference.of(key.keyId()));
       }
     } else if (known.isEmpty()
         && key.owner().isEmpty()
         && state().references().ownKeys(key.region()) < MOST_OWN_KEYS) {
-      changes.put(new RegionKey(key));
-      changes.renewRights(new RegionKey(key));
+      changes().put(new RegionKey(key));
+      changes().renewRights(new RegionKey(key));
     } else {
-      changes.fence();
+      changes().fence();
     }
   }
 
@@ -110,24 +108,24 @@ public record KeyReports(
    */
   void destroyed(RegionKey key) {
     KeyId id = key.description().keyId();
-    changes.put(key.destroyed(key.description().revision(), now));
-    forgetNames(changes, id);
-    rights.endLost(lifecycle, KeyReference.of(id));
+    changes().put(key.destroyed(key.description().revision(), now()));
+    forgetNames(id);
+    rights().endLost(lifecycle(), KeyReference.of(id));
   }
 
   /** Ends an operation. A key that it could not create gives its name back. */
-  public static void failed(Changes changes, Operation operation, String reason, Instant now) {
-    changes.put(operation.failed(reason, now));
+  public void failed(Operation operation, String reason) {
+    changes().put(operation.failed(reason, now()));
     if (operation.kind() instanceof Operation.KeyChange change
-        && changes.state().key(change.keyId()).isEmpty()) {
-      forgetNames(changes, change.keyId());
+        && state().key(change.keyId()).isEmpty()) {
+      forgetNames(change.keyId());
     }
   }
 
   /** Removes the aliases and the tags of a key that no longer exists. */
-  public static void forgetNames(Changes changes, KeyId id) {
-    changes.state().references().aliasesOf(id).forEach(alias -> changes.remove(alias.key()));
-    changes.remove(KeyProfile.KIND + id);
+  public void forgetNames(KeyId id) {
+    state().references().aliasesOf(id).forEach(alias -> changes().remove(alias.key()));
+    changes().remove(KeyProfile.KIND + id);
   }
 
   /** Whether both keys have the same region and owner. These never change. */
@@ -138,7 +136,7 @@ public record KeyReports(
   /** Ends running copies at once if they need the key, instead of at their next block. */
   private String withdraw(KeyDescription key) {
     KeyReference reference = KeyReference.of(key.keyId());
-    int ended = rights.endLost(lifecycle, reference);
+    int ended = rights().endLost(lifecycle(), reference);
     long closed = state().counts().finishedImages(reference);
     return "%s stopped, %s cannot be used %s"
         .formatted(
@@ -150,9 +148,5 @@ public record KeyReports(
                         "and will be lost at %s; to undo this, run sealift key cancel-deletion %s"
                             .formatted(at.truncatedTo(ChronoUnit.SECONDS), key.keyId()))
                 .orElse("until the key is enabled"));
-  }
-
-  private ClusterState state() {
-    return changes.state();
   }
 }

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.job.key;
 
 import io.sealift.api.KeyRingCondition;
-import io.sealift.coordinator.job.batch.AgentRoster;
-import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.DecisionContext;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
@@ -27,20 +27,20 @@ import java.util.Optional;
  * Decides which key ring belongs to a region: the first one that an agent reports. Records whether
  * the agents have it, and which keys it lacks.
  */
-public record KeyRingDecider(Changes changes, AgentRoster roster, KeyReports keys) {
+public record KeyRingDecider(DecisionContext context) implements Decider {
   public void checked(KeyRingChecked report) {
     RegionId region = report.region();
-    KeyRingRecord known = KeyRingRecord.of(changes.state(), region);
+    KeyRingRecord known = KeyRingRecord.of(state(), region);
     if (report.stopping()) {
-      roster.left(new AgentName(region, report.agentId()));
+      roster().left(new AgentName(region, report.agentId()));
     }
     if (known.givenUpAt().isPresent() && !known.givenUpAt().equals(report.givenUpAt())) {
       return;
     }
     if (report.hasSnapshots()
-        && changes.state().find(KeyRingRecord.class, known.key()).isEmpty()
-        && changes.state().snapshots().isEmpty(region)) {
-      changes.ensure(new UnknownStore(region));
+        && state().find(KeyRingRecord.class, known.key()).isEmpty()
+        && state().snapshots().isEmpty(region)) {
+      changes().ensure(new UnknownStore(region));
     }
     Optional<KeyRingId> ringId =
         known.ringId().or(() -> report.ring().map(KeyRingFindings::ringId));
@@ -51,12 +51,12 @@ public record KeyRingDecider(Changes changes, AgentRoster roster, KeyReports key
       problem = problem(report, found);
       found.ifPresent(ring -> lacking(region, ring.missing()));
     }
-    changes.ensure(known.withRingId(ringId).withProblem(problem));
+    changes().ensure(known.withRingId(ringId).withProblem(problem));
     found.ifPresent(ring -> learn(region, ring));
     found
         .flatMap(
             ring -> report.backup().map(backup -> new KeyRingBackup(region, ring.ringId(), backup)))
-        .ifPresent(changes::ensure);
+        .ifPresent(changes()::ensure);
   }
 
   /**
@@ -67,7 +67,7 @@ public record KeyRingDecider(Changes changes, AgentRoster roster, KeyReports key
       KeyRingChecked report, KeyRingRecord known, Optional<KeyRingFindings> found) {
     RegionId region = report.region();
     if (found.isEmpty() && !isAlive(region, report.agentId())) {
-      return roster.agents(region, changes.time()) == 0;
+      return !hasAgent(region);
     }
     return known
         .problem()
@@ -77,7 +77,7 @@ public record KeyRingDecider(Changes changes, AgentRoster roster, KeyReports key
   }
 
   private boolean isAlive(RegionId region, AgentId agent) {
-    return roster.has(new AgentName(region, agent), changes.time());
+    return roster().has(new AgentName(region, agent), engineTime());
   }
 
   private static Optional<Problem> problem(KeyRingChecked report, Optional<KeyRingFindings> found) {
@@ -98,18 +98,18 @@ public record KeyRingDecider(Changes changes, AgentRoster roster, KeyReports key
   }
 
   private void lacking(RegionId region, List<MissingKey> missing) {
-    if (missing.isEmpty() && KeyRingRecord.of(changes.state(), region).problem().isEmpty()) {
+    if (missing.isEmpty() && KeyRingRecord.of(state(), region).problem().isEmpty()) {
       return;
     }
     Map<KeyId, List<Integer>> versions = new HashMap<>();
     missing.forEach(key -> versions.put(key.keyId(), key.versions()));
-    for (RegionKey key : changes.state().references().keysIn(region)) {
-      changes.ensure(key.lacking(versions.getOrDefault(key.description().keyId(), List.of())));
+    for (RegionKey key : state().references().keysIn(region)) {
+      changes().ensure(key.lacking(versions.getOrDefault(key.description().keyId(), List.of())));
     }
   }
 
   private void learn(RegionId region, KeyRingFindings ring) {
-    ClusterState state = changes.state();
+    ClusterState state = state();
     ring.destroyed().stream()
         .flatMap(id -> state.key(id).stream())
         .filter(
@@ -118,14 +118,14 @@ public record KeyRingDecider(Changes changes, AgentRoster roster, KeyReports key
                     && !key.isOfRegion()
                     && !key.isDestroyed())
         .toList()
-        .forEach(keys::destroyed);
+        .forEach(new KeyReports(context)::destroyed);
     // After a restore, the comparison takes the keys of customers, and lists the changes.
     ring.newer().stream()
         .filter(
             key ->
                 key.region().equals(region)
                     && (key.owner().isEmpty() || !Restore.holds(state, region)))
-        .forEach(keys::learn);
-    new NeededKeys(changes, region).checked(ring);
+        .forEach(new KeyReports(context)::learn);
+    new NeededKeys(changes(), region).checked(ring);
   }
 }

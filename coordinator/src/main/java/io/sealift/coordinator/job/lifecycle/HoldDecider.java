@@ -3,26 +3,18 @@ package io.sealift.coordinator.job.lifecycle;
 import io.sealift.api.ImageStatus;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand;
-import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.batch.JobEvents;
+import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.HoldRules;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.copy.AccountId;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.ImageId;
-import java.time.Instant;
 import java.util.Optional;
 
 /** Adds and removes the holds of linked disks, and announces each change. */
-public record HoldDecider(Changes changes, TargetLifecycle lifecycle, IdSource ids, Instant now) {
-  private ClusterState state() {
-    return changes.state();
-  }
-
+public record HoldDecider(DecisionContext context) implements Decider {
   private Image own(AccountId account, ImageId imageId) {
     return new AccountResources(state(), account).requireImage(Optional.empty(), imageId.value());
   }
@@ -38,16 +30,16 @@ public record HoldDecider(Changes changes, TargetLifecycle lifecycle, IdSource i
     HoldRules.requireAllowed(state(), image, request);
     Hold hold =
         new Hold(
-            "h-" + ids.next(),
+            "h-" + ids().next(),
             image.imageId(),
             account,
             image.region(),
             request.diskId(),
             request.host(),
             request.path(),
-            now);
-    changes.put(hold);
-    changes.tell(new JobEvents(ids).hold("added", hold, now));
+            now());
+    changes().put(hold);
+    changes().tell(events().hold("added", hold));
     return hold.holdId();
   }
 
@@ -65,14 +57,14 @@ public record HoldDecider(Changes changes, TargetLifecycle lifecycle, IdSource i
     if (!image.isFinished()
         && Hold.on(state(), image.imageId()).isEmpty()
         && new FamilyVersions(state(), image.version().family()).replacement(image).isPresent()) {
-      lifecycle.forget(image.imageId());
+      lifecycle().forget(image.imageId());
     }
     return request.holdId();
   }
 
   void end(Hold hold) {
-    changes.remove(hold.key());
-    changes.tell(new JobEvents(ids).hold("removed", hold, now));
+    changes().remove(hold.key());
+    changes().tell(events().hold("removed", hold));
   }
 
   /**
@@ -80,9 +72,9 @@ public record HoldDecider(Changes changes, TargetLifecycle lifecycle, IdSource i
    */
   void cancelled(Image image) {
     if (Hold.on(state(), image.imageId()).isEmpty()) {
-      lifecycle.forget(image.imageId());
+      lifecycle().forget(image.imageId());
     } else {
-      changes.put(image.withStatus(ImageStatus.CREATE_FAILED));
+      changes().put(image.withStatus(ImageStatus.CREATE_FAILED));
     }
   }
 }

@@ -1,8 +1,7 @@
 package io.sealift.coordinator.job.lifecycle;
 
-import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.rules.Hubs;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
@@ -18,11 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Decides about the targets that wait for a hub. There is no direct way around it. */
-public record HubCopies(Changes changes, TargetLifecycle lifecycle) {
-  private ClusterState state() {
-    return changes.state();
-  }
-
+public record HubCopies(DecisionContext context) implements Decider {
   /**
    * Queues a waiting target if its image is at the hub now. Fails it if the image will not come.
    */
@@ -43,21 +38,22 @@ public record HubCopies(Changes changes, TargetLifecycle lifecycle) {
     if (copy.isPresent()) {
       read(target, disks, hub, copy.get());
     } else if (!Hubs.isComing(state(), hub, disks)) {
-      lifecycle.fail(
-          target,
-          FailureCode.NOT_AT_HUB,
-          ofHub.orElse(null) instanceof TargetState.CreateFailed failed
-              ? "the copy to hub %s has failed: %s".formatted(hub, failed.reason())
-              : (ofHub.orElse(null) instanceof TargetState.Cancelled
-                      ? "the copy to hub %s was cancelled"
-                      : "hub %s has no usable copy")
-                  .formatted(hub));
+      lifecycle()
+          .fail(
+              target,
+              FailureCode.NOT_AT_HUB,
+              ofHub.orElse(null) instanceof TargetState.CreateFailed failed
+                  ? "the copy to hub %s has failed: %s".formatted(hub, failed.reason())
+                  : (ofHub.orElse(null) instanceof TargetState.Cancelled
+                          ? "the copy to hub %s was cancelled"
+                          : "hub %s has no usable copy")
+                      .formatted(hub));
     }
   }
 
   private void read(TargetCopy target, List<Snapshot> disks, RegionId hub, List<Snapshot> sources) {
     for (int i = 0; i < disks.size(); i++) {
-      changes.put(disks.get(i).copiedFrom(sources.get(i).asSource()));
+      changes().put(disks.get(i).copiedFrom(sources.get(i).asSource()));
     }
     List<SnapshotId> ids = sources.stream().map(Snapshot::snapshotId).toList();
     List<KeyReference> keys = sources.stream().map(Snapshot::keyReference).distinct().toList();
@@ -72,6 +68,6 @@ public record HubCopies(Changes changes, TargetLifecycle lifecycle) {
             keys);
     // One data key must never serve two users' keys.
     CopyMode mode = keys.equals(List.of(KeyReference.DEFAULT)) ? target.mode() : CopyMode.RESEALED;
-    changes.put(target.withHop(Optional.of(new Hop(hub, Optional.of(copy)))).withMode(mode));
+    changes().put(target.withHop(Optional.of(new Hop(hub, Optional.of(copy)))).withMode(mode));
   }
 }

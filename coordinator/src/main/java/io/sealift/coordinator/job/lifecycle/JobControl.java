@@ -5,7 +5,7 @@ import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.rules.Hubs;
@@ -21,7 +21,6 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -30,8 +29,7 @@ import java.util.Optional;
  * Cancels, pauses, resumes and retries the targets of a job. A command has no effect if the targets
  * already are in the requested state.
  */
-public record JobControl(
-    Changes changes, TargetLifecycle lifecycle, TargetRights rights, JobFactory jobs, Instant now) {
+public record JobControl(DecisionContext context) implements Decider {
   public String control(CopyJob known, Command.ControlJob control) {
     CopyJob job = control.action() == Command.Action.RETRY ? withRepairedSource(known) : known;
     List<TargetCopy> chosen = chosen(job, control.region());
@@ -53,9 +51,7 @@ public record JobControl(
     if (control.action() == Command.Action.RETRY && job.kind() != JobKind.REPAIR) {
       // After the retries, because one of them may be the hub's.
       willing.forEach(
-          target ->
-              Hubs.requireAtHub(
-                  changes.state(), "region", sources(job), target.region(), List.of()));
+          target -> Hubs.requireAtHub(state(), "region", sources(job), target.region(), List.of()));
     }
     return job.jobId().value();
   }
@@ -64,10 +60,10 @@ public record JobControl(
   private CopyJob withRepairedSource(CopyJob job) {
     CopyJob current =
         job.sourceImage()
-            .flatMap(changes.state()::image)
+            .flatMap(state()::image)
             .map(image -> job.withSourceSnapshots(image.snapshots()))
             .orElse(job);
-    changes.ensure(current);
+    changes().ensure(current);
     return current;
   }
 
@@ -75,7 +71,7 @@ public record JobControl(
     String text =
         "job %s has no target to %s now"
             .formatted(job.jobId(), action.name().toLowerCase(Locale.ROOT));
-    if (RuleRetry.isWanted(changes.state(), job)) {
+    if (RuleRetry.isWanted(state(), job)) {
       return RefusedException.conflict("jobId", text)
           .remedy("it was cancelled, so run", "job retry", job.jobId());
     }
@@ -89,7 +85,7 @@ public record JobControl(
       throw RefusedException.notFound(
           "region", "job %s has no target in region %s".formatted(job.jobId(), region.get()));
     }
-    return changes.state().targets(job).stream()
+    return state().targets(job).stream()
         .filter(target -> region.isEmpty() || region.get().equals(target.region()))
         .toList();
   }
@@ -116,9 +112,9 @@ public record JobControl(
 
   private void carryOut(CopyJob job, TargetCopy target, Command.Action action) {
     switch (action) {
-      case CANCEL -> lifecycle.cancel(target);
-      case PAUSE -> lifecycle.pause(target);
-      case RESUME -> lifecycle.resume(target);
+      case CANCEL -> lifecycle().cancel(target);
+      case PAUSE -> lifecycle().pause(target);
+      case RESUME -> lifecycle().resume(target);
       case RETRY -> retry(job, target);
     }
   }
@@ -134,19 +130,17 @@ public record JobControl(
           "jobId", "a failed copy of a snapshot cannot be retried; copy the snapshot again");
     }
     for (TargetCopy target : targets) {
-      AccountResources own = new AccountResources(changes.state(), job.account());
+      AccountResources own = new AccountResources(state(), job.account());
       job.sourceImage()
           .ifPresent(source -> own.requireNotCopied("region", source, target.region()));
-      Optional<ImageId> deleted =
-          target.imageId().filter(id -> changes.state().image(id).isEmpty());
+      Optional<ImageId> deleted = target.imageId().filter(id -> state().image(id).isEmpty());
       if (deleted.isPresent()) {
         throw RefusedException.conflict(
             "region",
             "image %s in region %s was deleted, or replaced by a later copy"
                 .formatted(deleted.get(), target.region()));
       }
-      Optional<Image> found =
-          target.imageId().flatMap(changes.state()::image).filter(Image::isFinished);
+      Optional<Image> found = target.imageId().flatMap(state()::image).filter(Image::isFinished);
       if (found.isPresent()) {
         throw RefusedException.conflict(
             "region",
@@ -159,7 +153,7 @@ public record JobControl(
   /** A resume or retry must pass the same checks as a new copy. */
   private void requireAdmitted(CopyJob job, List<TargetCopy> targets) {
     for (TargetCopy target : targets) {
-      Optional<TargetRights.Loss> loss = rights.loss(target);
+      Optional<TargetRights.Loss> loss = rights().loss(target);
       if (loss.isPresent()) {
         throw RefusedException.conflict(
             "jobId",
@@ -169,10 +163,10 @@ public record JobControl(
     }
     Optional<Image> deprecated =
         job.sourceImage()
-            .flatMap(changes.state()::image)
+            .flatMap(state()::image)
             .filter(
                 image ->
-                    ImageProfile.of(changes.state(), image.imageId()).status()
+                    ImageProfile.of(state(), image.imageId()).status()
                         == ImageProfile.Status.DEPRECATED);
     if (deprecated.isPresent()) {
       throw RefusedException.conflict(
@@ -189,42 +183,35 @@ public record JobControl(
   private void retry(CopyJob job, TargetCopy target) {
     target
         .imageId()
-        .flatMap(changes.state()::image)
-        .ifPresent(image -> HoldRules.requireNotReplaced(changes.state(), image));
+        .flatMap(state()::image)
+        .ifPresent(image -> HoldRules.requireNotReplaced(state(), image));
     List<Snapshot> sources = sources(job);
     if (job.kind() != JobKind.REPAIR) {
-      QuotaRules.requireCopyFits(
-          changes.state(), job.account(), "region", target.region(), sources);
+      QuotaRules.requireCopyFits(state(), job.account(), "region", target.region(), sources);
     }
     List<SnapshotId> snapshots =
-        jobs.addSnapshots(job, sources, target.region(), target.keyReference());
+        jobs().addSnapshots(job, sources, target.region(), target.keyReference());
     if (job.kind() == JobKind.REPAIR) {
-      changes.put(
-          changes
-              .state()
-              .snapshot(snapshots.get(0))
-              .orElseThrow()
-              .withBase(Optional.of(broken(job))));
+      changes()
+          .put(state().snapshot(snapshots.get(0)).orElseThrow().withBase(Optional.of(broken(job))));
     }
     target
         .imageId()
-        .flatMap(changes.state()::image)
+        .flatMap(state()::image)
         .ifPresent(
-            image -> changes.put(image.withStatus(ImageStatus.WAITING).withSnapshots(snapshots)));
-    TargetState waiting = new TargetState.Waiting(now);
-    lifecycle.move(
-        target
-            .nextRound(snapshots, waiting)
-            .withHop(Hubs.hop(changes.state(), job, target.region())),
-        waiting);
-    lifecycle.evaluateJob(job.jobId());
-    changes.direct(job.jobId());
+            image -> changes().put(image.withStatus(ImageStatus.WAITING).withSnapshots(snapshots)));
+    TargetState waiting = new TargetState.Waiting(now());
+    lifecycle()
+        .move(
+            target.nextRound(snapshots, waiting).withHop(Hubs.hop(state(), job, target.region())),
+            waiting);
+    lifecycle().evaluateJob(job.jobId());
+    changes().direct(job.jobId());
   }
 
   /** Returns the snapshot that a job tried to repair, if no other job has tried since then. */
   private SnapshotId broken(CopyJob job) {
-    return changes
-        .state()
+    return state()
         .references()
         .repairBy(job.jobId())
         .map(Repair::snapshotId)
@@ -237,8 +224,6 @@ public record JobControl(
   }
 
   private List<Snapshot> sources(CopyJob job) {
-    return job.sourceSnapshots().stream()
-        .map(id -> changes.state().snapshot(id).orElseThrow())
-        .toList();
+    return job.sourceSnapshots().stream().map(id -> state().snapshot(id).orElseThrow()).toList();
   }
 }

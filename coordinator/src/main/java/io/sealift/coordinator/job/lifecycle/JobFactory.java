@@ -6,15 +6,13 @@ import io.sealift.api.JobState;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand;
-import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.batch.JobEvents;
+import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.Hubs;
 import io.sealift.coordinator.rules.ImportPlan;
 import io.sealift.coordinator.state.AcceptedRequest;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
@@ -27,7 +25,6 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
@@ -36,30 +33,13 @@ import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.Transfer;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** Creates jobs from plans that passed the rules, and exactly one job for each request token. */
-public final class JobFactory {
-  private final Changes changes;
-  private final IdSource ids;
-  private final Instant now;
-  private final JobEvents events;
-
-  public JobFactory(Changes changes, IdSource ids, Instant now) {
-    this.changes = changes;
-    this.ids = ids;
-    this.now = now;
-    this.events = new JobEvents(ids);
-  }
-
-  private ClusterState state() {
-    return changes.state();
-  }
-
+public record JobFactory(DecisionContext context) implements Decider {
   /**
    * Creates the job of a copy.
    *
@@ -68,7 +48,7 @@ public final class JobFactory {
   public CopyJob copy(AccountId account, CopyPlan plan, Object request) {
     CopyJob job =
         new CopyJob(
-            new CopyJobId(CopyJobId.PREFIX + ids.next()),
+            newJobId(),
             account,
             plan.sourceImage().isPresent() ? JobKind.COPY : JobKind.SNAPSHOT_COPY,
             JobState.RUNNING,
@@ -79,9 +59,9 @@ public final class JobFactory {
             plan.targets().stream().map(CopyPlan.Target::region).toList(),
             plan.priority(),
             plan.maxBytesPerSecond(),
-            now,
+            now(),
             Optional.empty(),
-            changes.cause(),
+            changes().cause(),
             plan.targets().stream().flatMap(target -> target.version().stream()).findFirst());
     accept(job, request);
     for (CopyPlan.Target target : plan.targets()) {
@@ -94,13 +74,9 @@ public final class JobFactory {
     lifecycle().evaluateJob(job.jobId());
     if (job.maxBytesPerSecond().isPresent()) {
       // Without directives, agents would copy without a rate limit.
-      changes.direct(job.jobId());
+      changes().direct(job.jobId());
     }
     return job;
-  }
-
-  private TargetLifecycle lifecycle() {
-    return new TargetLifecycle(changes, ids, now);
   }
 
   /** Adds a target that is available at once, because the image is in its region. */
@@ -115,15 +91,15 @@ public final class JobFactory {
             image.keyReference(),
             Optional.of(image.imageId()),
             image.snapshots(),
-            new TargetState.Available(now, 0),
+            new TargetState.Available(now(), 0),
             plan.bytes(),
             0,
             1,
-            now,
+            now(),
             wanted.transfer(),
             Optional.empty());
-    changes.put(target);
-    changes.tell(events.target(target, plan.bytes(), now));
+    changes().put(target);
+    changes().tell(events().target(target, plan.bytes()));
   }
 
   /**
@@ -131,7 +107,7 @@ public final class JobFactory {
    * images as they are. Every block is resealed, because the source may have any key.
    */
   public CopyJobId repair(Snapshot broken, Snapshot source, Transfer transfer) {
-    CopyJobId id = new CopyJobId(CopyJobId.PREFIX + ids.next());
+    CopyJobId id = newJobId();
     CopyJob job =
         new CopyJob(
             id,
@@ -145,16 +121,16 @@ public final class JobFactory {
             List.of(broken.region()),
             CopyRules.DEFAULT_PRIORITY,
             Optional.empty(),
-            now,
+            now(),
             Optional.empty(),
-            changes.cause(),
+            changes().cause(),
             state().images().madeOf(broken.snapshotId()).stream()
                 .flatMap(image -> state().image(image).stream())
                 .filter(image -> !image.attributes().name().isEmpty())
                 .map(Image::version)
                 .findFirst());
-    changes.put(job);
-    changes.tell(events.accepted(job, now));
+    changes().put(job);
+    changes().tell(events().accepted(job));
     var unnamed = new Image.Attributes("", Optional.empty(), Optional.empty(), Map.of());
     addTarget(
         job,
@@ -190,9 +166,7 @@ public final class JobFactory {
         .existing()
         .filter(vacant -> Hold.on(state(), vacant.imageId()).isEmpty())
         .ifPresent(
-            vacant ->
-                new ImageRemoval(changes, lifecycle())
-                    .delete(vacant, CatalogCommand.Retention.DELETE));
+            vacant -> new ImageRemoval(context).delete(vacant, CatalogCommand.Retention.DELETE));
     if (imageId.isEmpty()) {
       snapshots.forEach(id -> describe(id, wanted));
     }
@@ -207,24 +181,25 @@ public final class JobFactory {
       long bytes) {
     for (int disk = 0; disk < Math.min(snapshots.size(), target.bases().size()); disk++) {
       Snapshot snapshot = state().snapshot(snapshots.get(disk)).orElseThrow();
-      changes.put(snapshot.withBase(Optional.of(target.bases().get(disk))));
+      changes().put(snapshot.withBase(Optional.of(target.bases().get(disk))));
     }
-    changes.put(
-        new TargetCopy(
-            job.jobId(),
-            target.region(),
-            job.account(),
-            target.mode(),
-            target.keyReference(),
-            imageId,
-            snapshots,
-            new TargetState.Waiting(now),
-            bytes,
-            0,
-            1,
-            now,
-            target.transfer(),
-            Hubs.hop(state(), job, target.region())));
+    changes()
+        .put(
+            new TargetCopy(
+                job.jobId(),
+                target.region(),
+                job.account(),
+                target.mode(),
+                target.keyReference(),
+                imageId,
+                snapshots,
+                new TargetState.Waiting(now()),
+                bytes,
+                0,
+                1,
+                now(),
+                target.transfer(),
+                Hubs.hop(state(), job, target.region())));
   }
 
   private ImageId addCopy(
@@ -232,7 +207,7 @@ public final class JobFactory {
     Traits traits = ImageProfile.of(state(), source.imageId()).traits().ofCopy();
     Image.Source origin = new Image.Source(source.region(), source.imageId());
     Image image = addImage(job, target, traits, disks, Optional.of(origin));
-    lifecycle().versions().enteredAsCopy(image, source);
+    ledger().enteredAsCopy(image, source);
     return image.imageId();
   }
 
@@ -242,7 +217,7 @@ public final class JobFactory {
       Traits traits,
       List<SnapshotId> snapshots,
       Optional<Image.Source> source) {
-    ImageId id = new ImageId(ImageId.PREFIX + ids.next());
+    ImageId id = new ImageId(ImageId.PREFIX + ids().next());
     Image image =
         new Image(
             id,
@@ -254,11 +229,11 @@ public final class JobFactory {
             snapshots,
             job.jobId(),
             source,
-            now,
+            now(),
             target.version().orElse(VersionId.unnamed(job.account(), id)));
-    changes.put(image);
+    changes().put(image);
     if (!traits.equals(Traits.NONE)) {
-      changes.put(new ImageProfile(id, ImageProfile.Status.CURRENT, traits, List.of()));
+      changes().put(new ImageProfile(id, ImageProfile.Status.CURRENT, traits, List.of()));
     }
     return image;
   }
@@ -269,14 +244,15 @@ public final class JobFactory {
    */
   private void describe(SnapshotId snapshotId, CopyPlan.Target wanted) {
     Image.Attributes attributes = wanted.attributes();
-    changes.put(state().snapshot(snapshotId).orElseThrow().withName(attributes.name()));
-    changes.put(
-        new SnapshotProfile(
-            snapshotId,
-            attributes.description(),
-            attributes.resourceGroup(),
-            attributes.tags(),
-            wanted.retentionDays()));
+    changes().put(state().snapshot(snapshotId).orElseThrow().withName(attributes.name()));
+    changes()
+        .put(
+            new SnapshotProfile(
+                snapshotId,
+                attributes.description(),
+                attributes.resourceGroup(),
+                attributes.tags(),
+                wanted.retentionDays()));
   }
 
   /** Creates target snapshots for these sources. They have no data keys yet. */
@@ -298,32 +274,33 @@ public final class JobFactory {
       SnapshotGeometry geometry,
       KeyReference key,
       Optional<Snapshot> source) {
-    SnapshotId id = new SnapshotId(SnapshotId.PREFIX + ids.next());
-    changes.put(
-        new Snapshot(
-            id,
-            region,
-            job.account(),
-            name,
-            geometry,
-            key,
-            Snapshot.Status.CREATING,
-            job.jobId(),
-            source.map(Snapshot::asSource),
-            Optional.empty(),
-            Optional.empty(),
-            0,
-            Optional.empty(),
-            now,
-            source.map(Snapshot::origin).orElse(id),
-            Optional.empty()));
+    SnapshotId id = new SnapshotId(SnapshotId.PREFIX + ids().next());
+    changes()
+        .put(
+            new Snapshot(
+                id,
+                region,
+                job.account(),
+                name,
+                geometry,
+                key,
+                Snapshot.Status.CREATING,
+                job.jobId(),
+                source.map(Snapshot::asSource),
+                Optional.empty(),
+                Optional.empty(),
+                0,
+                Optional.empty(),
+                now(),
+                source.map(Snapshot::origin).orElse(id),
+                Optional.empty()));
     return id;
   }
 
   public CopyJob importImage(AccountId account, ImportPlan plan, Object request) {
     CopyJob job =
         new CopyJob(
-            new CopyJobId(CopyJobId.PREFIX + ids.next()),
+            newJobId(),
             account,
             JobKind.IMPORT,
             JobState.RUNNING,
@@ -334,9 +311,9 @@ public final class JobFactory {
             List.of(plan.region()),
             CopyRules.DEFAULT_PRIORITY,
             Optional.empty(),
-            now,
+            now(),
             Optional.empty(),
-            changes.cause(),
+            changes().cause(),
             plan.version());
     accept(job, request);
     List<SnapshotId> snapshots = new ArrayList<>();
@@ -352,7 +329,7 @@ public final class JobFactory {
     }
     CopyPlan.Target target = plan.target();
     Image image = addImage(job, target, plan.traits(), snapshots, Optional.empty());
-    lifecycle().versions().entered(image, plan.label(), plan.importedFrom());
+    ledger().entered(image, plan.label(), plan.importedFrom());
     addTarget(
         job,
         target,
@@ -376,13 +353,15 @@ public final class JobFactory {
   }
 
   private void accept(CopyJob job, Object request) {
-    changes.put(job);
+    changes().put(job);
     remember(job.account(), job.requestToken(), job.jobId(), request);
-    changes.tell(events.accepted(job, now));
+    changes().tell(events().accepted(job));
   }
 
   public void remember(AccountId account, RequestToken token, CopyJobId jobId, Object request) {
-    changes.put(
-        new AcceptedRequest(account, token, jobId, RequestFingerprint.of(request), changes.time()));
+    changes()
+        .put(
+            new AcceptedRequest(
+                account, token, jobId, RequestFingerprint.of(request), engineTime()));
   }
 }

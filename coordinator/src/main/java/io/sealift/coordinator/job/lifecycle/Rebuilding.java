@@ -2,7 +2,7 @@ package io.sealift.coordinator.job.lifecycle;
 
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.state.Account;
@@ -14,11 +14,9 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.UnreadSnapshots;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,9 +25,7 @@ import java.util.Optional;
  * rebuild. A rebuild relies on the agent's list of snapshots. A snapshot that is deleted between
  * the agent's look at the store and the decision must still be known as garbage.
  */
-public final class Rebuilding {
-  private Rebuilding() {}
-
+public record Rebuilding(DecisionContext context) implements Decider {
   /** Returns the region to rebuild, or refuses the command. */
   public static RegionId allowed(
       ClusterState state, AccountId caller, Command.RebuildRegion wanted) {
@@ -55,33 +51,32 @@ public final class Rebuilding {
   }
 
   /** Starts a rebuild if a key can be used again that an earlier one needed. */
-  public static void readUnread(
-      Changes changes, TargetLifecycle lifecycle, RegionId region, IdSource ids, Instant now) {
-    ClusterState state = changes.state();
+  public void readUnread(RegionId region) {
+    ClusterState state = state();
     UnreadSnapshots unread = UnreadSnapshots.of(state, region);
     if ((unread.due() || unread.keys().stream().anyMatch(key -> isUsable(state, key)))
         && mayDelete(state, region)) {
-      changes.remove(unread.key());
-      CopyJobId id = new CopyJobId(CopyJobId.PREFIX + ids.next());
+      changes().remove(unread.key());
+      CopyJobId id = newJobId();
       Operation.Rebuild again =
           new Operation.Rebuild(Operation.Effect.ADD, RebuildTally.NONE, List.of(), true);
-      lifecycle.operate(Operation.begun(id, Account.FIRST_ADMINISTRATOR, region, again, now));
+      lifecycle().operate(Operation.begun(id, Account.FIRST_ADMINISTRATOR, region, again, now()));
     }
   }
 
   /**
    * Tells a running rebuild that the target's snapshots may be newer than its list of the store.
    */
-  static void finished(Changes changes, TargetCopy target) {
-    changes
-        .state()
+  void finished(TargetCopy target) {
+    state()
         .work()
         .rebuild(target.region())
         .ifPresent(
             running ->
-                changes.ensure(
-                    running.withKind(
-                        ((Operation.Rebuild) running.kind()).plusNewer(target.snapshots()))));
+                changes()
+                    .ensure(
+                        running.withKind(
+                            ((Operation.Rebuild) running.kind()).plusNewer(target.snapshots()))));
   }
 
   public static boolean isUsable(ClusterState state, KeyId key) {

@@ -3,13 +3,10 @@ package io.sealift.coordinator.job.lifecycle;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.FamilyCommand;
-import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.batch.JobEvents;
+import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.rules.CatalogChange;
-import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.rules.ImageRules;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyShare;
 import io.sealift.coordinator.state.FamilyVersions;
@@ -19,8 +16,6 @@ import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
-import io.sealift.copy.IdSource;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,17 +24,12 @@ import java.util.stream.Stream;
  * Decides the commands about shares, and announces each change. After a removal, the account sees
  * none of the named images. Otherwise the command is refused.
  */
-public record ShareDecider(Changes changes, IdSource ids, Instant now) {
-  private ClusterState state() {
-    return changes.state();
+public record ShareDecider(DecisionContext context) implements Decider {
+  public String change(AccountId owner, FamilyCommand.ChangeShares command) {
+    return change(ImageReference.requireOwn(state(), owner, command.image()), command);
   }
 
-  public String change(CatalogPolicy policy, AccountId owner, FamilyCommand.ChangeShares command) {
-    return change(policy, ImageReference.requireOwn(state(), owner, command.image()), command);
-  }
-
-  private String change(
-      CatalogPolicy policy, ImageReference reference, FamilyCommand.ChangeShares command) {
+  private String change(ImageReference reference, FamilyCommand.ChangeShares command) {
     FamilyVersions family = new FamilyVersions(state(), reference.family().id());
     AccountId owner = family.id().account();
     List<AccountId> removed =
@@ -47,8 +37,7 @@ public record ShareDecider(Changes changes, IdSource ids, Instant now) {
             .map(name -> ImageRules.receiver(state(), owner, "removeAccounts", name))
             .toList();
     if (reference.image().isPresent()) {
-      return changeImage(
-          policy, owner, request(reference.image().get(), command.add(), command.remove()));
+      return changeImage(owner, request(reference.image().get(), command.add(), command.remove()));
     }
     Optional<VersionId> version = reference.named(command.image());
     Optional<Integer> number = version.map(VersionId::number);
@@ -63,35 +52,34 @@ public record ShareDecider(Changes changes, IdSource ids, Instant now) {
         .filter(share -> number.isEmpty() || number.equals(share.number()))
         .forEach(this::end);
     for (Image image : images) {
-      String unused = changeImage(policy, owner, request(image, List.of(), command.remove()));
+      String unused = changeImage(owner, request(image, List.of(), command.remove()));
     }
     for (String name : command.add()) {
       FamilyShare share =
           new FamilyShare(
-              ids.next(),
+              ids().next(),
               family.id(),
               number,
               ImageRules.receiver(state(), owner, "addAccounts", name),
-              now);
+              now());
       if (state().find(share.key()).isEmpty()) {
-        changes.put(share);
-        changes.tell(new JobEvents(ids).share("added", share, now));
-        images.forEach(image -> ImageRules.requireFewShares(policy, state().shares().of(image)));
+        changes().put(share);
+        changes().tell(events().share("added", share));
+        images.forEach(
+            image -> ImageRules.requireFewShares(policy().catalog(), state().shares().of(image)));
       }
     }
     return version.map(VersionId::toString).orElse(family.id().name());
   }
 
-  public String drop(CatalogPolicy policy, AccountId receiver, String image) {
+  public String drop(AccountId receiver, String image) {
     ImageReference reference = ImageReference.require(state(), receiver, image);
     if (reference.family().id().account().equals(receiver)) {
       throw RefusedException.invalid(
           "imageId", "%s is your own image; name the accounts that lose it".formatted(image));
     }
     return change(
-        policy,
-        reference,
-        new FamilyCommand.ChangeShares(image, List.of(), List.of(receiver.value())));
+        reference, new FamilyCommand.ChangeShares(image, List.of(), List.of(receiver.value())));
   }
 
   private static CatalogCommand.ShareImage request(
@@ -100,13 +88,12 @@ public record ShareDecider(Changes changes, IdSource ids, Instant now) {
         image.region().value(), image.imageId().value(), add, remove);
   }
 
-  public String changeImage(
-      CatalogPolicy policy, AccountId owner, CatalogCommand.ShareImage request) {
-    CatalogChange change = ImageRules.share(state(), policy, owner, request, now);
+  public String changeImage(AccountId owner, CatalogCommand.ShareImage request) {
+    CatalogChange change = ImageRules.share(state(), policy().catalog(), owner, request, now());
     Image image = state().image(change.subject()).orElseThrow();
     ImageProfile before = ImageProfile.of(state(), image.imageId());
-    change.put().stream().filter(profile -> !profile.equals(before)).forEach(changes::put);
-    change.removed().forEach(changes::remove);
+    change.put().stream().filter(profile -> !profile.equals(before)).forEach(changes()::put);
+    change.removed().forEach(changes()::remove);
     ImageProfile after = ImageProfile.of(state(), image.imageId());
     tell("removed", image, before, after);
     tell("added", image, after, before);
@@ -116,8 +103,7 @@ public record ShareDecider(Changes changes, IdSource ids, Instant now) {
   private void tell(String change, Image image, ImageProfile with, ImageProfile without) {
     with.shares().stream()
         .filter(share -> !without.isSharedWith(share.account()))
-        .forEach(
-            share -> changes.tell(new JobEvents(ids).share(change, image, share.account(), now)));
+        .forEach(share -> changes().tell(events().share(change, image, share.account())));
   }
 
   /**
@@ -131,8 +117,8 @@ public record ShareDecider(Changes changes, IdSource ids, Instant now) {
   }
 
   private void end(FamilyShare share) {
-    changes.remove(share.key());
-    changes.remove(new Suspended.OfFamily(share).key());
-    changes.tell(new JobEvents(ids).share("removed", share, now));
+    changes().remove(share.key());
+    changes().remove(new Suspended.OfFamily(share).key());
+    changes().tell(events().share("removed", share));
   }
 }

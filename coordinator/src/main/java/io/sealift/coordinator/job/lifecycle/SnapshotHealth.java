@@ -1,16 +1,13 @@
 package io.sealift.coordinator.job.lifecycle;
 
 import io.sealift.api.ImageStatus;
-import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.batch.JobEvents;
+import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.SnapshotId;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
@@ -18,16 +15,15 @@ import java.util.Map;
  * Records whether a finished snapshot is intact, damaged or lost. The status of each image that
  * uses the snapshot follows from its disks. All such changes are made here.
  */
-public record SnapshotHealth(Changes changes, IdSource ids, Instant now) {
-
+public record SnapshotHealth(DecisionContext context) implements Decider {
   /** The snapshot's manifest is authentic, and no damage is known. */
   public void intact(Snapshot snapshot) {
     put(snapshot.available());
     if (snapshot.status() == Snapshot.Status.DAMAGED) {
-      changes.tell(new JobEvents(ids).snapshot("intact", changes.state(), snapshot, Map.of(), now));
+      changes().tell(events().snapshot("intact", state(), snapshot, Map.of()));
     }
-    if (Repair.running(changes.state(), snapshot).isEmpty()) {
-      changes.remove(Repair.KIND + snapshot.snapshotId());
+    if (Repair.running(state(), snapshot).isEmpty()) {
+      changes().remove(Repair.KIND + snapshot.snapshotId());
     }
   }
 
@@ -37,30 +33,27 @@ public record SnapshotHealth(Changes changes, IdSource ids, Instant now) {
    * @param reason one line for users
    */
   public void damaged(Snapshot snapshot, String reason) {
-    put(snapshot.damaged(snapshot.damage().orElse(new Snapshot.Damage(reason, now))));
+    put(snapshot.damaged(snapshot.damage().orElse(new Snapshot.Damage(reason, now()))));
     if (snapshot.status() != Snapshot.Status.DAMAGED) {
-      changes.tell(
-          new JobEvents(ids)
-              .snapshot("damaged", changes.state(), snapshot, Map.of("reason", reason), now));
+      changes().tell(events().snapshot("damaged", state(), snapshot, Map.of("reason", reason)));
     }
   }
 
   /** Gives the place, name and profile of a broken snapshot to the result of its repair. */
   void repaired(Snapshot broken, Snapshot made) {
     SnapshotId id = made.snapshotId();
-    changes.tell(
-        new JobEvents(ids)
-            .snapshot(
-                "repaired",
-                changes.state(),
-                broken,
-                Map.of("replacementId", id.value(), "jobId", made.jobId().value()),
-                now));
-    changes.put(made.inPlaceOf(broken));
-    changes
-        .state()
+    changes()
+        .tell(
+            events()
+                .snapshot(
+                    "repaired",
+                    state(),
+                    broken,
+                    Map.of("replacementId", id.value(), "jobId", made.jobId().value())));
+    changes().put(made.inPlaceOf(broken));
+    state()
         .find(SnapshotProfile.class, SnapshotProfile.KIND + broken.snapshotId())
-        .ifPresent(old -> changes.put(old.withSnapshotId(id)));
+        .ifPresent(old -> changes().put(old.withSnapshotId(id)));
     replace(broken.snapshotId(), id);
   }
 
@@ -82,13 +75,13 @@ public record SnapshotHealth(Changes changes, IdSource ids, Instant now) {
   }
 
   private void put(Snapshot snapshot) {
-    changes.ensure(snapshot);
+    changes().ensure(snapshot);
     imagesOf(snapshot.snapshotId()).forEach(this::follow);
   }
 
   /** A failed image still names its disks. It comes back only as a whole, from a manifest. */
   private List<Image> imagesOf(SnapshotId id) {
-    ClusterState state = changes.state();
+    ClusterState state = state();
     return state.images().madeOf(id).stream()
         .flatMap(image -> state.image(image).stream())
         .filter(Image::isFinished)
@@ -99,9 +92,7 @@ public record SnapshotHealth(Changes changes, IdSource ids, Instant now) {
   public void follow(Image image) {
     List<Snapshot.Status> disks =
         image.snapshots().stream()
-            .map(
-                id ->
-                    changes.state().snapshot(id).map(Snapshot::status).orElse(Snapshot.Status.LOST))
+            .map(id -> state().snapshot(id).map(Snapshot::status).orElse(Snapshot.Status.LOST))
             .toList();
     ImageStatus status = ImageStatus.AVAILABLE;
     if (disks.contains(Snapshot.Status.LOST)) {
@@ -109,9 +100,9 @@ public record SnapshotHealth(Changes changes, IdSource ids, Instant now) {
     } else if (disks.contains(Snapshot.Status.DAMAGED)) {
       status = ImageStatus.DAMAGED;
     }
-    changes.ensure(image.withStatus(status));
+    changes().ensure(image.withStatus(status));
     if (image.status() == ImageStatus.LOST && status != ImageStatus.LOST) {
-      changes.renewRights(image);
+      changes().renewRights(image);
     }
   }
 }

@@ -3,10 +3,8 @@ package io.sealift.coordinator.job.lifecycle;
 import io.sealift.api.ImageStatus;
 import io.sealift.api.JobState;
 import io.sealift.api.RefusedException;
-import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.batch.JobEvents;
+import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.state.AcceptedRequest;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Garbage;
@@ -21,47 +19,20 @@ import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
 import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.CopyMode;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.ToLongFunction;
 
 /**
  * Changes the state of a target, and everything that depends on it: image, tasks, job, garbage and
  * the events for users.
  */
-public final class TargetLifecycle {
-  private final Changes changes;
-  private final JobEvents events;
-  private final ToLongFunction<TaskId> reportedBytes;
-  private final IdSource ids;
-  private final Instant now;
-
-  /** For callers that end only targets without running tasks. */
-  public TargetLifecycle(Changes changes, IdSource ids, Instant now) {
-    this(changes, task -> 0, ids, now);
-  }
-
-  public TargetLifecycle(
-      Changes changes, ToLongFunction<TaskId> reportedBytes, IdSource ids, Instant now) {
-    this.reportedBytes = reportedBytes;
-    this.changes = changes;
-    this.events = new JobEvents(ids);
-    this.ids = ids;
-    this.now = now;
-  }
-
-  ClusterState state() {
-    return changes.state();
-  }
-
+public record TargetLifecycle(DecisionContext context) implements Decider {
   /**
    * Starts a target or continues it after a pause. A target that has its data keys skips the
    * preflight checks.
@@ -70,7 +41,7 @@ public final class TargetLifecycle {
     if (isPrepared(target)) {
       create(target);
     } else {
-      move(target, new TargetState.Preflight(now));
+      move(target, new TargetState.Preflight(now()));
       start(target.id(), new CopyTask.Prepare());
     }
     imageStatus(target, ImageStatus.CREATING);
@@ -78,10 +49,10 @@ public final class TargetLifecycle {
 
   /** Starts copying or uploading segments. The target has its data keys. */
   public void create(TargetCopy target) {
-    TargetCopy creating = move(target, new TargetState.Creating(now));
+    TargetCopy creating = move(target, new TargetState.Creating(now()));
     if (state().job(target.jobId()).flatMap(CopyJob::maxBytesPerSecond).isPresent()) {
       // The number of agents that share the limit may have changed while the target waited.
-      changes.direct(target.jobId());
+      changes().direct(target.jobId());
     }
     commitIfComplete(creating);
   }
@@ -99,7 +70,7 @@ public final class TargetLifecycle {
   }
 
   public void commit(TargetCopy target) {
-    restart(move(target, new TargetState.Committing(now)));
+    restart(move(target, new TargetState.Committing(now())));
   }
 
   /**
@@ -131,7 +102,7 @@ public final class TargetLifecycle {
     for (CommittedSnapshot manifest : manifests) {
       SnapshotId id = manifest.snapshotId();
       long transferredBytes = state().segments().transferredBytes(id);
-      changes.put(state().snapshot(id).orElseThrow().committed(manifest, transferredBytes));
+      changes().put(state().snapshot(id).orElseThrow().committed(manifest, transferredBytes));
     }
     dropTasks(target.id());
     if (CommitBatch.of(state(), target).isEmpty()) {
@@ -146,13 +117,13 @@ public final class TargetLifecycle {
   private void available(TargetCopy target) {
     target.snapshots().stream()
         .map(id -> state().snapshot(id).orElseThrow())
-        .forEach(snapshot -> changes.put(snapshot.available()));
+        .forEach(snapshot -> changes().put(snapshot.available()));
     move(
         target,
-        new TargetState.Available(now, state().segments().transferredBytes(target.snapshots())));
+        new TargetState.Available(now(), state().segments().transferredBytes(target.snapshots())));
     imageStatus(target, ImageStatus.AVAILABLE);
-    target.imageId().flatMap(state()::image).ifPresent(versions()::finished);
-    Rebuilding.finished(changes, target);
+    target.imageId().flatMap(state()::image).ifPresent(ledger()::finished);
+    new Rebuilding(context).finished(target);
     for (SnapshotId id : target.snapshots()) {
       Snapshot made = state().snapshot(id).orElseThrow();
       Repair.replacedBy(state(), made).ifPresent(broken -> swap(broken, made));
@@ -162,7 +133,7 @@ public final class TargetLifecycle {
 
   /** Puts the durable result of a repair in place of the broken snapshot, which is then deleted. */
   private void swap(Snapshot broken, Snapshot made) {
-    new SnapshotHealth(changes, ids, now).repaired(broken, made);
+    health().repaired(broken, made);
     for (TargetCopy copy : state().references().copiesOf(broken.snapshotId()).toList()) {
       fail(
           copy,
@@ -171,7 +142,7 @@ public final class TargetLifecycle {
     }
     discard(broken.region(), broken.snapshotId());
     // Also the files of a lost snapshot, if there are any: they are not needed now.
-    changes.ensure(new Garbage(broken.region(), broken.snapshotId(), false));
+    changes().ensure(new Garbage(broken.region(), broken.snapshotId(), false));
   }
 
   /**
@@ -186,11 +157,11 @@ public final class TargetLifecycle {
 
   /** Ends a target without a copy, also before its region is compared. */
   public void giveUp(TargetCopy target, FailureCode code, String reason) {
-    end(target, new TargetState.CreateFailed(now, code, reason, bytesDone(target)));
+    end(target, new TargetState.CreateFailed(now(), code, reason, bytesDone(target)));
     target
         .imageId()
         .flatMap(state()::image)
-        .ifPresent(image -> changes.put(image.withStatus(ImageStatus.CREATE_FAILED)));
+        .ifPresent(image -> changes().put(image.withStatus(ImageStatus.CREATE_FAILED)));
     evaluateJob(target.jobId());
   }
 
@@ -202,33 +173,33 @@ public final class TargetLifecycle {
           "region %s is being compared with its store after a restore; try again when this is done"
               .formatted(target.region()));
     }
-    end(target, new TargetState.Cancelled(now, bytesDone(target)));
-    target.imageId().flatMap(state()::image).ifPresent(holds()::cancelled);
+    end(target, new TargetState.Cancelled(now(), bytesDone(target)));
+    target.imageId().flatMap(state()::image).ifPresent(new HoldDecider(context)::cancelled);
     evaluateJob(target.jobId());
   }
 
   /** Includes unfinished segments, because users have already seen them as progress. */
   private long bytesDone(TargetCopy target) {
-    return state().work().bytesDone(target, reportedBytes);
+    return state().work().bytesDone(target, liveness()::bytesDone);
   }
 
   /** Cancels an operation. Its agent learns of it from a directive. */
   public void cancel(Operation operation) {
-    changes.put(operation.cancelled(now));
+    changes().put(operation.cancelled(now()));
     dropTasks(new TargetId(operation.operationId(), operation.region()));
-    changes.direct(operation.operationId());
+    changes().direct(operation.operationId());
   }
 
   /** Stops handing out work. Agents hand back the tasks that they hold. */
   void pause(TargetCopy target) {
     dropTasks(target.id());
-    move(target, new TargetState.Paused(now));
-    changes.direct(target.jobId());
+    move(target, new TargetState.Paused(now()));
+    changes().direct(target.jobId());
   }
 
   public void resume(TargetCopy target) {
-    move(target, new TargetState.Waiting(now));
-    changes.direct(target.jobId());
+    move(target, new TargetState.Waiting(now()));
+    changes().direct(target.jobId());
   }
 
   private void end(TargetCopy target, TargetState end) {
@@ -239,23 +210,15 @@ public final class TargetLifecycle {
     for (SnapshotId id : target.snapshots()) {
       discard(target.region(), id);
       if (isUnfinished && state().find(Garbage.key(id)).isPresent()) {
-        changes.put(new Garbage(target.region(), id, true));
+        changes().put(new Garbage(target.region(), id, true));
       }
     }
-    changes.direct(target.jobId());
-  }
-
-  public HoldDecider holds() {
-    return new HoldDecider(changes, this, ids, now);
-  }
-
-  public VersionLedger versions() {
-    return new VersionLedger(changes, ids, now);
+    changes().direct(target.jobId());
   }
 
   /** Removes an image and its profile from the journal. */
   public void forget(ImageId imageId) {
-    new ImageRemoval(changes, this).forget(imageId);
+    new ImageRemoval(context).forget(imageId);
   }
 
   /**
@@ -269,7 +232,7 @@ public final class TargetLifecycle {
         .snapshot(snapshotId)
         .flatMap(snapshot -> Repair.running(state(), snapshot))
         .ifPresent(this::cancel);
-    changes.remove(Repair.KIND + snapshotId);
+    changes().remove(Repair.KIND + snapshotId);
     boolean keepsFiles =
         state()
             .snapshot(snapshotId)
@@ -280,50 +243,51 @@ public final class TargetLifecycle {
                             && Restore.holds(state(), region)))
             .isPresent();
     removeSegments(snapshotId);
-    changes.remove(Snapshot.KIND + snapshotId);
-    changes.remove(SnapshotProfile.KIND + snapshotId);
+    changes().remove(Snapshot.KIND + snapshotId);
+    changes().remove(SnapshotProfile.KIND + snapshotId);
     if (!keepsFiles) {
-      changes.put(new Garbage(region, snapshotId, false));
+      changes().put(new Garbage(region, snapshotId, false));
     }
   }
 
   private void removeSegments(SnapshotId snapshotId) {
     List.copyOf(state().segments().of(snapshotId).keySet())
-        .forEach(segment -> changes.remove(SealedSegment.key(snapshotId, segment)));
+        .forEach(segment -> changes().remove(SealedSegment.key(snapshotId, segment)));
   }
 
   TargetCopy move(TargetCopy target, TargetState to) {
     TargetCopy moved = target.withState(to);
-    changes.put(moved);
-    changes.tell(events.target(moved, state().segments().plainBytes(moved.snapshots()), now));
+    changes().put(moved);
+    changes().tell(events().target(moved, state().segments().plainBytes(moved.snapshots())));
     return moved;
   }
 
   /** Journals a new operation. Its region's agents get it at once, unless it waits in the queue. */
   public void operate(Operation operation) {
-    changes.put(operation);
+    changes().put(operation);
     if (!operation.readsImage()) {
       start(new TargetId(operation.operationId(), operation.region()), new CopyTask.Operate());
     }
   }
 
   public void start(TargetId id, CopyTask.Work work) {
-    changes.dispatch(
-        new CopyTask(
-            new TaskId(TaskId.PREFIX + ids.next()),
-            id.jobId(),
-            id.region(),
-            work,
-            1,
-            0,
-            Optional.empty(),
-            CopyTask.Phase.DISPATCHED,
-            changes.time(),
-            Optional.empty()));
+    changes()
+        .dispatch(
+            new CopyTask(
+                new TaskId(TaskId.PREFIX + ids().next()),
+                id.jobId(),
+                id.region(),
+                work,
+                1,
+                0,
+                Optional.empty(),
+                CopyTask.Phase.DISPATCHED,
+                engineTime(),
+                Optional.empty()));
   }
 
   private void dropTasks(TargetId id) {
-    List.copyOf(state().work().tasksOf(id)).forEach(task -> changes.remove(task.key()));
+    List.copyOf(state().work().tasksOf(id)).forEach(task -> changes().remove(task.key()));
   }
 
   private void imageStatus(TargetCopy target, ImageStatus status) {
@@ -331,7 +295,7 @@ public final class TargetLifecycle {
         .imageId()
         .flatMap(state()::image)
         .filter(image -> image.status() != status)
-        .ifPresent(image -> changes.put(image.withStatus(status)));
+        .ifPresent(image -> changes().put(image.withStatus(status)));
   }
 
   public boolean isPartlyCommitted(TargetCopy target) {
@@ -358,15 +322,15 @@ public final class TargetLifecycle {
       return;
     }
     if (outcome == JobState.RUNNING) {
-      changes.put(job.withState(outcome).withFinishedAt(Optional.empty()));
+      changes().put(job.withState(outcome).withFinishedAt(Optional.empty()));
     } else {
-      CopyJob ended = job.withState(outcome).withFinishedAt(Optional.of(now));
-      changes.put(ended);
-      changes.tell(events.ended(ended, now));
+      CopyJob ended = job.withState(outcome).withFinishedAt(Optional.of(now()));
+      changes().put(ended);
+      changes().tell(events().ended(ended));
       String requestKey = AcceptedRequest.key(job.account(), job.requestToken());
       state()
           .find(AcceptedRequest.class, requestKey)
-          .ifPresent(request -> changes.put(request.withAt(changes.time())));
+          .ifPresent(request -> changes().put(request.withAt(engineTime())));
     }
   }
 

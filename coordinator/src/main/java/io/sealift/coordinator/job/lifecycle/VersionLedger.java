@@ -1,18 +1,14 @@
 package io.sealift.coordinator.job.lifecycle;
 
 import io.sealift.api.ImportedFrom;
-import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.batch.JobEvents;
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.ImageId;
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -20,31 +16,23 @@ import java.util.Optional;
 /**
  * Keeps the records of versions in step with their images, and announces each change of a status.
  */
-public record VersionLedger(Changes changes, IdSource ids, Instant now) {
-
-  private ClusterState state() {
-    return changes.state();
-  }
-
-  public ShareDecider shares() {
-    return new ShareDecider(changes, ids, now);
-  }
-
+public record VersionLedger(DecisionContext context) implements Decider {
   /** Must follow the first record of an image in its version. Under a rule, a new version waits. */
   public void entered(Image image, Optional<String> label, Optional<ImportedFrom> importedFrom) {
     VersionId id = image.version();
     if (state().families().images(id).size() == 1) {
       boolean hasRule = Family.of(state(), id.family()).rule().isPresent();
       if (hasRule || label.isPresent() || importedFrom.isPresent()) {
-        changes.put(
-            new Version(
-                id,
-                hasRule ? Status.WAITING : Status.RELEASED,
-                label,
-                importedFrom,
-                false,
-                Optional.empty(),
-                List.of()));
+        changes()
+            .put(
+                new Version(
+                    id,
+                    hasRule ? Status.WAITING : Status.RELEASED,
+                    label,
+                    importedFrom,
+                    false,
+                    Optional.empty(),
+                    List.of()));
       }
     }
   }
@@ -78,8 +66,8 @@ public record VersionLedger(Changes changes, IdSource ids, Instant now) {
       return;
     }
     Version version = Version.of(state(), id);
-    changes.remove(version.key());
-    shares().endUnused(id.family());
+    changes().remove(version.key());
+    new ShareDecider(context).endUnused(id.family());
     FamilyVersions family = new FamilyVersions(state(), id.family());
     if (!id.equals(VersionId.unnamed(image.account(), image.imageId()))) {
       boolean isEmpty = state().families().numbers(id.family()).findAny().isEmpty();
@@ -91,10 +79,10 @@ public record VersionLedger(Changes changes, IdSource ids, Instant now) {
               family.highestNumber() < id.number() ? id.number() : record.deletedUpTo(),
               record.rule().filter(rule -> !isEmpty));
       if (!next.equals(record)) {
-        changes.put(next);
+        changes().put(next);
       }
     } else if (family.rule().isPresent()) {
-      changes.remove(Family.KIND + id.family());
+      changes().remove(Family.KIND + id.family());
     }
     if (!image.isBeingMade()) {
       tell("deleted", version, Optional.of(image.imageId()));
@@ -106,20 +94,20 @@ public record VersionLedger(Changes changes, IdSource ids, Instant now) {
     if (version.has(to)) {
       return;
     }
-    changes.put(version.withStatus(to));
+    changes().put(version.withStatus(to));
     if (to == Status.READY || to == Status.RELEASED || to == Status.WITHDRAWN) {
       tell(to.name().toLowerCase(Locale.ROOT), version, Optional.empty());
     }
   }
 
   private void tell(String change, Version version, Optional<ImageId> lastImage) {
-    changes.tell(
-        new JobEvents(ids)
-            .version(
-                change,
-                new FamilyVersions(state(), version.id().family()),
-                version,
-                lastImage,
-                now));
+    changes()
+        .tell(
+            events()
+                .version(
+                    change,
+                    new FamilyVersions(state(), version.id().family()),
+                    version,
+                    lastImage));
   }
 }

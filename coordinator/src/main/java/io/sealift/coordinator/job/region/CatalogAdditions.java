@@ -2,14 +2,12 @@ package io.sealift.coordinator.job.region;
 
 import io.sealift.api.AccountRole;
 import io.sealift.api.ImageStatus;
-import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.lifecycle.SnapshotHealth;
-import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
+import io.sealift.coordinator.job.batch.DecisionContext;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.Numbering;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CatalogEntry;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
@@ -28,7 +26,6 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.FoundSnapshot;
 import io.sealift.protocol.MessageFormatException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -41,14 +38,8 @@ import java.util.function.Consumer;
  *
  * @param notes takes one line for each image, snapshot without an image, and account
  */
-record CatalogAdditions(
-    Changes changes,
-    TargetLifecycle lifecycle,
-    SnapshotHealth health,
-    RegionId region,
-    Instant now,
-    Consumer<String> notes) {
-
+record CatalogAdditions(DecisionContext context, RegionId region, Consumer<String> notes)
+    implements Decider {
   /** Adds the snapshot, or returns why it must not be added. */
   Optional<String> add(FoundSnapshot found) {
     CatalogEntry entry;
@@ -71,14 +62,14 @@ record CatalogAdditions(
     }
     account(entry.owner());
     Snapshot snapshot = snapshot(found, entry);
-    health.intact(snapshot);
+    health().intact(snapshot);
     entry
         .profile()
         .map(profile -> profile.withSnapshotId(found.snapshotId()))
         .ifPresent(
             profile -> {
               group(entry.owner(), profile.resourceGroup());
-              changes.put(profile);
+              changes().put(profile);
             });
     entry.image().ifPresent(image -> place(snapshot, entry, image));
     if (state().images().madeOf(snapshot.snapshotId()).isEmpty()) {
@@ -91,7 +82,7 @@ record CatalogAdditions(
   /** Creates a missing account. It is unusable until an administrator gives it an access key. */
   void account(AccountId id) {
     if (state().account(id).isEmpty()) {
-      changes.put(new Account(id, AccountRole.OPERATOR, List.of(), now));
+      changes().put(new Account(id, AccountRole.OPERATOR, List.of(), now()));
       notes.accept(
           "account %s was added; give it a key with: sealift account key-create %s"
               .formatted(id, id));
@@ -101,7 +92,7 @@ record CatalogAdditions(
   private void group(AccountId owner, Optional<String> group) {
     group
         .filter(id -> !new AccountResources(state(), owner).hasGroup(id))
-        .ifPresent(id -> changes.put(new ResourceGroup(owner, id, id, now)));
+        .ifPresent(id -> changes().put(new ResourceGroup(owner, id, id, now())));
   }
 
   private Snapshot snapshot(FoundSnapshot found, CatalogEntry entry) {
@@ -155,13 +146,13 @@ record CatalogAdditions(
   /** Two snapshots have the same place if one of them has repaired the other. */
   private void keepNewer(ImageId image, Snapshot current, Snapshot found) {
     if (current.isLost() || current.createdAt().isBefore(found.createdAt())) {
-      health.replace(current.snapshotId(), found.snapshotId());
+      health().replace(current.snapshotId(), found.snapshotId());
       if (current.committed().isPresent()) {
         notes.accept(state().image(image).orElseThrow().words() + " has a repaired disk");
       }
     }
     if (current.isLost()) {
-      lifecycle.discard(region, current.snapshotId());
+      lifecycle().discard(region, current.snapshotId());
     }
   }
 
@@ -180,7 +171,7 @@ record CatalogAdditions(
     }
     open.ifPresent(
         target ->
-            new InterruptedTargets(changes, lifecycle, health)
+            new InterruptedTargets(context)
                 .end(
                     target,
                     Optional.empty(),
@@ -192,7 +183,7 @@ record CatalogAdditions(
   private void addImage(Snapshot snapshot, CatalogEntry.OfImage described) {
     for (CatalogEntry.Disk disk : described.disks()) {
       if (state().snapshot(disk.snapshotId()).isEmpty()) {
-        changes.put(notFound(disk, snapshot));
+        changes().put(notFound(disk, snapshot));
       }
     }
     group(snapshot.account(), described.attributes().resourceGroup());
@@ -211,21 +202,22 @@ record CatalogAdditions(
             described.source(),
             described.createdAt(),
             version);
-    health.follow(image);
+    health().follow(image);
     if (unfinished.isEmpty()) {
-      lifecycle.versions().entered(image, described.label(), described.importedFrom());
+      ledger().entered(image, described.label(), described.importedFrom());
     }
     if (unfinished.isEmpty() && !version.equals(described.version())) {
-      lifecycle.versions().move(Version.of(state(), version), Version.Status.WITHDRAWN);
+      ledger().move(Version.of(state(), version), Version.Status.WITHDRAWN);
       notes.accept(
           "%s is another image now; the older one is %s, and withdrawn"
               .formatted(described.version(), version));
     }
 
     if (!described.traits().equals(ImageProfile.Traits.NONE)) {
-      changes.put(
-          new ImageProfile(
-              image.imageId(), ImageProfile.Status.CURRENT, described.traits(), List.of()));
+      changes()
+          .put(
+              new ImageProfile(
+                  image.imageId(), ImageProfile.Status.CURRENT, described.traits(), List.of()));
     }
     notes.accept(image.words() + " was added");
   }
@@ -292,9 +284,5 @@ record CatalogAdditions(
 
   private boolean isGarbage(SnapshotId id) {
     return state().find(Garbage.key(id)).isPresent();
-  }
-
-  private ClusterState state() {
-    return changes.state();
   }
 }

@@ -1,8 +1,7 @@
 package io.sealift.coordinator.job.region;
 
-import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.lifecycle.SnapshotHealth;
-import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
+import io.sealift.coordinator.job.batch.DecisionContext;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -18,15 +17,14 @@ import java.util.Optional;
  *
  * <p>The target's region must not be compared yet, because only then do all its files stay.
  */
-record InterruptedTargets(Changes changes, TargetLifecycle lifecycle, SnapshotHealth health) {
-
+record InterruptedTargets(DecisionContext context) implements Decider {
   /**
    * Fails the target.
    *
    * @param missing a disk that the store cannot give, even if the journal knows its manifest
    */
   void end(TargetCopy target, Optional<SnapshotId> missing, FailureCode code, String reason) {
-    ClusterState state = changes.state();
+    ClusterState state = state();
     List<Snapshot> disks =
         target.snapshots().stream().map(id -> state.snapshot(id).orElseThrow()).toList();
     List<Snapshot> finished =
@@ -35,10 +33,11 @@ record InterruptedTargets(Changes changes, TargetLifecycle lifecycle, SnapshotHe
                 disk ->
                     disk.committed().isPresent() && !missing.equals(Optional.of(disk.snapshotId())))
             .toList();
-    lifecycle.giveUp(target, code, reason);
+    lifecycle().giveUp(target, code, reason);
     if (!finished.isEmpty()) {
-      disks.forEach(disk -> changes.put(finished.contains(disk) ? disk.available() : disk.lost()));
-      target.imageId().flatMap(state::image).ifPresent(health::follow);
+      disks.forEach(
+          disk -> changes().put(finished.contains(disk) ? disk.available() : disk.lost()));
+      target.imageId().flatMap(state::image).ifPresent(health()::follow);
     }
   }
 }

@@ -3,9 +3,10 @@ package io.sealift.coordinator.job.region;
 import io.sealift.api.KeyRingCondition;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.key.KeyReports;
 import io.sealift.coordinator.job.key.NeededKeys;
-import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyRingRecord;
@@ -17,9 +18,7 @@ import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.Unusable;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.FailureCode;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.RegionId;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -29,11 +28,10 @@ import java.util.stream.Stream;
  * Gives up a missing key ring, or the keys and versions that an outdated one lacks. After a missing
  * ring, the region takes the next ring that an agent finds or creates.
  */
-public record KeyRingReplacement(
-    Changes changes, TargetLifecycle lifecycle, IdSource ids, Instant now) {
+public record KeyRingReplacement(DecisionContext context) implements Decider {
   /** Returns the id of the operation that lists the lost keys and images. */
   public String accept(AccountId account, RegionId region, Effect effect) {
-    ClusterState state = changes.state();
+    ClusterState state = state();
     new AccountResources(state, account).requireAdministrator();
     KeyRingRecord ring = KeyRingRecord.of(state, region);
     if (ring.condition() == KeyRingCondition.IN_ORDER) {
@@ -41,8 +39,8 @@ public record KeyRingReplacement(
           "region", "the key ring of region %s is neither missing nor outdated".formatted(region));
     }
     boolean whole = ring.condition() == KeyRingCondition.MISSING;
-    Changes.Mark before = changes.mark();
-    RegionLoss loss = new RegionLoss(changes, lifecycle, ids, now);
+    Changes.Mark before = changes().mark();
+    RegionLoss loss = new RegionLoss(context);
     RegionLoss.Losses losses =
         loss.lose(
             region,
@@ -54,17 +52,18 @@ public record KeyRingReplacement(
             .filter(key -> !key.isDestroyed() && (whole || !key.missingVersions().isEmpty()))
             .toList();
     keys.forEach(key -> giveUp(key, whole));
-    new NeededKeys(changes, region).giveUp(now);
-    changes.put(
-        new KeyRingRecord(
-            region,
-            ring.ringId().filter(id -> !whole),
-            Optional.of(now),
-            Optional.empty(),
-            KeyRingRecord.of(state, region).storeKeys()));
+    new NeededKeys(changes(), region).giveUp(now());
+    changes()
+        .put(
+            new KeyRingRecord(
+                region,
+                ring.ringId().filter(id -> !whole),
+                Optional.of(now()),
+                Optional.empty(),
+                KeyRingRecord.of(state, region).storeKeys()));
     boolean done = effect == Effect.ADD;
     if (!done) {
-      changes.undo(before);
+      changes().undo(before);
     }
     String verb = done ? "is" : "would be";
     List<String> lines =
@@ -92,18 +91,18 @@ public record KeyRingReplacement(
 
   /** Describes the losses that the journal cannot count. */
   private String unlisted(KeyRingRecord ring) {
-    return !ring.storeKeys().needed().isEmpty() || UnknownStore.isIn(changes.state(), ring.region())
+    return !ring.storeKeys().needed().isEmpty() || UnknownStore.isIn(state(), ring.region())
         ? ", besides those that only the store has"
         : "";
   }
 
   private void giveUp(RegionKey key, boolean whole) {
     if (isGone(key, whole)) {
-      changes.remove(key.key());
-      new NeededKeys(changes, key.description().region()).gone(key.description().keyId());
-      KeyReports.forgetNames(changes, key.description().keyId());
+      changes().remove(key.key());
+      new NeededKeys(changes(), key.description().region()).gone(key.description().keyId());
+      new KeyReports(context).forgetNames(key.description().keyId());
     } else {
-      changes.put(key.givenUp());
+      changes().put(key.givenUp());
     }
   }
 

@@ -1,19 +1,17 @@
 package io.sealift.coordinator.job.region;
 
 import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.batch.Policy;
-import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
+import io.sealift.coordinator.job.batch.DecisionContext;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.job.scrub.Scrubs;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.Restore;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.ReportMessage.ManifestPage;
 import io.sealift.protocol.ReportMessage.ManifestsRead;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -21,14 +19,12 @@ import java.util.function.Consumer;
  * Decides the reports of a rebuild. An agent lists its store in the order of the snapshots' ids. So
  * each page covers a range of ids, and a snapshot of that range that it does not name is gone.
  */
-public record RebuildReports(
-    Changes changes, Policy policy, TargetLifecycle lifecycle, IdSource ids, Instant now) {
-
+public record RebuildReports(DecisionContext context) implements Decider {
   /** Compares one page. A repeated page changes nothing, and a page after a gap is ignored. */
   public void page(ManifestPage page, Optional<Operation> asked) {
     Optional<Operation> operation = asked.filter(found -> continues(found, page.after()));
     if (operation.isEmpty()) {
-      changes.fence();
+      changes().fence();
       return;
     }
     compare(operation.get(), comparison -> comparison.page(page));
@@ -36,21 +32,21 @@ public record RebuildReports(
 
   /** Ends the operation after the last page. If a page is missing, the task runs again. */
   public void read(ManifestsRead read, Optional<Operation> asked) {
-    Optional<CopyTask> task = changes.state().task(read.head().taskId());
+    Optional<CopyTask> task = state().task(read.head().taskId());
     if (asked.filter(found -> continues(found, read.last())).isEmpty() || task.isEmpty()) {
-      changes.fence();
+      changes().fence();
       return;
     }
     Operation ended = compare(asked.get(), StoreComparison::end);
-    changes.put(ended.succeeded(words((Operation.Rebuild) ended.kind()), now));
-    changes.remove(task.get().key());
+    changes().put(ended.succeeded(words((Operation.Rebuild) ended.kind()), now()));
+    changes().remove(task.get().key());
     Operation.Rebuild rebuild = (Operation.Rebuild) ended.kind();
     if (rebuild.effect() == Operation.Effect.ADD
-        && (rebuild.tally().added() > 0 || Restore.holds(changes.state(), ended.region()))) {
+        && (rebuild.tally().added() > 0 || Restore.holds(state(), ended.region()))) {
       // The journal may have forgotten damage, and a rebuild reads no blocks.
-      new Scrubs(changes, ids, now).startNow(ended.region());
+      new Scrubs(context).startNow(ended.region());
     }
-    new Restoring(changes, policy, lifecycle, ids, now).compared(ended);
+    new Restoring(context).compared(ended);
   }
 
   /** Whether this is a rebuild that has already compared all snapshots up to this one. */
@@ -62,24 +58,25 @@ public record RebuildReports(
   /** A dry run makes the same decisions, and keeps only their report. */
   private Operation compare(Operation operation, Consumer<StoreComparison> step) {
     Operation.Rebuild rebuild = (Operation.Rebuild) operation.kind();
-    Changes.Mark before = changes.mark();
-    StoreComparison comparison = new StoreComparison(changes, lifecycle, operation, ids, now);
+    Changes.Mark before = changes().mark();
+    StoreComparison comparison = new StoreComparison(context, operation);
     step.accept(comparison);
     if (rebuild.effect() == Operation.Effect.TELL) {
-      changes.undo(before);
+      changes().undo(before);
     } else if (comparison.tally().added() > rebuild.tally().added()
         && !rebuild.automatic()
-        && Restore.of(changes.state()).isEmpty()) {
+        && Restore.of(state()).isEmpty()) {
       // Manifests do not know which versions were pinned or withdrawn.
-      changes.put(
-          new Restore(
-              now,
-              changes.state().regions().stream().sorted().toList(),
-              false,
-              FinishedRestore.highestVersion(changes.state())));
+      changes()
+          .put(
+              new Restore(
+                  now(),
+                  state().regions().stream().sorted().toList(),
+                  false,
+                  FinishedRestore.highestVersion(state())));
     }
     Operation further = operation.withKind(rebuild.withTally(comparison.tally()));
-    changes.ensure(further);
+    changes().ensure(further);
     return further;
   }
 

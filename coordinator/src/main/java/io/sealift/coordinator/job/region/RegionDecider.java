@@ -5,9 +5,8 @@ import io.sealift.api.RegionChange;
 import io.sealift.coordinator.command.JoinTokenCommand;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.batch.JobEvents;
-import io.sealift.coordinator.job.batch.Policy;
-import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
+import io.sealift.coordinator.job.batch.DecisionContext;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.job.scrub.Scrubs;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.FieldRules;
@@ -15,7 +14,6 @@ import io.sealift.coordinator.rules.Hubs;
 import io.sealift.coordinator.rules.JoinRules;
 import io.sealift.coordinator.rules.RegionRemoval;
 import io.sealift.coordinator.rules.RegionRules;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Garbage;
@@ -39,16 +37,13 @@ import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.UnreadSnapshots;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.FailureCode;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.RegionId;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Adds, changes and removes regions, and lets machines join them. */
-public record RegionDecider(
-    Changes changes, Policy policy, TargetLifecycle lifecycle, IdSource ids, Instant now) {
+public record RegionDecider(DecisionContext context) implements Decider {
   /** The records that have the region's name as their key. */
   private static final List<String> OF_REGION =
       List.of(
@@ -63,19 +58,15 @@ public record RegionDecider(
           RegionRate.KIND,
           Suspended.OfRegion.PREFIX);
 
-  private ClusterState state() {
-    return changes.state();
-  }
-
   /**
    * Adds the configured regions that the journal has never had, and repeats removals that it has
    * lost.
    */
   public void reconcile() {
-    for (Region known : policy.knownRegions()) {
+    for (Region known : policy().knownRegions()) {
       Optional<Region> recorded = Region.of(state(), known.region());
       if (recorded.isEmpty()) {
-        changes.put(known);
+        changes().put(known);
       } else if (known.isRemoved()
           && known.generation() >= recorded.get().generation()
           && !known.equals(recorded.get())) {
@@ -88,7 +79,7 @@ public record RegionDecider(
     new AccountResources(state(), caller).requireAdministrator();
     if (command instanceof RegionCommand.AddRegion add) {
       if (!state().regions().contains(add.region())) {
-        changes.put(Region.added(state(), add.region(), add.generation()));
+        changes().put(Region.added(state(), add.region(), add.generation()));
         tell("added", add.region());
       }
       return add.region().value();
@@ -108,13 +99,13 @@ public record RegionDecider(
   }
 
   private void change(RegionId region, RegionChange change) {
-    Changes.Mark before = changes.mark();
-    new Scrubs(changes, ids, now).set(region, change);
+    Changes.Mark before = changes().mark();
+    new Scrubs(context).set(region, change);
     RegionSettings settings = RegionRules.changed(state(), region, change);
     if (!settings.equals(RegionSettings.of(state(), region))) {
-      changes.put(settings);
+      changes().put(settings);
     }
-    if (!changes.mark().equals(before)) {
+    if (!changes().mark().equals(before)) {
       tell("changed", region);
     }
   }
@@ -122,18 +113,18 @@ public record RegionDecider(
   public String decide(AccountId caller, JoinTokenCommand command) {
     JoinTokens tokens =
         command instanceof JoinTokenCommand.CreateJoinToken create
-            ? JoinRules.created(state(), caller, create, now)
-            : JoinRules.used(state(), (JoinTokenCommand.UseJoinToken) command, now);
+            ? JoinRules.created(state(), caller, create, now())
+            : JoinRules.used(state(), (JoinTokenCommand.UseJoinToken) command, now());
     if (command instanceof JoinTokenCommand.UseJoinToken
         && !state().find(tokens.key()).equals(Optional.of(tokens))) {
       tell("joined", tokens.region());
     }
-    changes.ensure(tokens);
+    changes().ensure(tokens);
     return tokens.region().value();
   }
 
   private void tell(String what, RegionId region) {
-    changes.tell(new JobEvents(ids).region(what, region, now));
+    changes().tell(events().region(what, region));
   }
 
   /**
@@ -142,25 +133,25 @@ public record RegionDecider(
   void remove(Region record) {
     RegionId region = record.region();
     endWork(region);
-    List.copyOf(state().images().in(region)).forEach(image -> lifecycle.forget(image.imageId()));
+    List.copyOf(state().images().in(region)).forEach(image -> lifecycle().forget(image.imageId()));
     List.copyOf(state().snapshots().in(region))
-        .forEach(disk -> lifecycle.discard(region, disk.snapshotId()));
+        .forEach(disk -> lifecycle().discard(region, disk.snapshotId()));
     removeAll(CopyTask.class, CopyTask.KIND, task -> task.region().equals(region));
     removeAll(Garbage.class, Garbage.KIND, garbage -> garbage.region().equals(region));
     removeAll(Quota.class, Quota.KIND, quota -> quota.region().equals(region));
     removeAll(KeyAlias.class, KeyAlias.KIND, alias -> alias.region().equals(region));
     for (RegionKey key : state().references().keysIn(region)) {
-      changes.remove(KeyProfile.KIND + key.description().keyId());
-      changes.remove(key.key());
+      changes().remove(KeyProfile.KIND + key.description().keyId());
+      changes().remove(key.key());
     }
     RegionRemoval.rulesNaming(state(), region)
         .forEach(
-            family -> changes.put(family.with(family.rule().map(rule -> rule.without(region)))));
+            family -> changes().put(family.with(family.rule().map(rule -> rule.without(region)))));
     Hubs.behind(state(), region)
-        .forEach(other -> changes.put(RegionSettings.of(state(), other).direct()));
-    OF_REGION.forEach(kind -> changes.remove(kind + region));
-    changes.put(record.removed());
-    Restore.of(state()).ifPresent(new Restoring(changes, policy, lifecycle, ids, now)::keepOrEnd);
+        .forEach(other -> changes().put(RegionSettings.of(state(), other).direct()));
+    OF_REGION.forEach(kind -> changes().remove(kind + region));
+    changes().put(record.removed());
+    Restore.of(state()).ifPresent(new Restoring(context)::keepOrEnd);
     tell("removed", region);
   }
 
@@ -168,9 +159,9 @@ public record RegionDecider(
     String reason = "region %s was removed".formatted(region);
     for (TargetCopy target : RegionRemoval.openTargets(state(), region)) {
       if (target.region().equals(region)) {
-        lifecycle.giveUp(target, FailureCode.REGION_REMOVED, reason);
+        lifecycle().giveUp(target, FailureCode.REGION_REMOVED, reason);
       } else {
-        lifecycle.fail(target, FailureCode.REGION_REMOVED, reason);
+        lifecycle().fail(target, FailureCode.REGION_REMOVED, reason);
       }
     }
     matching(
@@ -178,7 +169,7 @@ public record RegionDecider(
             Operation.KIND,
             operation ->
                 operation.region().equals(region) && operation.state() == OperationState.RUNNING)
-        .forEach(operation -> changes.put(operation.failed(reason, now)));
+        .forEach(operation -> changes().put(operation.failed(reason, now())));
   }
 
   private <E extends Entity> List<E> matching(Class<E> type, String kind, Predicate<E> isOfRegion) {
@@ -186,6 +177,6 @@ public record RegionDecider(
   }
 
   private <E extends Entity> void removeAll(Class<E> type, String kind, Predicate<E> isOfRegion) {
-    matching(type, kind, isOfRegion).forEach(entity -> changes.remove(entity.key()));
+    matching(type, kind, isOfRegion).forEach(entity -> changes().remove(entity.key()));
   }
 }

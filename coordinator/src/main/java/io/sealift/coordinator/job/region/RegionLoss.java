@@ -1,21 +1,17 @@
 package io.sealift.coordinator.job.region;
 
 import io.sealift.api.ImageStatus;
-import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.lifecycle.SnapshotHealth;
-import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
+import io.sealift.coordinator.job.batch.DecisionContext;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.copy.AccountId;
-import io.sealift.copy.CopyJobId;
 import io.sealift.copy.Counted;
 import io.sealift.copy.FailureCode;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.RegionId;
-import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -24,7 +20,7 @@ import java.util.stream.Stream;
  * Gives up snapshots of a region, after its store or its keys were lost. Their records stay, so a
  * rebuild makes them available again if the store or the keys are found.
  */
-record RegionLoss(Changes changes, TargetLifecycle lifecycle, IdSource ids, Instant now) {
+record RegionLoss(DecisionContext context) implements Decider {
   // All lines are in one record of the journal, so their number is limited.
   static final int MAX_LINES = 1_000;
 
@@ -54,10 +50,10 @@ record RegionLoss(Changes changes, TargetLifecycle lifecycle, IdSource ids, Inst
    * @param part the lost part in messages, such as "the store"
    */
   Losses lose(RegionId region, Predicate<Snapshot> isAffected, FailureCode code, String part) {
-    ClusterState state = changes.state();
+    ClusterState state = state();
     for (TargetCopy target : state.references().targetsIn(region).toList()) {
       if (disks(target).anyMatch(isAffected)) {
-        lifecycle.fail(target, code, "%s of region %s was lost".formatted(part, region));
+        lifecycle().fail(target, code, "%s of region %s was lost".formatted(part, region));
       }
     }
     for (TargetCopy target : state.references().copiesOf(region).toList()) {
@@ -70,7 +66,7 @@ record RegionLoss(Changes changes, TargetLifecycle lifecycle, IdSource ids, Inst
               source ->
                   "snapshot %s was lost with %s of region %s"
                       .formatted(source.snapshotId(), part, region))
-          .ifPresent(reason -> lifecycle.fail(target, FailureCode.SOURCE_GONE, reason));
+          .ifPresent(reason -> lifecycle().fail(target, FailureCode.SOURCE_GONE, reason));
     }
     List<Image> before =
         state.images().in(region).stream()
@@ -81,7 +77,7 @@ record RegionLoss(Changes changes, TargetLifecycle lifecycle, IdSource ids, Inst
             .filter(snapshot -> snapshot.status() != Snapshot.Status.CREATING && !snapshot.isLost())
             .filter(isAffected)
             .toList();
-    snapshots.forEach(new SnapshotHealth(changes, ids, now)::lost);
+    snapshots.forEach(health()::lost);
     return new Losses(
         before.stream()
             .filter(
@@ -93,14 +89,14 @@ record RegionLoss(Changes changes, TargetLifecycle lifecycle, IdSource ids, Inst
   /** Journals an operation that has ended with this result, and returns its id. */
   String report(AccountId account, RegionId region, Operation.Kind kind, String result) {
     Operation operation =
-        Operation.begun(new CopyJobId(CopyJobId.PREFIX + ids.next()), account, region, kind, now)
-            .withTrace(changes.cause())
-            .succeeded(result, now);
-    changes.put(operation);
+        Operation.begun(newJobId(), account, region, kind, now())
+            .withTrace(changes().cause())
+            .succeeded(result, now());
+    changes().put(operation);
     return operation.operationId().value();
   }
 
   private Stream<Snapshot> disks(TargetCopy target) {
-    return target.snapshots().stream().flatMap(id -> changes.state().snapshot(id).stream());
+    return target.snapshots().stream().flatMap(id -> state().snapshot(id).stream());
   }
 }

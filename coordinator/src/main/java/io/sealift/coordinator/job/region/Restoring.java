@@ -2,16 +2,12 @@ package io.sealift.coordinator.job.region;
 
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.batch.JobEvents;
-import io.sealift.coordinator.job.batch.Policy;
+import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.key.KeyCommands;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.job.lifecycle.Rebuilding;
-import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
-import io.sealift.coordinator.job.lifecycle.TargetRights;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.HeldFamily;
@@ -24,7 +20,6 @@ import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.ForeignText;
 import java.time.Duration;
@@ -40,8 +35,7 @@ import java.util.stream.Stream;
  * Decides the two steps after the restore of a backup. Each region is compared with its store and
  * key ring, by itself. An administrator confirms the access keys and shares.
  */
-public record Restoring(
-    Changes changes, Policy policy, TargetLifecycle lifecycle, IdSource ids, Instant now) {
+public record Restoring(DecisionContext context) implements Decider {
   /** The pause after a comparison that has failed. */
   private static final Duration RETRY = Duration.ofSeconds(30);
 
@@ -58,16 +52,17 @@ public record Restoring(
             || before
                 .get()
                 .endedAt()
-                .filter(ended -> Duration.between(ended, now).abs().compareTo(RETRY) > 0)
+                .filter(ended -> Duration.between(ended, now()).abs().compareTo(RETRY) > 0)
                 .isPresent();
     if (due) {
-      lifecycle.operate(
-          Operation.begun(
-              id,
-              Account.FIRST_ADMINISTRATOR,
-              region,
-              before.map(Operation::kind).orElse(Rebuilding.begun(Operation.Effect.ADD)),
-              now));
+      lifecycle()
+          .operate(
+              Operation.begun(
+                  id,
+                  Account.FIRST_ADMINISTRATOR,
+                  region,
+                  before.map(Operation::kind).orElse(Rebuilding.begun(Operation.Effect.ADD)),
+                  now()));
     }
   }
 
@@ -77,7 +72,7 @@ public record Restoring(
     if (Restore.holds(state(), region)) {
       keepOrEnd(Restore.of(state()).orElseThrow().plusCompared(region));
       postponeDeletions(region);
-      changes.tell(new JobEvents(ids).compared(rebuild, now));
+      changes().tell(events().compared(rebuild));
       state().references().targetsIn(region).toList().forEach(this::resume);
     }
   }
@@ -86,8 +81,8 @@ public record Restoring(
     rights()
         .loss(target)
         .ifPresentOrElse(
-            loss -> lifecycle.fail(target, loss.code(), loss.reason()),
-            () -> lifecycle.restart(target));
+            loss -> lifecycle().fail(target, loss.code(), loss.reason()),
+            () -> lifecycle().restart(target));
   }
 
   /**
@@ -99,7 +94,7 @@ public record Restoring(
     Optional<Instant> since = HeldFamily.waitingSince(state());
     if (since.isEmpty()) {
       command.except().forEach(new WithdrawnRights(state())::require);
-      return now.toString();
+      return now().toString();
     }
     List<Suspended> rights = Suspended.all(state());
     Set<String> unknown = new TreeSet<>(command.except());
@@ -114,7 +109,7 @@ public record Restoring(
     List<Entity> weakened = new ArrayList<>();
     List<RegionId> removed = new ArrayList<>();
     for (Suspended right : rights) {
-      changes.remove(right.key());
+      changes().remove(right.key());
       if (right instanceof Suspended.OfRegion site) {
         if (except.contains(site.name())) {
           removed.add(site.region());
@@ -126,11 +121,9 @@ public record Restoring(
       }
     }
     removed.forEach(
-        region ->
-            new RegionDecider(changes, policy, lifecycle, ids, now)
-                .remove(Region.active(state(), region).orElseThrow()));
-    rights().endLost(lifecycle, weakened);
-    List.copyOf(state().byPrefix(HeldFamily.KIND).keySet()).forEach(changes::remove);
+        region -> new RegionDecider(context).remove(Region.active(state(), region).orElseThrow()));
+    rights().endLost(lifecycle(), weakened);
+    List.copyOf(state().byPrefix(HeldFamily.KIND).keySet()).forEach(changes()::remove);
     Restore.of(state())
         .filter(restore -> !restore.confirmed())
         .ifPresent(
@@ -138,7 +131,7 @@ public record Restoring(
               keepOrEnd(restore.withConfirmed(true));
               restore.compared().forEach(this::postponeDeletions);
             });
-    changes.tell(new JobEvents(ids).confirmed(caller, now));
+    changes().tell(events().confirmed(caller));
     return since.get().toString();
   }
 
@@ -146,25 +139,27 @@ public record Restoring(
     if (right instanceof Suspended.Share share) {
       ImageProfile profile = ImageProfile.of(state(), share.imageId());
       if (!profile.isSharedWith(share.account())) {
-        changes.put(
-            profile.withShares(
-                Stream.concat(
-                        profile.shares().stream(),
-                        Stream.of(new ImageProfile.Share(share.account(), share.since())))
-                    .toList()));
+        changes()
+            .put(
+                profile.withShares(
+                    Stream.concat(
+                            profile.shares().stream(),
+                            Stream.of(new ImageProfile.Share(share.account(), share.since())))
+                        .toList()));
       }
     } else if (right instanceof Suspended.OfFamily held) {
       if (state().find(held.share().key()).isEmpty()) {
-        changes.put(held.share());
-        changes.renewRights(held.share());
+        changes().put(held.share());
+        changes().renewRights(held.share());
       }
     } else {
       Account account = state().account(right.account()).orElseThrow();
-      changes.put(
-          account.withAccessKeys(
-              account.accessKeys().stream()
-                  .map(key -> key.id().equals(right.name()) ? key.withEnabled(true) : key)
-                  .toList()));
+      changes()
+          .put(
+              account.withAccessKeys(
+                  account.accessKeys().stream()
+                      .map(key -> key.id().equals(right.name()) ? key.withEnabled(true) : key)
+                      .toList()));
     }
   }
 
@@ -176,28 +171,21 @@ public record Restoring(
     if (Restore.isUnconfirmed(state())) {
       return;
     }
-    Instant earliest = now.plus(Duration.ofDays(KeyCommands.LEAST_DELETION_DAYS));
+    Instant earliest = now().plus(Duration.ofDays(KeyCommands.LEAST_DELETION_DAYS));
     for (RegionKey key : List.copyOf(state().references().keysIn(region))) {
       if (!key.isDestroyed() && !state().work().isChanging(key.description().keyId())) {
-        changes.ensure(key.described(key.description().notDeletedBefore(earliest)));
+        changes().ensure(key.described(key.description().notDeletedBefore(earliest)));
       }
     }
   }
 
   void keepOrEnd(Restore restore) {
     if (restore.confirmed() && restore.compared().containsAll(state().regions())) {
-      changes.remove(Restore.KEY);
-      changes.put(new FinishedRestore(restore.at(), restore.compared(), restore.highestVersion()));
+      changes().remove(Restore.KEY);
+      changes()
+          .put(new FinishedRestore(restore.at(), restore.compared(), restore.highestVersion()));
     } else {
-      changes.put(restore);
+      changes().put(restore);
     }
-  }
-
-  private TargetRights rights() {
-    return new TargetRights(state(), policy.catalog());
-  }
-
-  private ClusterState state() {
-    return changes.state();
   }
 }

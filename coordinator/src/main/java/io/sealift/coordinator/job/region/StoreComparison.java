@@ -1,12 +1,10 @@
 package io.sealift.coordinator.job.region;
 
-import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.key.KeyComparison;
 import io.sealift.coordinator.job.key.NeededKeys;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.job.lifecycle.Rebuilding;
-import io.sealift.coordinator.job.lifecycle.SnapshotHealth;
-import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.Image;
@@ -19,12 +17,10 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.UnreadSnapshots;
 import io.sealift.copy.FailureCode;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.FoundSnapshot;
 import io.sealift.protocol.ManifestProblem;
 import io.sealift.protocol.ReportMessage.ManifestPage;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -37,39 +33,30 @@ import java.util.stream.Stream;
  * become available, unknown snapshots are added, and missing ones are lost. No file is deleted.
  * Confined to the engine's thread.
  */
-final class StoreComparison {
-  private final Changes changes;
-  private final TargetLifecycle lifecycle;
+final class StoreComparison implements Decider {
+  private final DecisionContext context;
   private final Operation operation;
-  private final SnapshotHealth health;
   private final CatalogAdditions additions;
 
   private RebuildTally tally;
 
-  StoreComparison(
-      Changes changes, TargetLifecycle lifecycle, Operation operation, IdSource ids, Instant now) {
-    this.changes = changes;
-    this.lifecycle = lifecycle;
+  StoreComparison(DecisionContext context, Operation operation) {
+    this.context = context;
     this.operation = operation;
-    this.health = new SnapshotHealth(changes, ids, now);
+
     this.additions =
-        new CatalogAdditions(
-            changes,
-            lifecycle,
-            health,
-            operation.region(),
-            now,
-            line -> tally = tally().withNote(line));
+        new CatalogAdditions(context, operation.region(), line -> tally = tally().withNote(line));
 
     this.tally = ((Operation.Rebuild) operation.kind()).tally();
   }
 
-  RebuildTally tally() {
-    return tally;
+  @Override
+  public DecisionContext context() {
+    return context;
   }
 
-  private ClusterState state() {
-    return changes.state();
+  RebuildTally tally() {
+    return tally;
   }
 
   void page(ManifestPage page) {
@@ -77,7 +64,7 @@ final class StoreComparison {
         .filter(key -> key.region().equals(operation.region()))
         .flatMap(key -> key.owner().stream())
         .forEach(additions::account);
-    tally = new KeyComparison(changes).page(tally, page);
+    tally = new KeyComparison(changes()).page(tally, page);
     Map<SnapshotId, Runnable> inOrder = new TreeMap<>();
     page.snapshots().forEach(found -> inOrder.put(found.snapshotId(), () -> found(found)));
     page.problems().forEach(problem -> inOrder.put(problem.snapshotId(), () -> problem(problem)));
@@ -98,7 +85,7 @@ final class StoreComparison {
       endPartlyFinished();
     }
     if (UnknownStore.isIn(state(), operation.region())) {
-      changes.remove(UnknownStore.KIND + operation.region());
+      changes().remove(UnknownStore.KIND + operation.region());
     }
     int count = tally.lost().count();
     for (SnapshotId id : tally.lost().unreported()) {
@@ -117,7 +104,7 @@ final class StoreComparison {
         state()
             .snapshot(id)
             .filter(Snapshot::isLost)
-            .ifPresent(old -> lifecycle.discard(old.region(), id));
+            .ifPresent(old -> lifecycle().discard(old.region(), id));
         count--;
       }
     }
@@ -174,15 +161,15 @@ final class StoreComparison {
         state()
             .images()
             .madeOf(id)
-            .forEach(image -> state().image(image).ifPresent(changes::renewRights));
+            .forEach(image -> state().image(image).ifPresent(changes()::renewRights));
       }
       if (known.get().isLost()) {
         known
             .get()
             .damage()
             .ifPresentOrElse(
-                harm -> health.damaged(known.get(), harm.reason()),
-                () -> health.intact(known.get()));
+                harm -> health().damaged(known.get(), harm.reason()),
+                () -> health().intact(known.get()));
         tally = tally.withNote("lost %s was found".formatted(words(known.get())));
       }
     }
@@ -197,14 +184,14 @@ final class StoreComparison {
         .map(image -> new HeldFamily(image.version().family(), operation.createdAt()))
         .filter(held -> state().find(held.key()).isEmpty())
         .toList()
-        .forEach(changes::put);
+        .forEach(changes()::put);
   }
 
   /** Takes the manifest that the snapshot's target wrote after the backup. */
   private void finish(Snapshot snapshot, FoundSnapshot found) {
     TargetCopy target = state().work().openTargetOf(snapshot.snapshotId()).orElseThrow();
-    changes.put(snapshot.prepared(found.prepared()));
-    lifecycle.committed(target, List.of(found.committed()));
+    changes().put(snapshot.prepared(found.prepared()));
+    lifecycle().committed(target, List.of(found.committed()));
     tally = tally.countAdded();
     if (state().work().openTargetOf(snapshot.snapshotId()).isEmpty()) {
       tally = tally.withNote("%s was finished after the backup".formatted(words(snapshot)));
@@ -238,7 +225,7 @@ final class StoreComparison {
 
   private void skip(ManifestProblem problem) {
     String advice =
-        new NeededKeys(changes, operation.region()).skipped(problem)
+        new NeededKeys(changes(), operation.region()).skipped(problem)
             ? "; put the newest key ring back, or run: sealift region accept-key-ring "
                 + operation.region()
             : "";
@@ -251,7 +238,7 @@ final class StoreComparison {
             key ->
                 problem.code() != FailureCode.KEY_NOT_FOUND || !Rebuilding.isUsable(state(), key))
         .ifPresent(
-            key -> changes.ensure(UnreadSnapshots.of(state(), operation.region()).with(key)));
+            key -> changes().ensure(UnreadSnapshots.of(state(), operation.region()).with(key)));
   }
 
   private void lose(Snapshot snapshot) {
@@ -262,7 +249,7 @@ final class StoreComparison {
     if (snapshot.isLost() || awaitsRepair || isNewer(snapshot)) {
       return;
     }
-    health.lost(snapshot);
+    health().lost(snapshot);
     tally = tally.withLost(tally.lost().with(snapshot.snapshotId()));
   }
 
@@ -271,7 +258,7 @@ final class StoreComparison {
     inSamePlace(lost)
         .filter(other -> state().images().madeOf(other.snapshotId()).isEmpty())
         .findFirst()
-        .ifPresent(older -> health.replace(lost.snapshotId(), older.snapshotId()));
+        .ifPresent(older -> health().replace(lost.snapshotId(), older.snapshotId()));
   }
 
   private boolean wasRepaired(Snapshot snapshot) {
@@ -292,7 +279,7 @@ final class StoreComparison {
 
   private void damage(Snapshot snapshot, String reason) {
     if (snapshot.status() == Snapshot.Status.AVAILABLE && !isNewer(snapshot)) {
-      health.damaged(snapshot, reason);
+      health().damaged(snapshot, reason);
       tally = tally.withLine("%s is damaged: %s".formatted(words(snapshot), reason));
     }
   }
@@ -306,14 +293,14 @@ final class StoreComparison {
 
   private void giveUp(
       TargetCopy target, Optional<SnapshotId> missing, FailureCode code, String reason) {
-    new InterruptedTargets(changes, lifecycle, health).end(target, missing, code, reason);
+    new InterruptedTargets(context).end(target, missing, code, reason);
     tally = tally.withLine("job %s failed: %s".formatted(target.jobId(), reason));
   }
 
   /** Only a target that has all its segments in the journal can write the missing manifests. */
   private void endPartlyFinished() {
     for (TargetCopy target : state().references().targetsIn(operation.region()).toList()) {
-      if (lifecycle.isPartlyCommitted(target)
+      if (lifecycle().isPartlyCommitted(target)
           && !(target.state() instanceof TargetState.Committing)) {
         giveUp(
             target,

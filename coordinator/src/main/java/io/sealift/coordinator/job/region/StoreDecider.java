@@ -1,16 +1,14 @@
 package io.sealift.coordinator.job.region;
 
-import io.sealift.coordinator.job.batch.AgentRoster;
-import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.DecisionContext;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.copy.ClusterId;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.StoreId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.AgentMessage.StoreOffered;
 import io.sealift.protocol.StoreIdentity;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +17,7 @@ import java.util.Optional;
  * Decides which store belongs to a region: the first one that an agent offers. Agents with another
  * store do not start.
  */
-public record StoreDecider(Changes changes, AgentRoster roster, IdSource ids, Instant now) {
+public record StoreDecider(DecisionContext context) implements Decider {
   /** Whether a running agent uses the store of its region. */
   public boolean accepts(AgentRegistered agent) {
     Optional<RegionStore> known = known(agent.region());
@@ -29,29 +27,29 @@ public record StoreDecider(Changes changes, AgentRoster roster, IdSource ids, In
     }
     boolean same = known.get().storeId().equals(agent.store().storeId());
     if (same) {
-      changes.ensure(known.get().present());
+      changes().ensure(known.get().present());
     }
     return same;
   }
 
   /** Handles a starting agent, which offers its store or reports that it found none. */
   public void offered(StoreOffered offer) {
-    roster.left(offer.name());
+    roster().left(offer.name());
     Optional<RegionStore> known = known(offer.region());
     Optional<StoreId> found = offer.store().map(StoreIdentity::storeId);
     if (known.isEmpty()) {
       offer.store().ifPresent(store -> accept(offer.region(), store));
     } else if (found.equals(Optional.of(known.get().storeId()))) {
       // Journaled even without a change, because the agent waits for this record as its answer.
-      changes.put(known.get().present());
-    } else if (roster.agents(offer.region(), changes.time()) == 0
+      changes().put(known.get().present());
+    } else if (!hasAgent(offer.region())
         && known.get().missing().filter(missing -> missing.found().equals(found)).isEmpty()) {
-      changes.put(known.get().missing(found, now));
+      changes().put(known.get().missing(found, now()));
     }
   }
 
   private Optional<RegionStore> known(RegionId region) {
-    return changes.state().find(RegionStore.class, RegionStore.KIND + region);
+    return state().find(RegionStore.class, RegionStore.KIND + region);
   }
 
   /**
@@ -60,22 +58,22 @@ public record StoreDecider(Changes changes, AgentRoster roster, IdSource ids, In
    * the id in its old stores.
    */
   private boolean accept(RegionId region, StoreIdentity store) {
-    Collection<RegionStore> others = changes.state().all(RegionStore.class, RegionStore.KIND);
+    Collection<RegionStore> others = state().all(RegionStore.class, RegionStore.KIND);
     Optional<ClusterId> cluster = others.stream().map(RegionStore::clusterId).findFirst();
     boolean foreign =
         cluster.isPresent() && store.clusterId().isPresent() && !cluster.equals(store.clusterId());
-    if (foreign && !changes.state().snapshots().isEmpty()) {
+    if (foreign && !state().snapshots().isEmpty()) {
       return false;
     }
     ClusterId own =
         store
             .clusterId()
             .or(() -> cluster)
-            .orElseGet(() -> new ClusterId(ClusterId.PREFIX + ids.next()));
+            .orElseGet(() -> new ClusterId(ClusterId.PREFIX + ids().next()));
     if (foreign) {
-      List.copyOf(others).forEach(other -> changes.put(other.withClusterId(own)));
+      List.copyOf(others).forEach(other -> changes().put(other.withClusterId(own)));
     }
-    changes.put(new RegionStore(region, store.storeId(), own, Optional.empty()));
+    changes().put(new RegionStore(region, store.storeId(), own, Optional.empty()));
     return true;
   }
 }

@@ -4,16 +4,13 @@ import io.sealift.api.ImageStatus;
 import io.sealift.api.JobState;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.HealthCommand;
-import io.sealift.coordinator.job.batch.AgentRoster;
-import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.lifecycle.JobFactory;
+import io.sealift.coordinator.job.batch.DecisionContext;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
 import io.sealift.coordinator.job.lifecycle.TargetRights;
 import io.sealift.coordinator.rules.AccountResources;
-import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.Hubs;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RegionSettings;
@@ -24,14 +21,12 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.Transfer;
 import io.sealift.schedule.Backoff;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -43,27 +38,16 @@ import java.util.stream.Stream;
  * Starts repairs. A repair is a job that copies a healthy snapshot with the same plain bytes, with
  * the broken snapshot as its base. {@link TargetLifecycle} swaps the two when the copy is durable.
  */
-public record Repairs(
-    Changes changes,
-    TargetLifecycle lifecycle,
-    CatalogPolicy policy,
-    AgentRoster roster,
-    IdSource ids,
-    Instant now) {
-
+public record Repairs(DecisionContext context) implements Decider {
   /** How many copies are compared, so that a decision takes no longer with more. */
   private static final int MAX_CANDIDATES = 200;
-
-  private ClusterState state() {
-    return changes.state();
-  }
 
   /** Starts the repairs of these damaged snapshots that are possible now. */
   public void startDue(List<Snapshot> damaged) {
     for (Snapshot broken : damaged) {
       if (Repair.running(state(), broken).isEmpty() && keyLoss(broken).isEmpty()) {
         sources(broken, Optional.empty())
-            .filter(source -> hasAgents(source) && isDue(broken, source))
+            .filter(source -> hasAgent(source.region()) && isDue(broken, source))
             .findFirst()
             .ifPresent(source -> start(broken, source));
       }
@@ -84,7 +68,7 @@ public record Repairs(
         || repair.get().sources().size() == MAX_CANDIDATES) {
       pause = Backoff.REPAIR.after(repair.get().tries());
     }
-    Duration passed = Duration.between(last.get().finishedAt().orElse(now), now).abs();
+    Duration passed = Duration.between(last.get().finishedAt().orElse(now()), now()).abs();
     return passed.compareTo(pause) >= 0;
   }
 
@@ -126,7 +110,7 @@ public record Repairs(
     if (same.isPresent()) {
       running
           .filter(target -> target.state() instanceof TargetState.Paused)
-          .ifPresent(lifecycle::resume);
+          .ifPresent(lifecycle()::resume);
       return same.get().jobId();
     }
     Optional<TargetRights.Loss> loss = keyLoss(broken);
@@ -135,7 +119,7 @@ public record Repairs(
     }
     Snapshot source =
         sources(broken, from).findFirst().orElseThrow(() -> refusal(image, noSource(broken, from)));
-    running.ifPresent(lifecycle::cancel);
+    running.ifPresent(lifecycle()::cancel);
     return start(broken, source);
   }
 
@@ -160,7 +144,7 @@ public record Repairs(
 
   private Optional<TargetRights.Loss> keyLoss(Snapshot broken) {
     KeyReference key = broken.keyReference();
-    return new TargetRights(state(), policy)
+    return rights()
         .ofKey(broken.account(), key)
         .or(
             () ->
@@ -206,14 +190,10 @@ public record Repairs(
             source -> source.prepared().isPresent() && SnapshotChecks.isReadable(state(), source))
         .limit(MAX_CANDIDATES)
         .sorted(
-            Comparator.<Snapshot, Boolean>comparing(source -> !hasAgents(source))
-                .thenComparing(source -> roster.isClosed(source.region(), broken.region()))
+            Comparator.<Snapshot, Boolean>comparing(source -> !hasAgent(source.region()))
+                .thenComparing(source -> roster().isClosed(source.region(), broken.region()))
                 .thenComparing(source -> tried(broken).indexOf(source.snapshotId()))
                 .thenComparing(source -> !source.region().equals(broken.region())));
-  }
-
-  private boolean hasAgents(Snapshot source) {
-    return roster.agents(source.region(), changes.time()) > 0;
   }
 
   private List<SnapshotId> tried(Snapshot broken) {
@@ -221,16 +201,17 @@ public record Repairs(
   }
 
   private CopyJobId start(Snapshot broken, Snapshot source) {
-    Transfer transfer = policy.transfer(broken.account(), source.region(), broken.region());
-    CopyJobId job = new JobFactory(changes, ids, now).repair(broken, source, transfer);
+    Transfer transfer =
+        policy().catalog().transfer(broken.account(), source.region(), broken.region());
+    CopyJobId job = jobs().repair(broken, source, transfer);
     Optional<Repair> before = Repair.of(state(), broken.snapshotId());
     List<SnapshotId> tried = new ArrayList<>(tried(broken));
     tried.remove(source.snapshotId());
     if (tried.size() < MAX_CANDIDATES) {
       tried.add(source.snapshotId());
     }
-    changes.put(
-        new Repair(broken.snapshotId(), job, tried, before.map(Repair::tries).orElse(0) + 1));
+    changes()
+        .put(new Repair(broken.snapshotId(), job, tried, before.map(Repair::tries).orElse(0) + 1));
     return job;
   }
 }

@@ -2,14 +2,12 @@ package io.sealift.coordinator.job.scrub;
 
 import io.sealift.api.RefusedException;
 import io.sealift.api.RegionChange;
-import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.job.batch.DecisionContext;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetId;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.SnapshotCheck;
@@ -21,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Decides the steps of each region's scrub. A region has one step at a time. */
-public record Scrubs(Changes changes, IdSource ids, Instant now) {
+public record Scrubs(DecisionContext context) implements Decider {
   private static final long MIN_BYTES_PER_SECOND = 1 << 20;
   private static final Duration MAX_EVERY = Duration.ofDays(366);
 
@@ -35,10 +33,6 @@ public record Scrubs(Changes changes, IdSource ids, Instant now) {
   private static final int SNAPSHOTS_PER_STEP = 32;
   private static final int SKIPPED_PER_STEP = 1_000;
 
-  private ClusterState state() {
-    return changes.state();
-  }
-
   public void set(RegionId region, RegionChange wanted) {
     Scrub scrub = Scrub.of(state(), region);
     long every = wanted.scrubEverySeconds().orElse(scrub.everySeconds());
@@ -50,9 +44,10 @@ public record Scrubs(Changes changes, IdSource ids, Instant now) {
     if (rate < MIN_BYTES_PER_SECOND) {
       throw RefusedException.invalid("scrubBytesPerSecond", "must be at least 1 MiB per second");
     }
-    changes.ensure(
-        new Scrub(
-            scrub.region(), every, rate, scrub.pass().filter(pass -> every > 0), scrub.last()));
+    changes()
+        .ensure(
+            new Scrub(
+                scrub.region(), every, rate, scrub.pass().filter(pass -> every > 0), scrub.last()));
   }
 
   /** Starts the region's next step if a pass runs or is due. */
@@ -77,15 +72,16 @@ public record Scrubs(Changes changes, IdSource ids, Instant now) {
         .oldest(region)
         .filter(oldest -> scrub.everySeconds() > 0)
         .ifPresent(
-            oldest -> changes.put(scrub.at(new Scrub.Pass(now, Scrub.Position.of(oldest, 0), 0))));
+            oldest ->
+                changes().put(scrub.at(new Scrub.Pass(now(), Scrub.Position.of(oldest, 0), 0))));
   }
 
   /** A pass that started in the future had a wrong clock. It must not delay the next one. */
   private boolean isDue(Scrub scrub, Instant due) {
-    return !due.isAfter(now)
+    return !due.isAfter(now())
         || scrub
             .last()
-            .filter(last -> last.startedAt().isAfter(now.plus(Duration.ofDays(1))))
+            .filter(last -> last.startedAt().isAfter(now().plus(Duration.ofDays(1))))
             .isPresent();
   }
 
@@ -135,12 +131,12 @@ public record Scrubs(Changes changes, IdSource ids, Instant now) {
     }
     Scrub.Pass reached = new Scrub.Pass(from.startedAt(), next, from.unchecked() + skipped);
     if (!checks.isEmpty()) {
-      new TargetLifecycle(changes, ids, now)
+      lifecycle()
           .start(
               new TargetId(SnapshotCheck.SCRUB, scrub.region()),
               new CopyTask.Check(checks, Optional.of(rate), Optional.of(reached)));
     } else {
-      changes.put(skipped == SKIPPED_PER_STEP ? scrub.at(reached) : scrub.ended(reached, now));
+      changes().put(skipped == SKIPPED_PER_STEP ? scrub.at(reached) : scrub.ended(reached, now()));
     }
   }
 
@@ -154,7 +150,7 @@ public record Scrubs(Changes changes, IdSource ids, Instant now) {
   void stepEnded(RegionId region, Scrub.Pass reached) {
     Scrub scrub = Scrub.of(state(), region);
     if (scrub.pass().filter(pass -> pass.startedAt().equals(reached.startedAt())).isPresent()) {
-      changes.put(scrub.at(reached));
+      changes().put(scrub.at(reached));
     }
   }
 }

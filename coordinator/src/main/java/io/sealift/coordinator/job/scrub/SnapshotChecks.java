@@ -1,8 +1,7 @@
 package io.sealift.coordinator.job.scrub;
 
-import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.lifecycle.SnapshotHealth;
-import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
+import io.sealift.coordinator.job.batch.DecisionContext;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Operation;
@@ -12,7 +11,6 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Unusable;
 import io.sealift.copy.CopyJobId;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CommittedSnapshot;
@@ -29,16 +27,12 @@ import java.util.stream.Collectors;
  * Decides what follows from checks of snapshots: by the scrub, by a user, or after a suspicion.
  * Only a check by an agent of the snapshot's own region makes it damaged.
  */
-public record SnapshotChecks(Changes changes, IdSource ids, Instant now) {
+public record SnapshotChecks(DecisionContext context) implements Decider {
   /** Takes the place of a job's id in the tasks that follow from suspicions. */
   private static final CopyJobId SUSPICION = new CopyJobId("j-suspicion");
 
   /** Further suspicions are dropped, because another region could invent any number. */
   private static final int SUSPICIONS_PER_REGION = 32;
-
-  private ClusterState state() {
-    return changes.state();
-  }
 
   /** Whether checks and repairs may use the region's store. */
   public static boolean mayRun(ClusterState state, RegionId region) {
@@ -86,7 +80,7 @@ public record SnapshotChecks(Changes changes, IdSource ids, Instant now) {
     Collection<CopyTask> open = state().work().tasksOf(queue);
     if (open.size() < SUSPICIONS_PER_REGION
         && open.stream().noneMatch(task -> task.work().equals(check))) {
-      new TargetLifecycle(changes, ids, now).start(queue, check);
+      lifecycle().start(queue, check);
     }
   }
 
@@ -114,10 +108,10 @@ public record SnapshotChecks(Changes changes, IdSource ids, Instant now) {
       ended(task.get(), check, unchecked);
     } else if (operation.isPresent()
         && operation.get().kind() instanceof Operation.Verification verification) {
-      changes.put(verified(operation.get(), verification, report));
-      task.ifPresent(done -> changes.remove(done.key()));
+      changes().put(verified(operation.get(), verification, report));
+      task.ifPresent(done -> changes().remove(done.key()));
     } else {
-      changes.fence();
+      changes().fence();
     }
   }
 
@@ -132,21 +126,21 @@ public record SnapshotChecks(Changes changes, IdSource ids, Instant now) {
     }
     if (!isWhole) {
       return operation.failed(
-          "a disk of the image was deleted, lost or repaired during the check", now);
+          "a disk of the image was deleted, lost or repaired during the check", now());
     }
     if (report.problems().isEmpty()
         && verification.snapshots().stream()
             .anyMatch(id -> finished(id).flatMap(Snapshot::damage).isPresent())) {
-      return operation.failed("other work found damage during the check; verify it again", now);
+      return operation.failed("other work found damage during the check; verify it again", now());
     }
     return report.problems().isEmpty()
         ? operation.succeeded(
-            "%d blocks verified, %d bytes".formatted(report.blocks(), report.plainBytes()), now)
+            "%d blocks verified, %d bytes".formatted(report.blocks(), report.plainBytes()), now())
         : operation.failed(
             report.problems().stream()
                 .map(SnapshotProblem::reason)
                 .collect(Collectors.joining("; ")),
-            now);
+            now());
   }
 
   private boolean isWhole(SnapshotCheck part) {
@@ -190,17 +184,11 @@ public record SnapshotChecks(Changes changes, IdSource ids, Instant now) {
                     || snapshot.status() == Snapshot.Status.DAMAGED);
   }
 
-  private SnapshotHealth health() {
-    return new SnapshotHealth(changes, ids, now);
-  }
-
   /** Removes a task. The scrub continues after it, also if its snapshots could not be checked. */
   public void ended(CopyTask task, CopyTask.Check check, long unchecked) {
-    changes.remove(task.key());
+    changes().remove(task.key());
     check
         .reached()
-        .ifPresent(
-            pass ->
-                new Scrubs(changes, ids, now).stepEnded(task.region(), pass.skipping(unchecked)));
+        .ifPresent(pass -> new Scrubs(context).stepEnded(task.region(), pass.skipping(unchecked)));
   }
 }

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.job.version;
 
 import io.sealift.api.RefusedException;
-import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.lifecycle.VersionLedger;
+import io.sealift.coordinator.job.batch.DecisionContext;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.rules.DueReleases;
 import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.state.FamilyVersions;
@@ -21,12 +21,11 @@ import java.util.stream.Collectors;
  * Moves {@code latest}. Under a rule, it moves only to a version that all required regions have,
  * unless a user forces it.
  */
-public record Releases(Changes changes, VersionLedger ledger, FamilyVersions family) {
-
+public record Releases(DecisionContext context, FamilyVersions family) implements Decider {
   private static final String FIELD = "imageId";
 
   private List<RegionId> required() {
-    return family.rule().map(rule -> rule.required(changes.state().regions())).orElse(List.of());
+    return family.rule().map(rule -> rule.required(state().regions())).orElse(List.of());
   }
 
   private int latest() {
@@ -35,7 +34,7 @@ public record Releases(Changes changes, VersionLedger ledger, FamilyVersions fam
 
   /** Takes the rule's next step towards a release. Returns false if there is none. */
   boolean advance(RuleCopies copies) {
-    if (required().stream().anyMatch(region -> Restore.holds(changes.state(), region))) {
+    if (required().stream().anyMatch(region -> Restore.holds(state(), region))) {
       return false;
     }
     // The version that took its turn was deleted.
@@ -43,7 +42,7 @@ public record Releases(Changes changes, VersionLedger ledger, FamilyVersions fam
         .newestFirst()
         .findFirst()
         .filter(newest -> newest.has(Status.SKIPPED))
-        .ifPresent(newest -> ledger.move(newest, Status.WAITING));
+        .ifPresent(newest -> ledger().move(newest, Status.WAITING));
     DueReleases due = new DueReleases(family, copies.rule());
     // Oldest first: a ready one is released before the next one gets ready.
     Optional<Version> next =
@@ -53,7 +52,7 @@ public record Releases(Changes changes, VersionLedger ledger, FamilyVersions fam
                 Comparator.<Version, Boolean>comparing(version -> !version.has(Status.READY))
                     .thenComparing(Version::number));
     if (next.isPresent()) {
-      ledger.move(next.get(), next.get().has(Status.READY) ? Status.RELEASED : Status.READY);
+      ledger().move(next.get(), next.get().has(Status.READY) ? Status.RELEASED : Status.READY);
       return true;
     }
     List<Version> open =
@@ -90,11 +89,11 @@ public record Releases(Changes changes, VersionLedger ledger, FamilyVersions fam
                         || copies.sources(able.get(0).id()).isEmpty())
             .findFirst()
             .or(() -> able.stream().findFirst());
-    candidate.ifPresent(version -> ledger.move(version, Status.CANDIDATE));
+    candidate.ifPresent(version -> ledger().move(version, Status.CANDIDATE));
     int turn = candidate.map(Version::number).orElse(passed);
     open.stream()
         .filter(version -> version.number() < turn)
-        .forEach(version -> ledger.move(version, Status.SKIPPED));
+        .forEach(version -> ledger().move(version, Status.SKIPPED));
   }
 
   public void release(Version version) {
@@ -116,17 +115,17 @@ public record Releases(Changes changes, VersionLedger ledger, FamilyVersions fam
                 .remedy("wait, or run", "image copy", version.id(), "--to", lacking);
       }
     }
-    ledger.move(version, Status.RELEASED);
+    ledger().move(version, Status.RELEASED);
     family
         .images(version.id())
-        .map(image -> ImageProfile.of(changes.state(), image.imageId()))
+        .map(image -> ImageProfile.of(state(), image.imageId()))
         .filter(profile -> profile.status() == ImageProfile.Status.DEPRECATED)
         .toList()
-        .forEach(profile -> changes.put(profile.withStatus(ImageProfile.Status.CURRENT)));
+        .forEach(profile -> changes().put(profile.withStatus(ImageProfile.Status.CURRENT)));
   }
 
   void requireConfirmed() {
-    if (HeldFamily.isHeld(changes.state(), family.id())) {
+    if (HeldFamily.isHeld(state(), family.id())) {
       throw RefusedException.conflict(FIELD, "releases wait for the confirmation of a restore")
           .remedy("an administrator must run", "confirm-restore");
     }
@@ -147,12 +146,12 @@ public record Releases(Changes changes, VersionLedger ledger, FamilyVersions fam
     if (version.number() == latest()) {
       stepBack(version, force);
     }
-    ledger.move(version, Status.WITHDRAWN);
+    ledger().move(version, Status.WITHDRAWN);
   }
 
   public void withdraw(Version version, boolean force) {
     leave(version, force);
-    ledger.move(version, Status.WITHDRAWN);
+    ledger().move(version, Status.WITHDRAWN);
   }
 
   /**
@@ -184,7 +183,7 @@ public record Releases(Changes changes, VersionLedger ledger, FamilyVersions fam
       earlier.stream()
           .takeWhile(version -> !canFollowRollback(version))
           .toList()
-          .forEach(version -> ledger.move(version, Status.SKIPPED));
+          .forEach(version -> ledger().move(version, Status.SKIPPED));
     } else if (!force) {
       throw RefusedException.conflict(
               FIELD,

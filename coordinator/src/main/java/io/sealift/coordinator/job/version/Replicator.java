@@ -1,12 +1,9 @@
 package io.sealift.coordinator.job.version;
 
 import io.sealift.coordinator.command.CatalogCommand;
-import io.sealift.coordinator.job.batch.AgentRoster;
-import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.DecisionContext;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.job.lifecycle.ImageRemoval;
-import io.sealift.coordinator.job.lifecycle.JobFactory;
-import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
-import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.rules.RuleCopies.Present;
@@ -14,7 +11,6 @@ import io.sealift.coordinator.rules.RuleCopies.Running;
 import io.sealift.coordinator.rules.RuleCopies.Start;
 import io.sealift.coordinator.rules.RuleCopies.Step;
 import io.sealift.coordinator.rules.RuleRetry;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.FamilyId;
@@ -30,7 +26,6 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.CopyJobId;
-import io.sealift.copy.IdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.RequestToken;
 import java.time.Duration;
@@ -46,14 +41,7 @@ import java.util.Set;
  * Compares what a rule wants with the images that exist, and releases, copies and deletes. It reads
  * only the state, so it misses nothing, and it changes nothing for a family at rest.
  */
-public record Replicator(
-    Changes changes,
-    CatalogPolicy policy,
-    AgentRoster roster,
-    TargetLifecycle lifecycle,
-    IdSource ids,
-    Instant now) {
-
+public record Replicator(DecisionContext context) implements Decider {
   /**
    * The pause while a family waits for something outside of it: an agent, a key, a share or the
    * time.
@@ -65,14 +53,6 @@ public record Replicator(
 
   private static final int DELETED_AT_ONCE = 50;
 
-  private ClusterState state() {
-    return changes.state();
-  }
-
-  private boolean hasAgent(RegionId region) {
-    return roster.agents(region, changes.time()) > 0;
-  }
-
   /** Returns when to look at the family again. Empty if only a change of the family needs that. */
   public Optional<Duration> advance(FamilyId id) {
     FamilyVersions family = new FamilyVersions(state(), id);
@@ -80,8 +60,9 @@ public record Replicator(
       return Optional.empty();
     }
     ReplicationRule rule = family.rule().get();
-    RuleCopies copies = new RuleCopies(family, rule, policy, this::hasAgent, roster::isClosed, now);
-    Releases releases = new Releases(changes, lifecycle.versions(), family);
+    RuleCopies copies =
+        new RuleCopies(family, rule, policy().catalog(), this::hasAgent, roster()::isClosed, now());
+    Releases releases = new Releases(context, family);
     boolean moves = true;
     while (moves) {
       moves = releases.advance(copies);
@@ -135,7 +116,7 @@ public record Replicator(
           wanted.contains(image.version()) || !Hold.needing(state(), image).isEmpty();
       if (isOfRule(image) && (!isNeeded || isStuck(copies, image, target, next))) {
         record(image.version(), region, Optional.empty());
-        lifecycle.cancel(target);
+        lifecycle().cancel(target);
       } else {
         isBusy = true;
       }
@@ -174,10 +155,8 @@ public record Replicator(
 
   private void start(RuleCopies copies, VersionId version, RegionId region) {
     if (copies.step(version, region) instanceof Start start) {
-      RequestToken token = new RequestToken("rule-" + ids.next());
-      CopyJob job =
-          new JobFactory(changes, ids, now)
-              .copy(version.family().account(), start.plan().withToken(token), token);
+      RequestToken token = new RequestToken("rule-" + ids().next());
+      CopyJob job = jobs().copy(version.family().account(), start.plan().withToken(token), token);
       record(version, region, Optional.of(new Version.Copy(region, job.jobId(), start.tries())));
     }
   }
@@ -185,7 +164,7 @@ public record Replicator(
   private void record(VersionId id, RegionId region, Optional<Version.Copy> copy) {
     Version version = Version.of(state(), id);
     if (!version.copyTo(region).equals(copy)) {
-      changes.put(version.withCopy(region, copy));
+      changes().put(version.withCopy(region, copy));
     }
   }
 
@@ -225,13 +204,13 @@ public record Replicator(
     for (Version version : family.newestFirst().toList()) {
       Optional<Instant> since =
           !isHeld && expired.contains(version.id())
-              ? Optional.of(version.expiredAt().orElse(now))
+              ? Optional.of(version.expiredAt().orElse(now()))
               : Optional.empty();
       if (!since.equals(version.expiredAt())) {
-        changes.put(version.withExpiredAt(since));
+        changes().put(version.withExpiredAt(since));
       }
       since
-          .map(at -> Duration.between(now, at.plusSeconds(rule.graceSeconds())))
+          .map(at -> Duration.between(now(), at.plusSeconds(rule.graceSeconds())))
           .ifPresent(
               left -> {
                 if (left.compareTo(Duration.ZERO) > 0) {
@@ -248,10 +227,7 @@ public record Replicator(
         .filter(image -> KeptVersions.protection(family, image).isEmpty())
         .limit(DELETED_AT_ONCE)
         .toList()
-        .forEach(
-            image ->
-                new ImageRemoval(changes, lifecycle)
-                    .delete(image, CatalogCommand.Retention.DELETE));
+        .forEach(image -> new ImageRemoval(context).delete(image, CatalogCommand.Retention.DELETE));
     return due.isEmpty() ? pauses.stream().min(Comparator.naturalOrder()) : Optional.of(PAUSE);
   }
 }

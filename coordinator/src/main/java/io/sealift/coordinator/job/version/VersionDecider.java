@@ -4,16 +4,15 @@ import io.sealift.api.JobState;
 import io.sealift.api.RefusedException;
 import io.sealift.api.VersionApi.RuleChange;
 import io.sealift.coordinator.command.FamilyCommand;
-import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.DecisionContext;
+import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.job.lifecycle.ImageRemoval;
-import io.sealift.coordinator.job.lifecycle.TargetLifecycle;
-import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.job.lifecycle.ShareDecider;
 import io.sealift.coordinator.rules.DeletionRules;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.rules.ReplicationRules;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
@@ -27,14 +26,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** Decides users' commands about versions and replication rules. */
-public record VersionDecider(
-    Changes changes, CatalogPolicy policy, TargetLifecycle lifecycle, AccountId account) {
-
+public record VersionDecider(DecisionContext context, AccountId account) implements Decider {
   private static final String FIELD = "imageId";
-
-  private ClusterState state() {
-    return changes.state();
-  }
 
   /** Carries out a command and returns its outcome. */
   public String decide(FamilyCommand command) {
@@ -45,9 +38,9 @@ public record VersionDecider(
     } else if (command instanceof FamilyCommand.ChangeVersion change) {
       return change(change);
     } else if (command instanceof FamilyCommand.ChangeShares shares) {
-      return lifecycle.versions().shares().change(policy, account, shares);
+      return new ShareDecider(context).change(account, shares);
     } else if (command instanceof FamilyCommand.DropShare drop) {
-      return lifecycle.versions().shares().drop(policy, account, drop.image());
+      return new ShareDecider(context).drop(account, drop.image());
     }
     return delete((FamilyCommand.DeleteVersions) command);
   }
@@ -57,14 +50,14 @@ public record VersionDecider(
   }
 
   private Releases releases(FamilyVersions family) {
-    return new Releases(changes, lifecycle.versions(), family);
+    return new Releases(context, family);
   }
 
   private String replicate(RuleChange request) {
-    Family wanted = new ReplicationRules(state(), policy, account).check(request);
+    Family wanted = new ReplicationRules(state(), policy().catalog(), account).check(request);
     FamilyVersions family = new FamilyVersions(state(), wanted.id());
     if (!wanted.rule().equals(family.rule())) {
-      changes.put(wanted);
+      changes().put(wanted);
       for (Version version : family.newestFirst().toList()) {
         // An import that still runs must not become the latest before the regions have it.
         Version next =
@@ -76,7 +69,7 @@ public record VersionDecider(
           next = hasFailed(copy) ? next.withCopy(copy.region(), Optional.empty()) : next;
         }
         if (!next.equals(version)) {
-          changes.put(next);
+          changes().put(next);
         }
       }
     }
@@ -92,16 +85,16 @@ public record VersionDecider(
     if (family.rule().isEmpty()) {
       return family.id().name();
     }
-    changes.put(Family.of(state(), family.id()).with(Optional.empty()));
+    changes().put(Family.of(state(), family.id()).with(Optional.empty()));
     for (Version version :
         family.newestFirst().sorted(Comparator.comparing(Version::number)).toList()) {
       Version plain = version.withExpiredAt(Optional.empty()).withCopies(List.of());
       boolean isOpen = plain.status().isOpen();
       if (isOpen && family.isFinished(plain)) {
         releases(family).requireConfirmed();
-        lifecycle.versions().move(plain, Status.RELEASED);
+        ledger().move(plain, Status.RELEASED);
       } else if (isOpen || !plain.equals(version)) {
-        changes.put(isOpen ? plain.withStatus(Status.RELEASED) : plain);
+        changes().put(isOpen ? plain.withStatus(Status.RELEASED) : plain);
       }
     }
     return family.id().name();
@@ -118,8 +111,8 @@ public record VersionDecider(
       case ROLLBACK -> releases.rollBack(version, change.force());
       case WITHDRAW -> releases.withdraw(version, change.force());
       case RELEASE -> releases.release(version);
-      case PIN -> changes.ensure(version.withPin(true));
-      case UNPIN -> changes.ensure(version.withPin(false));
+      case PIN -> changes().ensure(version.withPin(true));
+      case UNPIN -> changes().ensure(version.withPin(false));
     }
     return version.id().toString();
   }
@@ -162,7 +155,7 @@ public record VersionDecider(
       if (region.isPresent()) {
         DeletionRules.requireNotKept(state(), image);
       }
-      new ImageRemoval(changes, lifecycle).delete(image, delete.snapshots());
+      new ImageRemoval(context).delete(image, delete.snapshots());
     }
     return Integer.toString(images.size());
   }
@@ -193,6 +186,6 @@ public record VersionDecider(
         .flatMap(copy -> state().target(new TargetId(copy.jobId(), copy.region())).stream())
         .filter(target -> !target.state().isEnd())
         .toList()
-        .forEach(lifecycle::cancel);
+        .forEach(lifecycle()::cancel);
   }
 }

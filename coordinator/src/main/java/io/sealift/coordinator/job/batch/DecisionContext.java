@@ -1,0 +1,18 @@
+package io.sealift.coordinator.job.batch;
+
+import io.sealift.copy.IdSource;
+import java.time.Instant;
+
+/**
+ * Everything that a decision may read or change. It includes the time and the source of ids, so
+ * that a simulation can repeat each decision. Confined to the engine's thread.
+ *
+ * @param now the time of day, which users see. Waits and deadlines use {@link Changes#time}
+ */
+public record DecisionContext(
+    Changes changes,
+    Policy policy,
+    AgentRoster roster,
+    TaskLiveness liveness,
+    IdSource ids,
+    Instant now) {}
