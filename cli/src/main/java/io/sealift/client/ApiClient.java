@@ -1,10 +1,8 @@
 package io.sealift.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.ApiRoute;
 import io.sealift.api.ErrorJson;
 import io.sealift.api.ListFilter;
-import io.sealift.protocol.StrictJson;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.signature.AccessKey;
@@ -172,7 +170,7 @@ public final class ApiClient {
     return route.method().equals("POST") ? ApiJson.encode(request) : new byte[0];
   }
 
-  private <A> A decode(ApiRoute<?, A> route, JsonNode answer) throws IOException {
+  private <A> A decode(ApiRoute<?, A> route, byte[] answer) throws IOException {
     try {
       return ApiJson.decode(answer, route.answer());
     } catch (IOException e) {
@@ -181,48 +179,12 @@ public final class ApiClient {
     }
   }
 
-  /** Reads an object or a list. */
-  public JsonNode get(String path, Map<String, String> query)
-      throws IOException, InterruptedException {
-    return repeat("GET", path, query, new byte[0]);
-  }
-
-  /** Reads an object with a single request. Gives up after this time. */
-  public JsonNode getWithin(Duration timeout, String path)
-      throws IOException, InterruptedException {
-    return once("GET", path, Map.of(), new byte[0], timeout);
-  }
-
-  /** Like {@link #getWithin}, for a {@code POST} without a body. */
-  public JsonNode postWithin(Duration timeout, String path)
-      throws IOException, InterruptedException {
-    return once("POST", path, Map.of(), "{}".getBytes(StandardCharsets.UTF_8), timeout);
-  }
-
-  /** Deletes an object. This is not repeated, because a second try may find nothing. */
-  public JsonNode delete(String path, Map<String, String> query)
-      throws IOException, InterruptedException {
-    return once("DELETE", path, query, new byte[0], ANSWER_TIMEOUT);
-  }
-
-  /** Requests a change that must not be repeated. */
-  public JsonNode post(String path, JsonNode body) throws IOException, InterruptedException {
-    return once(
-        "POST", path, Map.of(), StrictJson.mapper().writeValueAsBytes(body), ANSWER_TIMEOUT);
-  }
-
-  /** Requests a change that can be repeated safely, for example because of its request token. */
-  public JsonNode postRepeatable(String path, JsonNode body)
-      throws IOException, InterruptedException {
-    return repeat("POST", path, Map.of(), StrictJson.mapper().writeValueAsBytes(body));
-  }
-
-  private JsonNode repeat(String method, String path, Map<String, String> query, byte[] body)
+  private byte[] repeat(String method, String path, Map<String, String> query, byte[] body)
       throws IOException, InterruptedException {
     Retries retries = new Retries(Backoff.REQUEST, timeout);
     for (int attempt = 1; ; attempt++) {
       try {
-        JsonNode answer = once(method, path, query, body, ANSWER_TIMEOUT);
+        byte[] answer = once(method, path, query, body, ANSWER_TIMEOUT);
         outage.ended(settings.endpoint());
         return answer;
       } catch (IOException e) {
@@ -248,7 +210,7 @@ public final class ApiClient {
         || (refusal.status() == UNAUTHORIZED && attempt == 1);
   }
 
-  private JsonNode once(
+  private byte[] once(
       String method, String path, Map<String, String> query, byte[] body, Duration timeout)
       throws IOException, InterruptedException {
     if (isStopped.getAsBoolean()) {
@@ -345,11 +307,9 @@ public final class ApiClient {
     return e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
   }
 
-  private static JsonNode read(int status, byte[] answer) throws IOException {
+  private static byte[] read(int status, byte[] answer) throws IOException {
     if (status < FIRST_ERROR) {
-      return answer.length == 0
-          ? StrictJson.mapper().createObjectNode()
-          : StrictJson.mapper().readTree(answer);
+      return answer;
     }
     ErrorJson error;
     try {

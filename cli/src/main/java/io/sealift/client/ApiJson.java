@@ -49,14 +49,10 @@ public final class ApiJson {
   /** Decodes a record. The exception names a field that is missing or has a wrong value. */
   public static <T> T decode(byte[] json, Class<T> type) throws IOException {
     try {
-      return decode(StrictJson.mapper().readTree(json), type);
+      return type.cast(decode(StrictJson.mapper().readTree(json), type, "the top level"));
     } catch (JsonProcessingException e) {
       throw new IOException("it is not JSON", e);
     }
-  }
-
-  public static <T> T decode(JsonNode json, Class<T> type) throws IOException {
-    return type.cast(decode(json, type, "the top level"));
   }
 
   private static Object decode(JsonNode json, Type type, String field) throws IOException {
@@ -184,6 +180,20 @@ public final class ApiJson {
       all.setAll((ObjectNode) tree(part));
     }
     return all;
+  }
+
+  /** Returns the JSON on one line. */
+  public static String line(Object value) {
+    try {
+      return StrictJson.mapper().writeValueAsString(tree(value));
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("cannot write a JSON tree", e);
+    }
+  }
+
+  /** Returns the JSON with one field on each line, for a file that people edit. */
+  public static String pretty(Object value) {
+    return tree(value).toPrettyString() + "\n";
   }
 
   /** Returns the fields of a flat record or map as texts, also the ones that the record lacks. */

@@ -191,7 +191,6 @@ public final class SavedContexts {
                     ExitCode.USAGE, "HOME is not set: there is no place to save contexts"));
 
     Directories.createPrivate(Objects.requireNonNull(target.getParent()));
-    AtomicFile.writePrivate(
-        target, ApiJson.tree(new Content(chosen, contexts)).toPrettyString() + "\n");
+    AtomicFile.writePrivate(target, ApiJson.pretty(new Content(chosen, contexts)));
   }
 }

@@ -2,16 +2,15 @@ package io.sealift.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.RegionApi;
+import io.sealift.api.RegionApi.RegionsJson;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
-import io.sealift.client.ApiClient;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -54,13 +53,13 @@ class OutageTest extends WithCoordinator {
         new ClusterFinder(environment()).find(Optional.empty(), Optional.empty()).settings();
     List<String> notes = new CopyOnWriteArrayList<>();
     ApiClient client = new ApiClient(settings, Duration.ofMinutes(1), notes::add);
-    client.get("/v1/regions", Map.of());
+    client.call(RegionApi.LIST_REGIONS);
     proxy.close();
     CompletableFuture<Object> answer =
         CompletableFuture.supplyAsync(
             () -> {
               try {
-                return client.get("/v1/regions", Map.of());
+                return client.call(RegionApi.LIST_REGIONS);
               } catch (IOException | InterruptedException e) {
                 return e;
               }
@@ -70,7 +69,7 @@ class OutageTest extends WithCoordinator {
     }
     proxy.reopen();
 
-    assertThat(answer.get(60, TimeUnit.SECONDS)).isInstanceOf(JsonNode.class);
+    assertThat(answer.get(60, TimeUnit.SECONDS)).isInstanceOf(RegionsJson.class);
     assertThat(notes).hasSize(2);
     assertThat(notes.get(0)).contains("cannot reach " + proxy.endpoint(), "trying again");
     assertThat(notes.get(1)).startsWith(proxy.endpoint()).endsWith("is back");

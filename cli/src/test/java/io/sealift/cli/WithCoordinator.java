@@ -84,7 +84,7 @@ public abstract class WithCoordinator {
 
   /** Runs a command that must succeed, and returns a part of its result as a record. */
   protected <T> T decoded(String line, String pointer, Class<T> type) throws IOException {
-    return ApiJson.decode(json(line).at(pointer), type);
+    return ApiJson.decode(ApiJson.encode(json(line).at(pointer)), type);
   }
 
   /** Gives alice the next version of a name, in the first region. Returns the image's id. */

@@ -6,6 +6,8 @@ import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.sealift.api.ImageApi;
+import io.sealift.api.JobApi;
 import io.sealift.authority.CertificateAuthority;
 import io.sealift.signature.AccessKey;
 import io.sealift.tls.Pem;
@@ -19,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
@@ -69,7 +70,7 @@ class ApiClientTest {
                   Optional.of(trusted)),
               Duration.ZERO);
 
-      assertThatThrownBy(() -> client.get("/v1/images", Map.of()))
+      assertThatThrownBy(() -> client.call(ImageApi.LIST_IMAGES))
           .hasMessageMatching(
               ".*its certificate %s .*Jun .*%d.*check the clocks".formatted(problem, year));
     } finally {
@@ -89,7 +90,7 @@ class ApiClientTest {
               }
             });
 
-    assertThatThrownBy(() -> client.delete("/v1/images/m-1", Map.of()))
+    assertThatThrownBy(() -> client.call(ImageApi.DELETE_IMAGE.of("m-1")))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("the answer has more than 67108864 bytes");
   }
@@ -105,7 +106,7 @@ class ApiClientTest {
               throw new IOException("the coordinator stops");
             });
 
-    assertThatThrownBy(() -> client.get("/v1/jobs/j-1", Map.of()))
+    assertThatThrownBy(() -> client.call(JobApi.GET_JOB.of("j-1")))
         .isInstanceOf(IOException.class)
         .hasMessageStartingWith("cannot reach " + client.endpoint());
   }
@@ -117,7 +118,7 @@ class ApiClientTest {
 
     Thread.currentThread().interrupt();
 
-    assertThatThrownBy(() -> client.get("/v1/images", Map.of()))
+    assertThatThrownBy(() -> client.call(ImageApi.LIST_IMAGES))
         .isInstanceOf(InterruptedException.class);
   }
 

@@ -1,4 +1,7 @@
-/** Why a request is refused: the same reasons and texts for every interface. */
+/**
+ * The routes, requests and answers of the REST API, which the coordinator and the command line
+ * share, and the reasons for refusals. Knows nothing of the cluster's state.
+ */
 @NullMarked
 package io.sealift.api;
 

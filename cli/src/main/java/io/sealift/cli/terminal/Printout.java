@@ -1,10 +1,7 @@
 package io.sealift.cli.terminal;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.ApiJson;
 import io.sealift.protocol.ForeignText;
-import io.sealift.protocol.StrictJson;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.function.IntSupplier;
@@ -46,7 +43,7 @@ public final class Printout {
    */
   public void result(Object... parts) {
     if (asJson) {
-      print(ForeignText.escapedJson(text(ApiJson.merged(parts))));
+      print(ForeignText.escapedJson(ApiJson.line(ApiJson.merged(parts))));
     }
   }
 
@@ -81,13 +78,5 @@ public final class Printout {
   /** Prints a table, except with {@code --json}. */
   public void table(TerminalTable table) {
     table.lines(columns()).forEach(this::data);
-  }
-
-  private static String text(JsonNode object) {
-    try {
-      return StrictJson.mapper().writeValueAsString(object);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("cannot write a JSON tree", e);
-    }
   }
 }

@@ -14,6 +14,7 @@ import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -82,7 +83,7 @@ public final class AccessKeyRotate extends ClientCommand {
   private KeyPermission permission(AccessScopeJson scope) throws CommandFailure {
     for (KeyPermission known : KeyPermission.values()) {
       AccessScopeJson same = new AccessScopeJson(Open.of(known), scope.regions(), scope.images());
-      if (ApiJson.tree(same).equals(ApiJson.tree(scope))) {
+      if (Objects.equals(ApiJson.tree(same), ApiJson.tree(scope))) {
         return known;
       }
     }

@@ -109,7 +109,7 @@ public final class RegionSet extends ClientCommand {
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     RegionChange change = change();
-    boolean onlyShows = ApiJson.tree(change).isEmpty();
+    boolean onlyShows = ApiJson.texts(change).isEmpty();
     if (onlyShows) {
       for (String region : regions) {
         Regions.requireKnown(client, region);

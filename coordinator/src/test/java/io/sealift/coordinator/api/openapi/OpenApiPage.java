@@ -10,17 +10,21 @@ import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.util.TreePath;
 import com.sun.source.util.TreePathScanner;
 import com.sun.source.util.TreeScanner;
+import io.sealift.api.AccountApi;
 import io.sealift.api.ApiRoute;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import javax.lang.model.element.Element;
+import javax.lang.model.type.DeclaredType;
+import javax.lang.model.type.TypeMirror;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,9 +109,17 @@ public final class OpenApiPage {
                     || argument instanceof MethodInvocationTree) {
                   Element endpoint =
                       sources.trees().getElement(new TreePath(getCurrentPath(), argument));
-                  String path = path(new TreePath(getCurrentPath(), call.getArguments().get(0)));
+                  Element constant =
+                      sources
+                          .trees()
+                          .getElement(new TreePath(getCurrentPath(), call.getArguments().get(0)));
+                  ApiRoute<?, ?> declared = route(constant);
                   addOperation(
-                      route.getSimpleName().toString(), path, endpoint, name(endpoint, argument));
+                      route.getSimpleName().toString(),
+                      declared,
+                      endpoint,
+                      name(endpoint, argument));
+                  requireSameTypes(constant, declared);
                 }
               }
             }
@@ -139,15 +151,10 @@ public final class OpenApiPage {
    *
    * @param route the method of {@code Routes} that adds the endpoint
    */
-  private void addOperation(String route, String path, Element endpoint, String name) {
+  private void addOperation(String route, ApiRoute<?, ?> declared, Element endpoint, String name) {
+    String path = declared.path();
     String template = path.replaceAll(":(\\w+)", "{$1}");
-    String method =
-        switch (route) {
-          case "get", "getLater", "open" -> "get";
-          case "delete", "deleteForViewersToo" -> "delete";
-          case "put" -> "put";
-          default -> "post";
-        };
+    String method = declared.method().toLowerCase(Locale.ROOT);
     ObjectNode operation =
         paths
             .computeIfAbsent(
@@ -244,14 +251,38 @@ public final class OpenApiPage {
     text.append('\n').append(indent).append(value.isArray() ? ']' : '}');
   }
 
-  /** Returns the path of the route that this constant names. */
-  private String path(TreePath constant) {
-    Element field = sources.trees().getElement(constant);
+  private static ApiRoute<?, ?> route(Element constant) {
     try {
-      Class<?> api = Class.forName(field.getEnclosingElement().toString());
-      return ((ApiRoute<?, ?>) api.getField(field.getSimpleName().toString()).get(null)).path();
+      Class<?> api = Class.forName(constant.getEnclosingElement().toString());
+      return (ApiRoute<?, ?>) api.getField(constant.getSimpleName().toString()).get(null);
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("a route must be a constant in io.sealift.api: " + field, e);
+      throw new IllegalStateException(
+          "a route must be a constant in io.sealift.api: " + constant, e);
+    }
+  }
+
+  /**
+   * The command line relies on a route's types, so they must be the ones that its endpoint uses.
+   */
+  private void requireSameTypes(Element constant, ApiRoute<?, ?> route) {
+    JsonNode operation =
+        paths
+            .get(route.path().replaceAll(":(\\w+)", "{$1}"))
+            .path(route.method().toLowerCase(Locale.ROOT));
+    List<? extends TypeMirror> types = ((DeclaredType) constant.asType()).getTypeArguments();
+    // A browser signs in with a body that only the authenticator reads.
+    if (!route.equals(AccountApi.CREATE_SESSION)) {
+      requireType(constant, operation.path("requestBody"), types.get(0));
+    }
+    requireType(constant, operation.at("/responses/200"), types.get(1));
+    requireType(constant, operation.at("/responses/202"), types.get(1));
+  }
+
+  private void requireType(Element constant, JsonNode message, TypeMirror declared) {
+    JsonNode used = message.at("/content/application~1json/schema");
+    if (used.has("$ref") && !used.equals(schemas.of(declared))) {
+      throw new IllegalStateException(
+          "%s declares %s, but its endpoint uses %s".formatted(constant, declared, used));
     }
   }
 }

@@ -233,12 +233,7 @@ public final class BenchCluster implements AutoCloseable {
   /** The manifest file of an image's first disk. */
   byte[] manifest(String imageId) throws IOException, InterruptedException {
     String snapshot =
-        client()
-            .get("/v1/images/" + imageId, Map.of())
-            .path("disks")
-            .path(0)
-            .path("snapshotId")
-            .asText();
+        client().call(ImageApi.GET_IMAGE.of(imageId)).disks().get(0).snapshotId().value();
     return Files.readAllBytes(files(SOURCE).resolve(snapshot).resolve("manifest.json"));
   }
 

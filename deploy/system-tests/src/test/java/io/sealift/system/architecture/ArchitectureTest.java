@@ -135,17 +135,6 @@ class ArchitectureTest {
             .resideInAPackage("io.sealift.coordinator.."));
   }
 
-  @Test
-  void theClientKnowsNeitherCommandsNorTheTerminal() {
-    holds(
-        noClasses()
-            .that()
-            .resideInAPackage("io.sealift.client..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("io.sealift.cli..", "picocli.."));
-  }
-
   /** Only the commands that act as an agent may know it. */
   @Test
   void setupAndBackupDoNotReachIntoTheAgent() {
@@ -375,7 +364,7 @@ class ArchitectureTest {
     holds(slices().matching("io.sealift.(**)").should().beFreeOfCycles());
   }
 
-  private static void holds(ArchRule rule) {
+  static void holds(ArchRule rule) {
     rule.allowEmptyShould(true).check(ALL);
   }
 }

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.api.JobApi;
+import io.sealift.api.ListFilter;
+import io.sealift.client.ApiJson;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.RestFailure;
 import io.sealift.coordinator.state.CopyJob;
@@ -57,7 +60,7 @@ class ArchiveIT {
       assertThat(unchanged(client.job(copy))).isEqualTo(unchanged(before));
       assertThat(client.get("/v1/jobs/" + copy + "/timeline").at("/targets/0/states"))
           .isEqualTo(timeline.at("/targets/0/states"));
-      JsonNode archived = client.rest().get("/v1/jobs", Map.of("state", "ARCHIVED"));
+      JsonNode archived = client.get("/v1/jobs", Map.of("state", "ARCHIVED"));
       assertThat(archived.path("total").asInt()).isEqualTo(2);
       assertThat(archived.path("jobs").findValuesAsText("jobId")).startsWith(copy);
       assertThat(client.get("/v1/images/" + copied).path("origin").asText()).isEqualTo("COPY");
@@ -141,11 +144,12 @@ class ArchiveIT {
 
   /** Tries only once. */
   private static JsonNode archivedJobs(ClusterClient client) throws Exception {
-    return client
-        .rest()
-        .withTimeout(Duration.ZERO)
-        .get("/v1/jobs", Map.of("state", "ARCHIVED"))
-        .path("jobs");
+    return ApiJson.tree(
+        client
+            .rest()
+            .withTimeout(Duration.ZERO)
+            .call(JobApi.LIST_JOBS, ListFilter.NONE.state("ARCHIVED"))
+            .jobs());
   }
 
   private static List<String> awaitArchived(TestCluster cluster, int jobs) {

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.api.ApiRoute;
+import io.sealift.api.Empty;
+import io.sealift.api.SiteApi;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.RestFailure;
 import io.sealift.protocol.StrictJson;
@@ -124,7 +127,7 @@ public final class ClusterClient {
   /** Why the coordinator is not ready; empty when it is. */
   String whyNotReady() throws IOException, InterruptedException {
     try {
-      new ApiClient(settings, Duration.ZERO).get("/health/ready", Map.of());
+      new ApiClient(settings, Duration.ZERO).call(SiteApi.READY);
       return "";
     } catch (RestFailure e) {
       return String.valueOf(e.getMessage());
@@ -141,7 +144,14 @@ public final class ClusterClient {
   }
 
   public JsonNode get(String path, Map<String, String> query) {
-    return unchecked(() -> rest.get(path, query));
+    return unchecked(() -> raw("GET", path, query));
+  }
+
+  /** Sends and returns plain JSON, so that the tests also fix the names that other clients use. */
+  private JsonNode raw(String method, String path, Object request)
+      throws IOException, InterruptedException {
+    return ApiJson.tree(
+        rest.call(new ApiRoute<>(method, path, Empty.class, method.equals("GET")), request));
   }
 
   /** Calls a route with the records of the API. */
@@ -169,12 +179,12 @@ public final class ClusterClient {
   }
 
   public JsonNode post(String path, JsonNode body) throws IOException, InterruptedException {
-    return rest.post(path, body);
+    return raw("POST", path, body);
   }
 
   public void delete(String path, Map<String, String> query)
       throws IOException, InterruptedException {
-    rest.delete(path, query);
+    raw("DELETE", path, query);
   }
 
   public static ObjectNode object() {
@@ -216,7 +226,7 @@ public final class ClusterClient {
 
   /** Submits a copy and returns the job's id. */
   public String submit(JsonNode request) throws IOException, InterruptedException {
-    return rest.post("/v1/jobs", request).path("jobId").asText();
+    return post("/v1/jobs", request).path("jobId").asText();
   }
 
   public JsonNode job(String jobId) {

@@ -170,7 +170,7 @@ class RebuildIT {
         requireSame(client, region, client.images(region).get(0), disk);
       }
 
-      assertThat(client.rest().get("/v1/lookup", Map.of("image", "web:1")).path("copies"))
+      assertThat(client.get("/v1/lookup", Map.of("image", "web:1")).path("copies"))
           .hasSize(ALL.size());
       assertThat(client.get("/v1/restore").path("confirmed").asBoolean()).isFalse();
       user(client, steps.get(2).replace("ACCOUNT", "team")).assertExportIsSame("mail", WEST, disk);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.agent.testing.InstalledProgram;
+import io.sealift.api.ImageApi;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.copy.RegionId;
@@ -140,7 +141,7 @@ class TransportSecurityIT {
     ApiClient client =
         new ApiClient(new ClientSettings(clear, cluster.administratorKey()), Duration.ZERO);
 
-    assertThatThrownBy(() -> client.get("/v1/images", Map.of()))
+    assertThatThrownBy(() -> client.call(ImageApi.LIST_IMAGES))
         .hasMessageContaining("begins with https://");
   }
 
@@ -274,7 +275,7 @@ class TransportSecurityIT {
               Files.mismatch(
                   clientAt(right).exportImage(image, NORTH, directory.resolve("out.raw")), disk))
           .isEqualTo(-1);
-      assertThatThrownBy(() -> clientAt(wrong).rest().get("/v1/images", Map.of()))
+      assertThatThrownBy(() -> clientAt(wrong).rest().call(ImageApi.LIST_IMAGES))
           .hasMessageEndingWith("arrived as \"localhost\"");
     }
   }
