@@ -4,7 +4,6 @@ import io.sealift.api.ApiRoute;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.gauge.ClusterGauges;
-import io.sealift.coordinator.gauge.ProblemGauges;
 import io.sealift.coordinator.problem.ProblemList;
 
 /**
@@ -16,7 +15,7 @@ final class MetricsRoute {
   private MetricsRoute() {}
 
   static Routes addTo(Routes routes, ApiServices services, ProblemList problems) {
-    ProblemGauges problemGauges = new ProblemGauges(services.telemetry().registry());
+
     ClusterGauges gauges =
         new ClusterGauges(
             services.view(),
@@ -26,8 +25,7 @@ final class MetricsRoute {
     return routes.open(
         ApiRoute.get("/metrics", String.class),
         call -> {
-          gauges.refresh(services.clock().instant());
-          problemGauges.refresh(problems.all());
+          gauges.refresh(services.clock().instant(), problems.all());
           return Response.text(TYPE, services.telemetry().scrape());
         });
   }

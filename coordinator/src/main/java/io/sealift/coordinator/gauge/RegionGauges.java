@@ -1,125 +1,119 @@
 package io.sealift.coordinator.gauge;
 
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.MultiGauge;
-import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
 import io.sealift.api.KeyRingCondition;
+import io.sealift.api.Open;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.view.ClusterView;
+import io.sealift.coordinator.view.RegionViews;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.BackupCoverage;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
 import io.sealift.telemetry.MetricNames;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
+import java.util.Optional;
 
-/** Gauges of the regions' agents, keys and holds. Used by one thread at a time. */
-final class RegionGauges {
-  private final LiveAgents agents;
-
-  private final MultiGauge agentCounts;
-  private final MultiGauge slots;
-  private final MultiGauge keys;
-  private final MultiGauge keyDeletion;
-  private final MultiGauge keyRings;
-  private final MultiGauge unsavedKeys;
-  private final MultiGauge holds;
-
-  RegionGauges(LiveAgents agents, MeterRegistry registry) {
-    this.agents = agents;
-
-    this.agentCounts = MultiGauge.builder(MetricNames.AGENTS).register(registry);
-    this.slots = MultiGauge.builder(MetricNames.SLOTS).register(registry);
-    this.keys = MultiGauge.builder(MetricNames.KEYS).register(registry);
-    this.keyRings = MultiGauge.builder(MetricNames.KEY_RING_PROBLEM).register(registry);
-    this.unsavedKeys = MultiGauge.builder(MetricNames.KEYS_UNSAVED).register(registry);
-    this.holds = MultiGauge.builder(MetricNames.HOLDS).register(registry);
-    this.keyDeletion =
-        MultiGauge.builder(MetricNames.KEY_DELETION).baseUnit("seconds").register(registry);
+/**
+ * Gauges of each region. A region without agents has rows too, so that monitoring can detect it.
+ */
+record RegionGauges(ClusterView view, LiveAgents agents, GaugeRows rows) {
+  void add(RegionId region, Instant now) {
+    Tags tags = Tags.of("region", region.value());
+    List<AgentRegistered> alive = agents.aliveIn(region, now);
+    addAgents(region, tags, alive);
+    addLinks(region, tags, now);
+    RegionViews.store(alive, false)
+        .ifPresent(
+            store -> addProblem(MetricNames.STORE_PROBLEM, tags, store.kind(), store.problem()));
+    view.visit(
+        state -> {
+          addKeys(state, region, tags, now);
+          addKeyRing(state, region, tags, alive);
+          addSnapshots(state, region, tags, now);
+        });
   }
 
-  /** Regions without agents have rows too, so that monitoring can detect them. */
-  void refresh(Set<RegionId> regions, List<KeyDescription> described, Instant now) {
-    List<Row<?>> agentRows = new ArrayList<>();
-    List<Row<?>> slotRows = new ArrayList<>();
-    List<Row<?>> keyRows = new ArrayList<>();
-    List<Row<?>> deletionRows = new ArrayList<>();
-    for (RegionId region : regions) {
-      Tags tags = Tags.of("region", region.value());
-      List<AgentRegistered> alive = agents.aliveIn(region, now);
-      long known = agents.all().stream().filter(agent -> agent.region().equals(region)).count();
-      int free = alive.stream().mapToInt(AgentRegistered::freeSlots).sum();
-      int all = alive.stream().mapToInt(AgentRegistered::slots).sum();
-      agentRows.add(Row.of(tags.and("state", "alive"), alive.size()));
-      agentRows.add(Row.of(tags.and("state", "silent"), known - alive.size()));
-      slotRows.add(Row.of(tags.and("state", "free"), free));
-      slotRows.add(Row.of(tags.and("state", "busy"), all - free));
-      List<KeyDescription> ofRegion =
-          described.stream().filter(key -> key.region().equals(region)).toList();
-      for (KeyState state : KeyState.values()) {
-        long count = ofRegion.stream().filter(key -> key.state() == state).count();
-        String name = state.name().toLowerCase(Locale.ROOT).replace('_', '-');
-        keyRows.add(Row.of(tags.and("state", name), count));
-      }
-      ofRegion.stream()
-          .filter(key -> key.state() == KeyState.PENDING_DELETION)
-          .flatMap(key -> key.deletionAt().stream())
-          .min(Instant::compareTo)
-          .map(at -> Math.max(0, Duration.between(now, at).toSeconds()))
-          .ifPresent(seconds -> deletionRows.add(Row.of(tags, seconds)));
+  private void addAgents(RegionId region, Tags tags, List<AgentRegistered> alive) {
+    long known = agents.all().stream().filter(agent -> agent.region().equals(region)).count();
+    int free = alive.stream().mapToInt(AgentRegistered::freeSlots).sum();
+    int all = alive.stream().mapToInt(AgentRegistered::slots).sum();
+    rows.count(MetricNames.AGENTS, tags.and("state", "alive"), alive.size());
+    rows.count(MetricNames.AGENTS, tags.and("state", "silent"), known - alive.size());
+    rows.count(MetricNames.SLOTS, tags.and("state", "free"), free);
+    rows.count(MetricNames.SLOTS, tags.and("state", "busy"), all - free);
+  }
+
+  private void addLinks(RegionId region, Tags tags, Instant now) {
+    long closed =
+        view.regions().stream()
+            .filter(source -> agents.links().whyClosed(source, region, now).isPresent())
+            .count();
+    rows.count(MetricNames.LINKS_CLOSED, tags, closed);
+    Optional<Long> limit =
+        view.read(state -> RegionSettings.of(state, region)).calendar().rateAt(now);
+    rows.rate(
+        MetricNames.REGION_LIMIT,
+        tags,
+        limit.map(Long::doubleValue).orElse(Double.POSITIVE_INFINITY));
+  }
+
+  private void addKeys(ClusterState state, RegionId region, Tags tags, Instant now) {
+    List<KeyDescription> keys =
+        state.references().keysIn(region).stream()
+            .filter(key -> !key.isDestroyed())
+            .map(RegionKey::description)
+            .toList();
+    for (KeyState each : KeyState.values()) {
+      long count = keys.stream().filter(key -> key.state() == each).count();
+      rows.count(MetricNames.KEYS, tags.and("state", word(each.name())), count);
     }
-    agentCounts.register(agentRows, true);
-    slots.register(slotRows, true);
-    keys.register(keyRows, true);
-    keyDeletion.register(deletionRows, true);
+    keys.stream()
+        .filter(key -> key.state() == KeyState.PENDING_DELETION)
+        .flatMap(key -> key.deletionAt().stream())
+        .min(Instant::compareTo)
+        .ifPresent(at -> rows.between(MetricNames.KEY_DELETION, tags, now, at));
   }
 
-  void refreshHolds(ClusterView view) {
-    List<Row<?>> rows = new ArrayList<>();
-    for (RegionId region : view.regions()) {
-      long count = view.read(state -> state.counts().holds(region));
-      rows.add(Row.of(Tags.of("region", region.value()), count));
+  private void addKeyRing(
+      ClusterState state, RegionId region, Tags tags, List<AgentRegistered> alive) {
+    int unsaved = KeyRingBackup.of(state, region).map(BackupCoverage::unsavedKeys).orElse(0);
+    rows.count(MetricNames.KEYS_UNSAVED, tags, unsaved);
+    KeyRingCondition condition = KeyRingRecord.of(state, region).condition();
+    for (KeyRingCondition problem : List.of(KeyRingCondition.OUTDATED, KeyRingCondition.MISSING)) {
+      Tags named = tags.and("problem", word(problem.name()));
+      rows.flag(MetricNames.KEY_RING_PROBLEM, named, condition == problem);
     }
-    holds.register(rows, true);
+    RegionViews.keyProtection(state, alive, account -> true)
+        .ifPresent(
+            keys -> {
+              addProblem(MetricNames.KEY_PROTECTION_PROBLEM, tags, keys.kind(), keys.problem());
+              rows.count(MetricNames.SNAPSHOTS_UNPROTECTED, tags, keys.unprotectedSnapshots());
+            });
   }
 
-  void refreshKeyRings(ClusterView view) {
-    List<Row<?>> rows = new ArrayList<>();
-    List<Row<?>> unsaved = new ArrayList<>();
-    for (RegionId region : view.regions()) {
-      int keyCount =
-          view.read(
-              state -> KeyRingBackup.of(state, region).map(BackupCoverage::unsavedKeys).orElse(0));
-      unsaved.add(Row.of(Tags.of("region", region.value()), keyCount));
-      KeyRingCondition condition = view.read(state -> KeyRingRecord.of(state, region).condition());
-      for (KeyRingCondition problem :
-          List.of(KeyRingCondition.OUTDATED, KeyRingCondition.MISSING)) {
-        rows.add(
-            Row.of(
-                Tags.of(
-                    "region", region.value(), "problem", problem.name().toLowerCase(Locale.ROOT)),
-                condition == problem ? 1 : 0));
-      }
-    }
-    keyRings.register(rows, true);
-    unsavedKeys.register(unsaved, true);
+  private void addSnapshots(ClusterState state, RegionId region, Tags tags, Instant now) {
+    rows.count(MetricNames.HOLDS, tags, state.counts().holds(region));
+    rows.count(MetricNames.SNAPSHOTS_DAMAGED, tags, state.health().damaged(region).size());
+    Scrub scrub = Scrub.of(state, region);
+    Instant next = scrub.dueAt(state).map(due -> due.plusSeconds(scrub.everySeconds())).orElse(now);
+    rows.between(MetricNames.SCRUB_LATE, tags, next, now);
   }
 
-  static List<KeyDescription> keys(ClusterState state) {
-    return state.all(RegionKey.class, RegionKey.KIND).stream()
-        .filter(key -> !key.isDestroyed())
-        .map(RegionKey::description)
-        .toList();
+  private void addProblem(String name, Tags tags, Open<?> kind, Optional<String> problem) {
+    rows.flag(name, tags.and("kind", word(kind.text())), problem.isPresent());
+  }
+
+  private static String word(String constant) {
+    return constant.toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

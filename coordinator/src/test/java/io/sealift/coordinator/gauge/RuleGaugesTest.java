@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.api.ImageStatus;
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.Image;
@@ -34,7 +36,8 @@ class RuleGaugesTest {
 
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
   private final ClusterView view = TestRegions.view(EAST, WEST);
-  private final RuleGauges gauges = new RuleGauges(registry);
+  private final ClusterGauges gauges =
+      new ClusterGauges(view, new LiveAgents(), new ProgressAggregator(), registry);
 
   private FamilyId rule(String name, Optional<ReplicationRule> rule) {
     Family family = new Family(new FamilyId(new AccountId("alice"), name), 0, rule);
@@ -73,26 +76,26 @@ class RuleGaugesTest {
     image(web.version(2), EAST, 600);
     image(web.version(3), EAST, 300);
 
-    gauges.refresh(view, NOW);
+    gauges.refresh(NOW, List.of());
     assertThat(behindAndLag(EAST)).containsExactly(0.0, 0.0);
     assertThat(behindAndLag(WEST)).containsExactly(1.0, 600.0);
 
     image(web.version(2), WEST, 0);
-    gauges.refresh(view, NOW);
+    gauges.refresh(NOW, List.of());
     assertThat(behindAndLag(WEST)).containsExactly(1.0, 300.0);
 
     image(web.version(3), WEST, 0);
-    gauges.refresh(view, NOW);
+    gauges.refresh(NOW, List.of());
     assertThat(behindAndLag(WEST)).containsExactly(0.0, 0.0);
   }
 
   @Test
   void aStoppedRuleDoesNotLag() {
     image(rule("web", Optional.of(KEEP_TWO)).version(1), EAST, 900);
-    gauges.refresh(view, NOW);
+    gauges.refresh(NOW, List.of());
 
     rule("web", Optional.empty());
-    gauges.refresh(view, NOW);
+    gauges.refresh(NOW, List.of());
 
     assertThat(behindAndLag(WEST)).containsExactly(0.0, 0.0);
   }
@@ -103,10 +106,10 @@ class RuleGaugesTest {
       image(rule("web" + i, Optional.of(KEEP_TWO)).version(1), EAST, 60);
     }
 
-    gauges.refresh(view, NOW);
+    gauges.refresh(NOW, List.of());
     assertThat(behindAndLag(WEST).get(0)).isLessThan(RuleScan.AT_ONCE);
 
-    gauges.refresh(view, NOW);
+    gauges.refresh(NOW, List.of());
     assertThat(behindAndLag(WEST).get(0)).isEqualTo(RuleScan.AT_ONCE);
   }
 }
