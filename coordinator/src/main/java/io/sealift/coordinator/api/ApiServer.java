@@ -184,14 +184,12 @@ public final class ApiServer implements AutoCloseable {
         ApiActions.of(
             new EcsServices(
                 services.view(),
-                commands,
                 services.progress(),
                 services.agents(),
                 services.catalogPolicy(),
                 services.ids()),
             new KmsServices(
                 services.view(),
-                commands,
                 services.operations(),
                 new AgentKeyUses(calls),
                 settings.kmsRegion()));
@@ -199,6 +197,7 @@ public final class ApiServer implements AutoCloseable {
         pipeline,
         new RpcAuthenticator(services.authenticator(), settings.oldSignature()),
         actions,
+        commands,
         services.clock());
   }
 

@@ -14,7 +14,6 @@ import io.sealift.coordinator.alibaba.kms.KmsServices;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec;
 import io.sealift.coordinator.alibaba.rpc.Product;
 import io.sealift.coordinator.alibaba.rpc.RpcAction;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.rules.CatalogPolicy;
@@ -58,15 +57,9 @@ final class GoodRequests {
   /** Every action that is served. */
   static Stream<ActionSpec> actions() {
     ClusterView view = new ClusterView();
-    Commands commands =
-        new Commands(
-            (account, trace, command) ->
-                CompletableFuture.failedFuture(new IllegalStateException()),
-            Runnable::run);
     EcsServices ecs =
         new EcsServices(
             view,
-            commands,
             new ProgressAggregator(),
             new LiveAgents(),
             CatalogPolicy.DEFAULTS,
@@ -74,7 +67,6 @@ final class GoodRequests {
     KmsServices kms =
         new KmsServices(
             view,
-            commands,
             new OperationWatch(view),
             (region, use, trace) -> CompletableFuture.failedFuture(new IllegalStateException()),
             Optional.empty());

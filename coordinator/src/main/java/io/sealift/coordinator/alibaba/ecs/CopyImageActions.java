@@ -1,11 +1,7 @@
 package io.sealift.coordinator.alibaba.ecs;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
 import io.sealift.coordinator.alibaba.rpc.Fields;
-import io.sealift.coordinator.alibaba.rpc.Product;
-import io.sealift.coordinator.alibaba.rpc.RpcActions;
+import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.command.CatalogCommand.CancelCopy;
@@ -21,34 +17,30 @@ import java.util.concurrent.CompletionStage;
 
 /** {@code CopyImage} and {@code CancelCopyImage}. */
 record CopyImageActions(EcsServices services) {
-  void addTo(RpcActions actions) {
-    actions.add(
-        ActionSpec.of(Product.ECS, "CopyImage", Access.CHANGE)
-            .forbiddenAs("Forbbiden", "User not authorized to operate on the specified resource.")
-            .required("RegionId", "ImageId", "DestinationRegionId")
-            .honoured(
-                "DestinationImageName",
-                "DestinationDescription",
-                "Encrypted",
-                "KMSKeyId",
-                "ResourceGroupId",
-                "DryRun",
-                "ClientToken")
-            .tagged()
-            .added("BaseImageId", "Transfer")
-            .refused(
-                "EncryptAlgorithm",
-                400,
-                "InvalidEncryptAlgorithm",
-                "The specified parameter EncryptAlgorithm is not valid."),
-        this::copy);
-    actions.add(
-        ActionSpec.of(Product.ECS, "CancelCopyImage", Access.CHANGE)
-            .required("RegionId", "ImageId"),
-        this::cancel);
+  void addTo(ProductActions actions) {
+    actions
+        .change("CopyImage", this::copy)
+        .forbiddenAs("Forbbiden", "User not authorized to operate on the specified resource.")
+        .required("RegionId", "ImageId", "DestinationRegionId")
+        .honoured(
+            "DestinationImageName",
+            "DestinationDescription",
+            "Encrypted",
+            "KMSKeyId",
+            "ResourceGroupId",
+            "DryRun",
+            "ClientToken")
+        .tagged()
+        .added("BaseImageId", "Transfer")
+        .refused(
+            "EncryptAlgorithm",
+            400,
+            "InvalidEncryptAlgorithm",
+            "The specified parameter EncryptAlgorithm is not valid.");
+    actions.change("CancelCopyImage", this::cancel).required("RegionId", "ImageId");
   }
 
-  private CompletionStage<ObjectNode> copy(RpcCall call) {
+  private CompletionStage<Fields> copy(RpcCall call) {
     RpcParameters given = call.parameters();
     CopyRequest request =
         new CopyRequest(
@@ -72,28 +64,17 @@ record CopyImageActions(EcsServices services) {
             Optional.empty(),
             given.text("Transfer"));
     Set<CopyOption> options = CopyOption.ECS;
-    if (given.flag("DryRun").orElse(false)) {
+    if (call.isDryRun()) {
       throw services.dryRun(
           state ->
               new CopyRules(state, services.policy(), 1, call.account()).check(request, options));
     }
-    return services
-        .commands()
-        .send(
-            call,
-            new SubmitCopy(request, options),
-            job ->
-                new Fields()
-                    .put("ImageId", services.target(job).imageId().orElseThrow().value())
-                    .node());
+    return call.send(
+        new SubmitCopy(request, options),
+        job -> new Fields().put("ImageId", services.target(job).imageId().orElseThrow().value()));
   }
 
-  private CompletionStage<ObjectNode> cancel(RpcCall call) {
-    return services
-        .commands()
-        .send(
-            call,
-            new CancelCopy(call.required("RegionId"), call.required("ImageId")),
-            imageId -> new Fields().node());
+  private CompletionStage<Fields> cancel(RpcCall call) {
+    return call.send(new CancelCopy(call.required("RegionId"), call.required("ImageId")));
   }
 }

@@ -1,11 +1,7 @@
 package io.sealift.coordinator.alibaba.ecs;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
 import io.sealift.coordinator.alibaba.rpc.Fields;
-import io.sealift.coordinator.alibaba.rpc.Product;
-import io.sealift.coordinator.alibaba.rpc.RpcActions;
+import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
@@ -29,39 +25,38 @@ record CreateImageAction(EcsServices services) {
   private static final Pattern SIZE = Pattern.compile("[1-9][0-9]{0,4}");
   private static final Pattern DEVICE = Pattern.compile("/dev/xvd[a-z]");
 
-  void addTo(RpcActions actions) {
-    actions.add(
-        ActionSpec.of(Product.ECS, "CreateImage", Access.CHANGE)
-            .required("RegionId")
-            .honoured(
-                "SnapshotId",
-                "DiskDeviceMapping.N.SnapshotId",
-                "DiskDeviceMapping.N.Device",
-                "DiskDeviceMapping.N.DiskType",
-                "DiskDeviceMapping.N.Size",
-                "ImageName",
-                "Description",
-                "ImageFamily",
-                "ImageVersion",
-                "Platform",
-                "Architecture",
-                "BootMode",
-                "ResourceGroupId",
-                "Features.ImdsSupport",
-                SECURE_BOOT,
-                "ClientToken",
-                "DryRun")
-            .tagged()
-            .refused(
-                "InstanceId",
-                404,
-                "InvalidInstanceId.NotFound",
-                "The specified InstanceId does not exist.")
-            .unsupported("DetectionStrategy"),
-        this::create);
+  void addTo(ProductActions actions) {
+    actions
+        .change("CreateImage", this::create)
+        .required("RegionId")
+        .honoured(
+            "SnapshotId",
+            "DiskDeviceMapping.N.SnapshotId",
+            "DiskDeviceMapping.N.Device",
+            "DiskDeviceMapping.N.DiskType",
+            "DiskDeviceMapping.N.Size",
+            "ImageName",
+            "Description",
+            "ImageFamily",
+            "ImageVersion",
+            "Platform",
+            "Architecture",
+            "BootMode",
+            "ResourceGroupId",
+            "Features.ImdsSupport",
+            SECURE_BOOT,
+            "ClientToken",
+            "DryRun")
+        .tagged()
+        .refused(
+            "InstanceId",
+            404,
+            "InvalidInstanceId.NotFound",
+            "The specified InstanceId does not exist.")
+        .unsupported("DetectionStrategy");
   }
 
-  private CompletionStage<ObjectNode> create(RpcCall call) {
+  private CompletionStage<Fields> create(RpcCall call) {
     RpcParameters given = call.parameters();
     CreateImageRequest request =
         new CreateImageRequest(
@@ -73,15 +68,13 @@ record CreateImageAction(EcsServices services) {
             EcsServices.tags(given),
             traits(given),
             services.token(given));
-    if (given.flag("DryRun").orElse(false)) {
+    if (call.isDryRun()) {
       throw services.dryRun(
           state ->
               CreateImageRules.create(
                   state, services.policy(), call.account(), request, call.now()));
     }
-    return services
-        .commands()
-        .send(call, new CreateImage(request), id -> new Fields().put("ImageId", id).node());
+    return call.send(new CreateImage(request), id -> new Fields().put("ImageId", id));
   }
 
   /** Returns the snapshots. The system disk is first, then the data disks by device. */
@@ -155,7 +148,6 @@ record CreateImageAction(EcsServices services) {
   private void requireSize(RpcCall call, String snapshotId, String gibibytes) {
     Optional<String> own =
         services
-            .view()
             .read(state -> state.snapshot(snapshotId))
             .filter(snapshot -> snapshot.account().equals(call.account()))
             .map(snapshot -> ImageFields.gibibytes(snapshot.geometry().sizeBytes()))

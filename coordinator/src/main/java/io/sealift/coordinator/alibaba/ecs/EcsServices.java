@@ -1,10 +1,10 @@
 package io.sealift.coordinator.alibaba.ecs;
 
 import io.sealift.coordinator.alibaba.rpc.Product;
+import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.RpcActions;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.rules.CatalogPolicy;
@@ -17,11 +17,11 @@ import io.sealift.copy.RegionId;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The services that the actions use. */
 public record EcsServices(
     ClusterView view,
-    Commands commands,
     ProgressAggregator progress,
     LiveAgents agents,
     CatalogPolicy policy,
@@ -32,7 +32,8 @@ public record EcsServices(
           + " \"sealift image import\" and \"sealift image export\".";
 
   /** Adds all actions of the ECS interface. */
-  public void addTo(RpcActions actions) {
+  public void addTo(RpcActions all) {
+    ProductActions actions = new ProductActions(all, Product.ECS);
     new RegionActions(this).addTo(actions);
     new CopyImageActions(this).addTo(actions);
     new DescribeImageActions(this).addTo(actions);
@@ -40,8 +41,12 @@ public record EcsServices(
     new ImageActions(this).addTo(actions);
     new SnapshotActions(this).addTo(actions);
     new TagActions(this).addTo(actions);
-    actions.refuse(Product.ECS, "ImportImage", NO_OSS);
-    actions.refuse(Product.ECS, "ExportImage", NO_OSS);
+    all.refuse(Product.ECS, "ImportImage", NO_OSS);
+    all.refuse(Product.ECS, "ExportImage", NO_OSS);
+  }
+
+  public <T> T read(Function<ClusterState, T> question) {
+    return view.read(question);
   }
 
   /**

@@ -1,14 +1,8 @@
 package io.sealift.coordinator.alibaba.ecs;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
 import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.alibaba.rpc.Paging;
-import io.sealift.coordinator.alibaba.rpc.Product;
-import io.sealift.coordinator.alibaba.rpc.RpcActions;
+import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
@@ -28,59 +22,51 @@ import java.util.stream.Stream;
 
 /** Deletes, changes and shares images. */
 record ImageActions(EcsServices services) {
-  void addTo(RpcActions actions) {
-    actions.add(
-        ActionSpec.of(Product.ECS, "DeleteImage", Access.CHANGE)
-            .required("RegionId", "ImageId")
-            .honoured("DryRun", "Force"),
-        this::delete);
-    actions.add(
-        ActionSpec.of(Product.ECS, "ModifyImageAttribute", Access.CHANGE)
-            .required("RegionId", "ImageId")
-            .honoured(
-                "ImageName",
-                "Description",
-                "ImageFamily",
-                "Status",
-                "BootMode",
-                "LicenseType",
-                "Features.NvmeSupport",
-                "Features.ImdsSupport",
-                "DryRun"),
-        this::modify);
-    actions.add(
-        ActionSpec.of(Product.ECS, "ModifyImageSharePermission", Access.CHANGE)
-            .required("RegionId", "ImageId")
-            .honoured("AddAccount.N", "RemoveAccount.N", "IsPublic", "DryRun")
-            .refused(
-                "LaunchPermission",
-                400,
-                "ForbiddenParameter.LaunchPermission",
-                "The specified parameter LaunchPermission is forbidden."),
-        this::share);
-    actions.add(
-        ActionSpec.of(Product.ECS, "DescribeImageSharePermission", Access.LOOK)
-            .required("RegionId", "ImageId")
-            .honoured("PageNumber", "PageSize", "DryRun"),
-        this::shares);
+  void addTo(ProductActions actions) {
+    actions
+        .change("DeleteImage", this::delete)
+        .required("RegionId", "ImageId")
+        .honoured("DryRun", "Force");
+    actions
+        .change("ModifyImageAttribute", this::modify)
+        .required("RegionId", "ImageId")
+        .honoured(
+            "ImageName",
+            "Description",
+            "ImageFamily",
+            "Status",
+            "BootMode",
+            "LicenseType",
+            "Features.NvmeSupport",
+            "Features.ImdsSupport",
+            "DryRun");
+    actions
+        .change("ModifyImageSharePermission", this::share)
+        .required("RegionId", "ImageId")
+        .honoured("AddAccount.N", "RemoveAccount.N", "IsPublic", "DryRun")
+        .refused(
+            "LaunchPermission",
+            400,
+            "ForbiddenParameter.LaunchPermission",
+            "The specified parameter LaunchPermission is forbidden.");
+    actions
+        .look("DescribeImageSharePermission", this::shares)
+        .required("RegionId", "ImageId")
+        .honoured("PageNumber", "PageSize", "DryRun");
   }
 
-  private CompletionStage<ObjectNode> delete(RpcCall call) {
+  private CompletionStage<Fields> delete(RpcCall call) {
     Optional<String> region = Optional.of(services.region(call.parameters()).value());
     DeleteImage command =
         new DeleteImage(
             region, call.required("ImageId"), Retention.KEEP, call.parameters().flag("Force"));
-    if (isDryRun(call)) {
+    if (call.isDryRun()) {
       throw services.dryRun(state -> DeletionRules.image(state, call.account(), command));
     }
-    return services.commands().send(call, command, imageId -> new Fields().node());
+    return call.send(command);
   }
 
-  private static boolean isDryRun(RpcCall call) {
-    return call.parameters().flag("DryRun").orElse(false);
-  }
-
-  private CompletionStage<ObjectNode> modify(RpcCall call) {
+  private CompletionStage<Fields> modify(RpcCall call) {
     RpcParameters given = call.parameters();
     ImageChange change =
         new ImageChange(
@@ -94,13 +80,13 @@ record ImageActions(EcsServices services) {
             given.text("LicenseType"),
             given.text("Features.NvmeSupport"),
             given.text("Features.ImdsSupport"));
-    if (isDryRun(call)) {
+    if (call.isDryRun()) {
       throw services.dryRun(state -> ImageRules.modify(state, call.account(), change));
     }
-    return services.commands().send(call, new ModifyImage(change), imageId -> new Fields().node());
+    return call.send(new ModifyImage(change));
   }
 
-  private CompletionStage<ObjectNode> share(RpcCall call) {
+  private CompletionStage<Fields> share(RpcCall call) {
     RpcParameters given = call.parameters();
     if (given.flag("IsPublic").orElse(false)) {
       throw new RpcException(
@@ -114,22 +100,21 @@ record ImageActions(EcsServices services) {
             given.required("ImageId"),
             given.list("AddAccount"),
             given.list("RemoveAccount"));
-    if (isDryRun(call)) {
+    if (call.isDryRun()) {
       throw services.dryRun(
           state -> ImageRules.share(state, services.policy(), call.account(), command, call.now()));
     }
-    return services.commands().send(call, command, imageId -> new Fields().node());
+    return call.send(command);
   }
 
-  private CompletionStage<ObjectNode> shares(RpcCall call) {
+  private Fields shares(RpcCall call) {
     RegionId region = services.region(call.parameters());
     String id = call.required("ImageId");
-    if (isDryRun(call)) {
+    if (call.isDryRun()) {
       throw EcsServices.dryRunPassed();
     }
     List<Share> shares =
         services
-            .view()
             .read(
                 state ->
                     state
@@ -141,21 +126,13 @@ record ImageActions(EcsServices services) {
                 () ->
                     new RpcException(
                         404, "InvalidImageId.NotFound", "The specified ImageId does not exist."));
-    Paging.NumberedPage<Share> page = Paging.numbered(call.parameters(), shares);
-    return completedFuture(
-        page.head()
-            .put("RegionId", region.value())
-            .put("ImageId", id)
-            .list(
-                "Accounts",
-                "Account",
-                page.items().stream()
-                    .map(
-                        share ->
-                            new Fields()
-                                .put("AliyunId", share.account().value())
-                                .put("SharedTime", share.since())))
-            .list("ShareGroups", "ShareGroup", Stream.of())
-            .node());
+    Paging.Page<Share> page = Paging.numbered(call.parameters(), shares);
+    page.head().put("RegionId", region.value()).put("ImageId", id);
+    return page.list("Accounts", "Account", ImageActions::fields)
+        .list("ShareGroups", "ShareGroup", Stream.of());
+  }
+
+  private static Fields fields(Share share) {
+    return new Fields().put("AliyunId", share.account().value()).put("SharedTime", share.since());
   }
 }

@@ -1,5 +1,7 @@
 package io.sealift.coordinator.alibaba.ecs;
 
+import static io.sealift.coordinator.alibaba.ecs.Conditions.notFound;
+
 import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
@@ -12,15 +14,11 @@ import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.ImageStatuses;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiPredicate;
-import java.util.function.Predicate;
 
 /**
  * Selects images for {@code DescribeImages}. The index already lists images by relation and status.
@@ -37,7 +35,7 @@ final class ImageFilter {
   private final List<String> ids;
   private final Set<Relation> relations = EnumSet.allOf(Relation.class);
   private final Set<ImageStatus> statuses = EnumSet.allOf(ImageStatus.class);
-  private final List<BiPredicate<ClusterState, Image>> tests = new ArrayList<>();
+  private final Conditions<Image> tests = new Conditions<>();
 
   /** The name or family that is searched without naming an owner. */
   private Optional<String> bareName = Optional.empty();
@@ -55,10 +53,7 @@ final class ImageFilter {
     filter.names(given);
     filter.traits(given);
     filter.times(given);
-    Map<String, String> tags = EcsServices.wantedTags(given);
-    if (!tags.isEmpty()) {
-      filter.tests.add((state, image) -> EcsServices.hasTags(image.attributes().tags(), tags));
-    }
+    filter.tests.addTags(given, (state, image) -> image.attributes().tags());
     return filter;
   }
 
@@ -67,18 +62,17 @@ final class ImageFilter {
    * view of the index, so it must not leave the read.
    */
   List<Image> images(ClusterState state) {
-    if (!ids.isEmpty()) {
-      return ids.stream()
-          .distinct()
-          .flatMap(id -> state.image(id).stream())
-          .filter(image -> isSeen(state, image))
-          .map(image -> image.seenBy(viewer))
-          .filter(image -> passes(state, image))
-          .sorted(ImageIndex.NEWEST_FIRST)
-          .toList();
-    }
-    List<Image> seen = state.images().seenBy(viewer, region, searched(state), statuses);
-    return tests.isEmpty() ? seen : seen.stream().filter(image -> passes(state, image)).toList();
+    List<Image> candidates =
+        ids.isEmpty()
+            ? state.images().seenBy(viewer, region, searched(state), statuses)
+            : ids.stream()
+                .distinct()
+                .flatMap(id -> state.image(id).stream())
+                .filter(image -> isSeen(state, image))
+                .map(image -> image.seenBy(viewer))
+                .sorted(ImageIndex.NEWEST_FIRST)
+                .toList();
+    return tests.select(state, candidates);
   }
 
   /** Anybody can share an image, so it must not answer a search for a name of the viewer. */
@@ -96,10 +90,6 @@ final class ImageFilter {
     return image.region().equals(region)
         && statuses.contains(ImageStatuses.listed(state, image))
         && state.images().relation(viewer, image).filter(relations::contains).isPresent();
-  }
-
-  private boolean passes(ClusterState state, Image image) {
-    return tests.stream().allMatch(test -> test.test(state, image));
   }
 
   private void owners(RpcParameters given) {
@@ -134,12 +124,11 @@ final class ImageFilter {
     } else {
       bareName = given.text("ImageFamily").or(() -> given.text("ImageName"));
     }
-    ownerId.ifPresent(
-        number ->
-            tests.add(
-                (state, image) ->
-                    Long.toString(AccountNumber.of(image.account())).equals(number)
-                        || image.account().value().equals(number)));
+    tests.add(
+        ownerId,
+        (state, image, number) ->
+            Long.toString(AccountNumber.of(image.account())).equals(number)
+                || image.account().value().equals(number));
   }
 
   private void status(RpcParameters given) {
@@ -159,63 +148,45 @@ final class ImageFilter {
   }
 
   private void names(RpcParameters given) {
-    given
-        .text("ImageName")
-        .ifPresent(part -> tests.add((state, image) -> image.attributes().name().contains(part)));
-    given
-        .text("SnapshotId")
-        .ifPresent(
-            id ->
-                tests.add(
-                    (state, image) ->
-                        image.snapshots().stream().anyMatch(own -> own.value().equals(id))));
-    given
-        .text("ResourceGroupId")
-        .ifPresent(
-            group ->
-                tests.add(
-                    (state, image) ->
-                        image.attributes().resourceGroup().equals(Optional.of(group))));
+    tests.add(
+        given.text("ImageName"), (state, image, part) -> image.attributes().name().contains(part));
+    tests.add(
+        given.text("SnapshotId"),
+        (state, image, id) -> image.snapshots().stream().anyMatch(own -> own.value().equals(id)));
+    tests.add(
+        given.text("ResourceGroupId"),
+        (state, image, id) -> image.attributes().resourceGroup().equals(Optional.of(id)));
   }
 
   private void traits(RpcParameters given) {
-    given
-        .text("ImageFamily")
-        .ifPresent(
-            family -> tests.add((state, image) -> image.version().family().name().equals(family)));
-    given
-        .oneOf("OSType", SnapshotFilter.notFound("InvalidOSType"), "windows", "linux")
-        .ifPresent(type -> trait(traits -> traits.osType().orElse("linux").equals(type)));
-    given
-        .oneOf(
-            "Architecture",
-            SnapshotFilter.notFound("InvalidArchitecture"),
-            Traits.ARCHITECTURES.toArray(String[]::new))
-        .ifPresent(
-            wanted -> trait(traits -> traits.architecture().orElse("x86_64").equals(wanted)));
-    given
-        .oneOf("Usage", SnapshotFilter.notFound("InvalidUsage"), "instance", "none")
-        .ifPresent(usage -> tests.add((state, image) -> usage.equals("none")));
-    given.flag("IsSupportIoOptimized").ifPresent(wanted -> tests.add((state, image) -> wanted));
-    given.flag("IsSupportCloudinit").ifPresent(wanted -> tests.add((state, image) -> !wanted));
+    tests.add(
+        given.text("ImageFamily"),
+        (state, image, family) -> image.version().family().name().equals(family));
+    tests.add(
+        given.oneOf("OSType", notFound("InvalidOSType"), "windows", "linux"),
+        (state, image, type) -> traitsOf(state, image).osType().orElse("linux").equals(type));
+    String[] architectures = Traits.ARCHITECTURES.toArray(String[]::new);
+    tests.add(
+        given.oneOf("Architecture", notFound("InvalidArchitecture"), architectures),
+        (state, image, word) ->
+            traitsOf(state, image).architecture().orElse("x86_64").equals(word));
+    Optional<String> usage = given.oneOf("Usage", notFound("InvalidUsage"), "instance", "none");
+    tests.noneIf(usage.equals(Optional.of("instance")));
+    tests.noneIf(!given.flag("IsSupportIoOptimized").orElse(true));
+    tests.noneIf(given.flag("IsSupportCloudinit").orElse(false));
   }
 
-  private void trait(Predicate<Traits> test) {
-    tests.add((state, image) -> test.test(ImageProfile.of(state, image.imageId()).traits()));
+  private static Traits traitsOf(ClusterState state, Image image) {
+    return ImageProfile.of(state, image.imageId()).traits();
   }
 
   private void times(RpcParameters given) {
     for (RpcParameters filter : given.objects("Filter")) {
+      if (tests.addTime(filter, Image::createdAt)) {
+        continue;
+      }
       String value = filter.text("Value").orElse("");
       switch (filter.text("Key").orElse("")) {
-        case "CreationStartTime" -> {
-          Instant from = SnapshotFilter.time(value);
-          tests.add((state, image) -> !image.createdAt().isBefore(from));
-        }
-        case "CreationEndTime" -> {
-          Instant to = SnapshotFilter.time(value);
-          tests.add((state, image) -> !image.createdAt().isAfter(to));
-        }
         case "NetworkType" -> {
           if (!value.equals("vpc") && !value.equals("classic")) {
             throw new RpcException(
@@ -227,10 +198,10 @@ final class ImageFilter {
             "MemoryOnlineUpgrade",
             "MemoryOnlineDowngrade" -> {
           if (!value.equals("supported") && !value.equals("unsupported")) {
-            throw SnapshotFilter.notFound("InvalidFilterValue");
+            throw notFound("InvalidFilterValue");
           }
           // This service has no instances, so it supports no changes of running instances.
-          tests.add((state, image) -> value.equals("unsupported"));
+          tests.noneIf(value.equals("supported"));
         }
         default ->
             throw new RpcException(

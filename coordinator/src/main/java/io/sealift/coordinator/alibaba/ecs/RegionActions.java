@@ -1,31 +1,23 @@
 package io.sealift.coordinator.alibaba.ecs;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
 import io.sealift.coordinator.alibaba.rpc.Fields;
-import io.sealift.coordinator.alibaba.rpc.Product;
-import io.sealift.coordinator.alibaba.rpc.RpcActions;
+import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.copy.RegionId;
-import java.util.concurrent.CompletionStage;
 
 /**
  * {@code DescribeRegions}: lists every region of the cluster. A region without a running agent is
  * shown as sold out.
  */
 record RegionActions(EcsServices services) {
-  void addTo(RpcActions actions) {
-    actions.add(
-        ActionSpec.of(Product.ECS, "DescribeRegions", Access.LOOK)
-            .honoured("AcceptLanguage", "ResourceType", "InstanceChargeType"),
-        this::describe);
+  void addTo(ProductActions actions) {
+    actions
+        .look("DescribeRegions", this::describe)
+        .honoured("AcceptLanguage", "ResourceType", "InstanceChargeType");
   }
 
-  private CompletionStage<ObjectNode> describe(RpcCall call) {
+  private Fields describe(RpcCall call) {
     call.parameters()
         .oneOf(
             "AcceptLanguage",
@@ -54,13 +46,11 @@ record RegionActions(EcsServices services) {
             "PostPaid",
             "SpotWithPriceLimit",
             "SpotAsPriceGo");
-    return completedFuture(
-        new Fields()
-            .list(
-                "Regions",
-                "Region",
-                services.view().regions().stream().sorted().map(region -> region(region, call)))
-            .node());
+    return new Fields()
+        .list(
+            "Regions",
+            "Region",
+            services.view().regions().stream().sorted().map(region -> region(region, call)));
   }
 
   private Fields region(RegionId region, RpcCall call) {

@@ -1,5 +1,7 @@
 package io.sealift.coordinator.alibaba.ecs;
 
+import static io.sealift.coordinator.alibaba.ecs.Conditions.notFound;
+
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.rules.DiskIds;
@@ -10,19 +12,14 @@ import io.sealift.coordinator.state.SnapshotIndex;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiPredicate;
 
 /** Selects snapshots for {@code DescribeSnapshots}. */
 final class SnapshotFilter {
   private static final int MAX_IDS = 100;
 
-  private final List<BiPredicate<ClusterState, Snapshot>> tests = new ArrayList<>();
+  private final Conditions<Snapshot> tests = new Conditions<>();
   private final AccountId viewer;
   private final RegionId region;
   private final List<String> ids;
@@ -38,12 +35,7 @@ final class SnapshotFilter {
     filter.names(given);
     filter.kinds(given);
     filter.times(given);
-    Map<String, String> tags = EcsServices.wantedTags(given);
-    if (!tags.isEmpty()) {
-      filter.tests.add(
-          (state, snapshot) ->
-              EcsServices.hasTags(SnapshotProfile.of(state, snapshot.snapshotId()).tags(), tags));
-    }
+    filter.tests.addTags(given, (state, snapshot) -> profile(state, snapshot).tags());
     return filter;
   }
 
@@ -61,11 +53,7 @@ final class SnapshotFilter {
                 .filter(found -> found.account().equals(viewer) && found.region().equals(region))
                 .sorted(SnapshotIndex.NEWEST_FIRST)
                 .toList();
-    return tests.isEmpty()
-        ? candidates
-        : candidates.stream()
-            .filter(snapshot -> tests.stream().allMatch(test -> test.test(state, snapshot)))
-            .toList();
+    return tests.select(state, candidates);
   }
 
   private static List<String> ids(RpcParameters given) {
@@ -84,106 +72,62 @@ final class SnapshotFilter {
   }
 
   private void names(RpcParameters given) {
-    given
-        .text("SnapshotName")
-        .ifPresent(name -> tests.add((state, snapshot) -> snapshot.name().equals(name)));
-    given
-        .text("KMSKeyId")
-        .ifPresent(
-            key -> tests.add((state, snapshot) -> snapshot.keyReference().value().equals(key)));
-    given
-        .text("ResourceGroupId")
-        .ifPresent(
-            group ->
-                tests.add(
-                    (state, snapshot) ->
-                        SnapshotProfile.of(state, snapshot.snapshotId())
-                            .resourceGroup()
-                            .equals(Optional.of(group))));
-    given
-        .text("DiskId")
-        .ifPresent(
-            disk ->
-                tests.add(
-                    (state, snapshot) -> DiskIds.of(state, snapshot).equals(Optional.of(disk))));
-    given.text("InstanceId").ifPresent(id -> tests.add((state, snapshot) -> false));
+    tests.add(given.text("SnapshotName"), (state, snapshot, name) -> snapshot.name().equals(name));
+    tests.add(
+        given.text("KMSKeyId"),
+        (state, snapshot, key) -> snapshot.keyReference().value().equals(key));
+    tests.add(
+        given.text("ResourceGroupId"),
+        (state, snapshot, id) -> profile(state, snapshot).resourceGroup().equals(Optional.of(id)));
+    tests.add(
+        given.text("DiskId"),
+        (state, snapshot, disk) -> DiskIds.of(state, snapshot).equals(Optional.of(disk)));
+    tests.noneIf(given.text("InstanceId").isPresent());
+  }
+
+  private static SnapshotProfile profile(ClusterState state, Snapshot snapshot) {
+    return SnapshotProfile.of(state, snapshot.snapshotId());
   }
 
   private void kinds(RpcParameters given) {
-    given
-        .oneOf(
+    Optional<String> status =
+        given.oneOf(
             "Status",
             notFound("InvalidStatus.NotFound"),
             "progressing",
             "accomplished",
             "failed",
-            "all")
-        .filter(status -> !status.equals("all"))
-        .ifPresent(
-            status ->
-                tests.add(
-                    (state, snapshot) -> SnapshotFields.status(state, snapshot).equals(status)));
-    given
-        .oneOf("SnapshotType", notFound("InvalidSnapshotType.NotFound"), "auto", "user", "all")
-        .filter(type -> type.equals("auto"))
-        .ifPresent(auto -> tests.add((state, snapshot) -> false));
-    given
-        .oneOf("SourceDiskType", notFound("InvalidSourceDiskType"), "system", "data")
-        .ifPresent(
-            type ->
-                tests.add(
-                    (state, snapshot) -> SnapshotFields.diskType(state, snapshot).equals(type)));
-    given
-        .oneOf("Usage", notFound("InvalidUsage"), "image", "disk", "image_disk", "none")
-        .ifPresent(
-            usage ->
-                tests.add(
-                    (state, snapshot) -> SnapshotFields.usage(state, snapshot).equals(usage)));
-    given
-        .flag("Encrypted")
-        .filter(wanted -> wanted)
-        .ifPresent(wanted -> tests.add((state, snapshot) -> SnapshotActions.isEncrypted(snapshot)));
-    given
-        .oneOf(
-            "Category",
-            new RpcException(
-                403, "InvalidSnapshotCategory.Malformed", "The specified Category is invalid."),
-            "Standard",
-            "standard",
-            "Flash",
-            "flash",
-            "archive")
-        .filter(category -> !category.equalsIgnoreCase("standard"))
-        .ifPresent(category -> tests.add((state, snapshot) -> false));
+            "all");
+    tests.add(
+        status.filter(word -> !word.equals("all")),
+        (state, snapshot, word) -> SnapshotFields.status(state, snapshot).equals(word));
+    Optional<String> type =
+        given.oneOf(
+            "SnapshotType", notFound("InvalidSnapshotType.NotFound"), "auto", "user", "all");
+    tests.noneIf(type.equals(Optional.of("auto")));
+    tests.add(
+        given.oneOf("SourceDiskType", notFound("InvalidSourceDiskType"), "system", "data"),
+        (state, snapshot, word) -> SnapshotFields.diskType(state, snapshot).equals(word));
+    tests.add(
+        given.oneOf("Usage", notFound("InvalidUsage"), "image", "disk", "image_disk", "none"),
+        (state, snapshot, word) -> SnapshotFields.usage(state, snapshot).equals(word));
+    tests.add(
+        given.flag("Encrypted").filter(wanted -> wanted),
+        (state, snapshot, wanted) -> SnapshotActions.isEncrypted(snapshot));
+    RpcException malformed =
+        new RpcException(
+            403, "InvalidSnapshotCategory.Malformed", "The specified Category is invalid.");
+    Optional<String> category =
+        given.oneOf("Category", malformed, "Standard", "standard", "Flash", "flash", "archive");
+    tests.noneIf(!category.orElse("standard").equalsIgnoreCase("standard"));
   }
 
   private void times(RpcParameters given) {
     for (RpcParameters filter : given.objects("Filter")) {
-      String value = filter.text("Value").orElse("");
-      switch (filter.text("Key").orElse("")) {
-        case "CreationStartTime" -> {
-          Instant from = time(value);
-          tests.add((state, snapshot) -> !snapshot.createdAt().isBefore(from));
-        }
-        case "CreationEndTime" -> {
-          Instant to = time(value);
-          tests.add((state, snapshot) -> !snapshot.createdAt().isAfter(to));
-        }
-        default -> throw notFound("InvalidFilterKey.NotFound");
+      if (!tests.addTime(filter, Snapshot::createdAt)) {
+        throw notFound("InvalidFilterKey.NotFound");
       }
     }
-  }
-
-  static Instant time(String text) {
-    try {
-      return Instant.parse(text.replaceFirst("^(.{16})Z$", "$1:00Z"));
-    } catch (DateTimeParseException e) {
-      throw notFound("InvalidFilterValue");
-    }
-  }
-
-  static RpcException notFound(String code) {
-    return new RpcException(404, code, "The specified value is not valid.");
   }
 
   static Optional<Image> imageOf(ClusterState state, Snapshot snapshot) {

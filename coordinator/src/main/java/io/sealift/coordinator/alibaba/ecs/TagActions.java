@@ -1,16 +1,10 @@
 package io.sealift.coordinator.alibaba.ecs;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.api.ImageStatus;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
 import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.alibaba.rpc.PageToken;
 import io.sealift.coordinator.alibaba.rpc.Paging;
-import io.sealift.coordinator.alibaba.rpc.Product;
-import io.sealift.coordinator.alibaba.rpc.RpcActions;
+import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
@@ -29,6 +23,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -45,6 +41,10 @@ record TagActions(EcsServices services) {
     // Tags are sorted by resource, so all of them have the same time.
     PageToken place() {
       return new PageToken(Instant.EPOCH, resourceId + "/" + key);
+    }
+
+    Fields fields() {
+      return new Fields().put("TagKey", key).put("TagValue", value);
     }
   }
 
@@ -100,65 +100,53 @@ record TagActions(EcsServices services) {
     }
   }
 
-  void addTo(RpcActions actions) {
+  void addTo(ProductActions actions) {
     // The error codes for missing parameters differ here, so the actions check them.
-    actions.add(
-        ActionSpec.of(Product.ECS, "TagResources", Access.CHANGE)
-            .honoured("RegionId", "ResourceType", "ResourceId.N", "Tag.N.Key", "Tag.N.Value"),
-        this::tag);
-    actions.add(
-        ActionSpec.of(Product.ECS, "UntagResources", Access.CHANGE)
-            .honoured("RegionId", "ResourceType", "ResourceId.N", "TagKey.N", "All"),
-        this::untag);
-    actions.add(
-        ActionSpec.of(Product.ECS, "ListTagResources", Access.LOOK)
-            .honoured(
-                "RegionId",
-                "ResourceType",
-                "ResourceId.N",
-                "Tag.N.Key",
-                "Tag.N.Value",
-                "TagFilter.N.TagKey",
-                "TagFilter.N.TagValues.N",
-                "NextToken"),
-        this::list);
+    actions
+        .change("TagResources", this::tag)
+        .honoured("RegionId", "ResourceType", "ResourceId.N", "Tag.N.Key", "Tag.N.Value");
+    actions
+        .change("UntagResources", this::untag)
+        .honoured("RegionId", "ResourceType", "ResourceId.N", "TagKey.N", "All");
+    actions
+        .look("ListTagResources", this::list)
+        .honoured(
+            "RegionId",
+            "ResourceType",
+            "ResourceId.N",
+            "Tag.N.Key",
+            "Tag.N.Value",
+            "TagFilter.N.TagKey",
+            "TagFilter.N.TagValues.N",
+            "NextToken");
     // The older actions for a single resource.
-    actions.add(
-        ActionSpec.of(Product.ECS, "AddTags", Access.CHANGE)
-            .honoured("RegionId", "ResourceType", "ResourceId", "Tag.N.Key", "Tag.N.Value"),
-        this::tag);
-    actions.add(
-        ActionSpec.of(Product.ECS, "RemoveTags", Access.CHANGE)
-            .honoured("RegionId", "ResourceType", "ResourceId", "Tag.N.Key", "Tag.N.Value"),
-        this::remove);
-    actions.add(
-        ActionSpec.of(Product.ECS, "DescribeTags", Access.LOOK)
-            .honoured(
-                "RegionId",
-                "ResourceType",
-                "ResourceId",
-                "Tag.N.Key",
-                "Tag.N.Value",
-                "PageNumber",
-                "PageSize")
-            .unsupported("Category"),
-        this::describe);
-    actions.add(
-        ActionSpec.of(Product.ECS, "JoinResourceGroup", Access.CHANGE)
-            .honoured("RegionId", "ResourceType", "ResourceId", "ResourceGroupId"),
-        this::join);
+    actions
+        .change("AddTags", this::tag)
+        .honoured("RegionId", "ResourceType", "ResourceId", "Tag.N.Key", "Tag.N.Value");
+    actions
+        .change("RemoveTags", this::remove)
+        .honoured("RegionId", "ResourceType", "ResourceId", "Tag.N.Key", "Tag.N.Value");
+    actions
+        .look("DescribeTags", this::describe)
+        .honoured(
+            "RegionId",
+            "ResourceType",
+            "ResourceId",
+            "Tag.N.Key",
+            "Tag.N.Value",
+            "PageNumber",
+            "PageSize")
+        .unsupported("Category");
+    actions
+        .change("JoinResourceGroup", this::join)
+        .honoured("RegionId", "ResourceType", "ResourceId", "ResourceGroupId");
   }
 
-  private CompletionStage<ObjectNode> tag(RpcCall call) {
-    RpcParameters given = call.parameters();
-    Map<String, String> tags = EcsServices.tags(given, tooManyTags());
-    if (tags.isEmpty()) {
-      throw missing("Tags");
-    }
-    return change(call, tags, Removed.NAMED, List.of());
+  private CompletionStage<Fields> tag(RpcCall call) {
+    return change(call, givenTags(call), Removed.NAMED, List.of());
   }
 
-  private CompletionStage<ObjectNode> untag(RpcCall call) {
+  private CompletionStage<Fields> untag(RpcCall call) {
     List<String> keys = call.parameters().list("TagKey");
     if (keys.size() > MAX_TAGS) {
       throw tooManyTags();
@@ -170,12 +158,16 @@ record TagActions(EcsServices services) {
     return change(call, Map.of(), all ? Removed.ALL : Removed.NAMED, keys);
   }
 
-  private CompletionStage<ObjectNode> remove(RpcCall call) {
+  private CompletionStage<Fields> remove(RpcCall call) {
+    return change(call, Map.of(), Removed.NAMED, List.copyOf(givenTags(call).keySet()));
+  }
+
+  private static Map<String, String> givenTags(RpcCall call) {
     Map<String, String> tags = EcsServices.tags(call.parameters(), tooManyTags());
     if (tags.isEmpty()) {
       throw missing("Tags");
     }
-    return change(call, Map.of(), Removed.NAMED, List.copyOf(tags.keySet()));
+    return tags;
   }
 
   private static RpcException tooManyTags() {
@@ -183,7 +175,7 @@ record TagActions(EcsServices services) {
         400, "NumberExceed.Tags", "The Tags parameter's number is exceed , Valid : 20.");
   }
 
-  private CompletionStage<ObjectNode> change(
+  private CompletionStage<Fields> change(
       RpcCall call, Map<String, String> tags, Removed removed, List<String> keys) {
     RegionId region = region(call.parameters());
     Resource resource = resource(call.parameters());
@@ -191,12 +183,8 @@ record TagActions(EcsServices services) {
     if (ids.isEmpty()) {
       throw missing("ResourceIds");
     }
-    return services
-        .commands()
-        .send(
-            call,
-            new ChangeTags(resource, Optional.of(region.value()), ids, tags, removed, keys),
-            done -> new Fields().node());
+    return call.send(
+        new ChangeTags(resource, Optional.of(region.value()), ids, tags, removed, keys));
   }
 
   private RegionId region(RpcParameters given) {
@@ -233,12 +221,12 @@ record TagActions(EcsServices services) {
         404, "MissingParameter." + what, "The parameter %s must be given.".formatted(what));
   }
 
-  private CompletionStage<ObjectNode> list(RpcCall call) {
+  private Fields list(RpcCall call) {
     RpcParameters given = call.parameters();
     RegionId region = region(given);
     Resource resource = resource(given);
     Wanted wanted = Wanted.of(region, ids(given), given);
-    List<Tagged> all = services.view().read(state -> tagged(state, call, resource, wanted));
+    List<Tagged> all = services.read(state -> tagged(state, call, resource, wanted));
     Paging.Page<Tagged> page =
         Paging.following(
             given,
@@ -247,56 +235,29 @@ record TagActions(EcsServices services) {
             Tagged::place,
             LISTED);
     String type = given.required("ResourceType");
-    return completedFuture(
-        new Fields()
-            .put("NextToken", page.nextToken().orElse(""))
-            .list(
-                "TagResources",
-                "TagResource",
-                page.items().stream()
-                    .map(
-                        tagged ->
-                            new Fields()
-                                .put("ResourceId", tagged.resourceId())
-                                .put("ResourceType", type)
-                                .put("TagKey", tagged.key())
-                                .put("TagValue", tagged.value())))
-            .node());
+    return page.list(
+        "TagResources",
+        "TagResource",
+        tagged ->
+            new Fields()
+                .put("ResourceId", tagged.resourceId())
+                .put("ResourceType", type)
+                .plus(tagged.fields()));
   }
 
-  private CompletionStage<ObjectNode> describe(RpcCall call) {
+  private Fields describe(RpcCall call) {
     RpcParameters given = call.parameters();
     List<Resource> resources =
         given.text("ResourceType").isEmpty()
             ? List.of(Resource.IMAGE, Resource.SNAPSHOT)
             : List.of(resource(given));
     Wanted wanted = Wanted.of(region(given), ids(given), given);
-    List<Map.Entry<String, String>> tags =
-        services
-            .view()
-            .read(
-                state ->
-                    resources.stream()
-                        .flatMap(resource -> tagged(state, call, resource, wanted).stream())
-                        .map(tagged -> Map.entry(tagged.key(), tagged.value()))
-                        .distinct()
-                        .sorted(
-                            Map.Entry.<String, String>comparingByKey()
-                                .thenComparing(Map.Entry.comparingByValue()))
-                        .toList());
-    Paging.NumberedPage<Map.Entry<String, String>> page = Paging.numbered(given, tags);
-    return completedFuture(
-        page.head()
-            .list(
-                "Tags",
-                "Tag",
-                page.items().stream()
-                    .map(
-                        tag ->
-                            new Fields()
-                                .put("TagKey", tag.getKey())
-                                .put("TagValue", tag.getValue())))
-            .node());
+    Set<Tagged> tags =
+        new TreeSet<>(Comparator.comparing(Tagged::key).thenComparing(Tagged::value));
+    services
+        .view()
+        .visit(state -> resources.forEach(each -> tags.addAll(tagged(state, call, each, wanted))));
+    return Paging.numbered(given, List.copyOf(tags)).list("Tags", "Tag", Tagged::fields);
   }
 
   private static List<Tagged> tagged(
@@ -338,7 +299,7 @@ record TagActions(EcsServices services) {
                 wanted.of(profile.snapshotId().value(), profile.resourceGroup(), profile.tags()));
   }
 
-  private CompletionStage<ObjectNode> join(RpcCall call) {
+  private CompletionStage<Fields> join(RpcCall call) {
     RpcParameters given = call.parameters();
     for (String name : List.of("RegionId", "ResourceType", "ResourceId", "ResourceGroupId")) {
       if (given.text(name).isEmpty()) {
@@ -346,16 +307,12 @@ record TagActions(EcsServices services) {
             403, "MissingParameter", "The input parameter %s is missing.".formatted(name));
       }
     }
-    return services
-        .commands()
-        .send(
-            call,
-            new JoinGroup(
-                resource(given),
-                services.region(given, noGroups()).value(),
-                given.required("ResourceId"),
-                given.required("ResourceGroupId")),
-            done -> new Fields().node());
+    return call.send(
+        new JoinGroup(
+            resource(given),
+            services.region(given, noGroups()).value(),
+            given.required("ResourceId"),
+            given.required("ResourceGroupId")));
   }
 
   // The action has no error code for an unknown region. So it reports that the region has no

@@ -2,13 +2,9 @@ package io.sealift.coordinator.alibaba.kms;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
 import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.alibaba.rpc.Paging;
-import io.sealift.coordinator.alibaba.rpc.Product;
-import io.sealift.coordinator.alibaba.rpc.RpcActions;
+import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
@@ -33,58 +29,53 @@ import java.util.concurrent.CompletionStage;
  * Creates, describes and changes keys. The response to a change is sent after the region's agents
  * have made the change.
  */
-record KeyActions(KmsServices services, KeyOperations operations) {
+record KeyActions(KmsServices services) {
 
-  void addTo(RpcActions actions) {
-    actions.add(
-        ActionSpec.of(Product.KMS, "CreateKey", Access.CHANGE)
-            .honoured(
-                "Description",
-                "KeySpec",
-                "KeyUsage",
-                "Origin",
-                "ProtectionLevel",
-                "EnableAutomaticRotation",
-                "RotationInterval",
-                "Tags")
-            .unsupported("DKMSInstanceId", "Policy"),
-        this::create);
-    actions.add(
-        ActionSpec.of(Product.KMS, "DescribeKey", Access.LOOK).required("KeyId"), this::describe);
-    actions.add(
-        ActionSpec.of(Product.KMS, "ListKeys", Access.LOOK)
-            .honoured("PageNumber", "PageSize", "Filters"),
-        this::list);
-    actions.add(
-        ActionSpec.of(Product.KMS, "EnableKey", Access.CHANGE).required("KeyId"),
-        call -> change(call, KeyAction.ENABLE, Optional.empty()));
-    actions.add(
-        ActionSpec.of(Product.KMS, "DisableKey", Access.CHANGE).required("KeyId"),
-        call -> change(call, KeyAction.DISABLE, Optional.empty()));
-    actions.add(
-        ActionSpec.of(Product.KMS, "ScheduleKeyDeletion", Access.CHANGE)
-            .required("KeyId", "PendingWindowInDays"),
-        call ->
-            change(
-                call,
-                KeyAction.SCHEDULE_DELETION,
-                call.parameters().number("PendingWindowInDays", 7, 366)));
-    actions.add(
-        ActionSpec.of(Product.KMS, "CancelKeyDeletion", Access.CHANGE).required("KeyId"),
-        call -> change(call, KeyAction.CANCEL_DELETION, Optional.empty()));
-    actions.add(
-        ActionSpec.of(Product.KMS, "UpdateKeyDescription", Access.CHANGE)
-            .required("KeyId")
-            .honoured("Description"),
-        this::updateDescription);
-    actions.add(
-        ActionSpec.of(Product.KMS, "SetDeletionProtection", Access.CHANGE)
-            .required("EnableDeletionProtection")
-            .honoured("KeyId", "ProtectedResourceArn", "DeletionProtectionDescription"),
-        this::protect);
+  void addTo(ProductActions actions) {
+    actions
+        .change("CreateKey", this::create)
+        .honoured(
+            "Description",
+            "KeySpec",
+            "KeyUsage",
+            "Origin",
+            "ProtectionLevel",
+            "EnableAutomaticRotation",
+            "RotationInterval",
+            "Tags")
+        .unsupported("DKMSInstanceId", "Policy");
+    actions.look("DescribeKey", this::describe).required("KeyId");
+    actions.look("ListKeys", this::list).honoured("PageNumber", "PageSize", "Filters");
+    actions
+        .change("EnableKey", call -> change(call, KeyAction.ENABLE, Optional.empty()))
+        .required("KeyId");
+    actions
+        .change("DisableKey", call -> change(call, KeyAction.DISABLE, Optional.empty()))
+        .required("KeyId");
+    actions
+        .change(
+            "ScheduleKeyDeletion",
+            call ->
+                change(
+                    call,
+                    KeyAction.SCHEDULE_DELETION,
+                    call.parameters().number("PendingWindowInDays", 7, 366)))
+        .required("KeyId", "PendingWindowInDays");
+    actions
+        .change(
+            "CancelKeyDeletion", call -> change(call, KeyAction.CANCEL_DELETION, Optional.empty()))
+        .required("KeyId");
+    actions
+        .change("UpdateKeyDescription", this::updateDescription)
+        .required("KeyId")
+        .honoured("Description");
+    actions
+        .change("SetDeletionProtection", this::protect)
+        .required("EnableDeletionProtection")
+        .honoured("KeyId", "ProtectedResourceArn", "DeletionProtectionDescription");
   }
 
-  private CompletionStage<ObjectNode> protect(RpcCall call) {
+  private CompletionStage<Fields> protect(RpcCall call) {
     RpcParameters given = call.parameters();
     String id =
         given
@@ -93,36 +84,29 @@ record KeyActions(KmsServices services, KeyOperations operations) {
             .orElseGet(() -> given.required("KeyId"));
     KeyDescription key = services.key(call, id);
     boolean wanted = given.flag("EnableDeletionProtection").orElse(false);
-    return services
-        .commands()
-        .send(
-            call,
-            new ProtectKey(
-                key.keyId().value(), wanted, description(given, "DeletionProtectionDescription")),
-            done -> new Fields().node());
+    return call.send(
+        new ProtectKey(
+            key.keyId().value(), wanted, description(given, "DeletionProtectionDescription")));
   }
 
-  private CompletionStage<ObjectNode> create(RpcCall call) {
+  private CompletionStage<Fields> create(RpcCall call) {
     RpcParameters given = call.parameters();
-    requireWord(given, "KeySpec", "Aliyun_AES_256");
-    requireWord(given, "KeyUsage", "ENCRYPT/DECRYPT");
-    requireWord(given, "Origin", "Aliyun_KMS");
-    requireWord(given, "ProtectionLevel", "SOFTWARE");
+    given.oneOf("KeySpec", unsupported("KeySpec"), KeyFields.SPEC);
+    given.oneOf("KeyUsage", unsupported("KeyUsage"), KeyFields.USAGE);
+    given.oneOf("Origin", unsupported("Origin"), "Aliyun_KMS");
+    given.oneOf("ProtectionLevel", unsupported("ProtectionLevel"), KeyFields.PROTECTION_LEVEL);
     Optional<Long> rotation = RotationInterval.of(given, "EnableAutomaticRotation");
     Optional<String> description = description(given, "Description");
     Map<String, String> tags = KeyTags.parse(given, "Tags");
     RegionId region = services.region(call);
-    return operations
+    return services
         .carryOut(
             call, new Command.CreateKey(region.value(), description, rotation, Optional.empty()))
         .thenApply(KeyActions::keyOf)
         .thenCompose(keyId -> tagged(call, keyId, tags))
         .thenCompose(keyId -> RotationInterval.keepText(services, call, keyId))
         .thenApply(
-            keyId ->
-                new Fields()
-                    .put("KeyMetadata", services.metadata(services.key(call, keyId)))
-                    .node());
+            keyId -> new Fields().put("KeyMetadata", services.metadata(services.key(call, keyId))));
   }
 
   private static Optional<String> description(RpcParameters given, String name) {
@@ -130,12 +114,6 @@ record KeyActions(KmsServices services, KeyOperations operations) {
       throw RpcException.invalid(name);
     }
     return given.text(name);
-  }
-
-  private static void requireWord(RpcParameters given, String name, String word) {
-    if (given.text(name).isPresent() && !given.required(name).equals(word)) {
-      throw unsupported(name);
-    }
   }
 
   private static RpcException unsupported(String name) {
@@ -153,62 +131,49 @@ record KeyActions(KmsServices services, KeyOperations operations) {
     if (tags.isEmpty()) {
       return completedFuture(keyId);
     }
-    return services
-        .commands()
-        .send(
-            call,
-            new ChangeTags(
-                Resource.KEY, Optional.empty(), List.of(keyId), tags, Removed.NAMED, List.of()),
-            done -> keyId);
+    return call.send(
+        new ChangeTags(
+            Resource.KEY, Optional.empty(), List.of(keyId), tags, Removed.NAMED, List.of()),
+        done -> keyId);
   }
 
-  private CompletionStage<ObjectNode> updateDescription(RpcCall call) {
-    KeyDescription key = services.key(call, call.required("KeyId"));
+  private CompletionStage<Fields> updateDescription(RpcCall call) {
+    KeyDescription key = services.key(call);
     String description = description(call.parameters(), "Description").orElse("");
     KmsServices.requireNotPending(key);
-    return operations
+    return services
         .carryOut(call, new Command.DescribeKey(key.keyId().value(), description))
-        .thenApply(operation -> new Fields().node());
+        .thenApply(operation -> new Fields());
   }
 
-  private CompletionStage<ObjectNode> describe(RpcCall call) {
+  private Fields describe(RpcCall call) {
     KeyDescription key = services.keyOrAlias(call, call.required("KeyId"));
-    return completedFuture(new Fields().put("KeyMetadata", services.metadata(key)).node());
+    return new Fields().put("KeyMetadata", services.metadata(key));
   }
 
-  private CompletionStage<ObjectNode> list(RpcCall call) {
+  private Fields list(RpcCall call) {
     RegionId region = services.region(call);
     KeyFilter filter = KeyFilter.of(call.parameters());
     List<KeyDescription> all =
-        services
-            .view()
-            .read(
-                state ->
-                    state.references().keysIn(region).stream()
-                        .filter(key -> !key.isDestroyed())
-                        .map(RegionKey::description)
-                        .filter(key -> key.owner().equals(Optional.of(call.account())))
-                        .filter(filter::passes)
-                        .sorted(Comparator.comparing(KeyDescription::keyId))
-                        .toList());
-    Paging.NumberedPage<KeyDescription> page = Paging.numbered(call.parameters(), all);
-    return completedFuture(
-        page.head()
-            .list(
-                "Keys",
-                "Key",
-                page.items().stream()
-                    .map(
-                        key ->
-                            new Fields()
-                                .put("KeyId", key.keyId().value())
-                                .put("KeyArn", KeyFields.arn(key))))
-            .node());
+        services.read(
+            state ->
+                state.references().keysIn(region).stream()
+                    .filter(key -> !key.isDestroyed())
+                    .map(RegionKey::description)
+                    .filter(key -> key.owner().equals(Optional.of(call.account())))
+                    .filter(filter::passes)
+                    .sorted(Comparator.comparing(KeyDescription::keyId))
+                    .toList());
+    return Paging.numbered(call.parameters(), all)
+        .list(
+            "Keys",
+            "Key",
+            key ->
+                new Fields().put("KeyId", key.keyId().value()).put("KeyArn", KeyFields.arn(key)));
   }
 
-  private CompletionStage<ObjectNode> change(
-      RpcCall call, KeyAction action, Optional<Integer> days) {
-    KeyDescription key = services.key(call, call.required("KeyId"));
+  private CompletionStage<Fields> change(RpcCall call, KeyAction action, Optional<Integer> days) {
+    KeyDescription key = services.key(call);
     boolean pending = key.state() == KeyState.PENDING_DELETION;
     if (pending != (action == KeyAction.CANCEL_DELETION)) {
       throw new RpcException(
@@ -216,8 +181,8 @@ record KeyActions(KmsServices services, KeyOperations operations) {
           "Rejected.StateModifiedFailed",
           "The state of the key does not allow the operation.");
     }
-    return operations
+    return services
         .carryOut(call, new Command.ChangeKey(key.keyId().value(), action, days))
-        .thenApply(operation -> new Fields().node());
+        .thenApply(operation -> new Fields());
   }
 }

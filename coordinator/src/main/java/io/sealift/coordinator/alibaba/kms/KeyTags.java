@@ -1,16 +1,10 @@
 package io.sealift.coordinator.alibaba.kms;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
 import io.sealift.coordinator.alibaba.rpc.Fields;
-import io.sealift.coordinator.alibaba.rpc.Product;
+import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.ResourceTags;
-import io.sealift.coordinator.alibaba.rpc.RpcActions;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
@@ -31,33 +25,27 @@ import java.util.concurrent.CompletionStage;
 record KeyTags(KmsServices services) {
   private static final int MAX_TAGS = 20;
 
-  void addTo(RpcActions actions) {
-    actions.add(
-        ActionSpec.of(Product.KMS, "TagResource", Access.CHANGE)
-            .required("KeyId", "Tags")
-            .unsupported("CertificateId", "SecretName"),
-        call -> change(call, parse(call.parameters(), "Tags"), List.of()));
-    actions.add(
-        ActionSpec.of(Product.KMS, "UntagResource", Access.CHANGE)
-            .required("KeyId", "TagKeys")
-            .unsupported("CertificateId", "SecretName"),
-        call -> change(call, Map.of(), tagKeys(call.parameters())));
-    actions.add(
-        ActionSpec.of(Product.KMS, "ListResourceTags", Access.LOOK).required("KeyId"), this::list);
+  void addTo(ProductActions actions) {
+    actions
+        .change("TagResource", call -> change(call, parse(call.parameters(), "Tags"), List.of()))
+        .required("KeyId", "Tags")
+        .unsupported("CertificateId", "SecretName");
+    actions
+        .change("UntagResource", call -> change(call, Map.of(), tagKeys(call.parameters())))
+        .required("KeyId", "TagKeys")
+        .unsupported("CertificateId", "SecretName");
+    actions.look("ListResourceTags", this::list).required("KeyId");
     new ResourceTags(
-            services.commands(),
-            new ResourceTags.Kind(
-                Product.KMS,
-                "key",
-                Resource.KEY,
-                this::tags,
-                tags -> new Fields().list("TagResources", "TagResource", tags)))
+            "key",
+            Resource.KEY,
+            this::tags,
+            tags -> new Fields().list("TagResources", "TagResource", tags))
         .addTo(actions);
   }
 
   private Map<String, String> tags(RpcCall call, String id) {
     KeyDescription key = services.key(call, id);
-    return services.view().read(state -> KeyProfile.of(state, key.keyId()).tags());
+    return services.read(state -> KeyProfile.of(state, key.keyId()).tags());
   }
 
   private static List<String> tagKeys(RpcParameters given) {
@@ -97,38 +85,26 @@ record KeyTags(KmsServices services) {
     return tags;
   }
 
-  private CompletionStage<ObjectNode> change(
+  private CompletionStage<Fields> change(
       RpcCall call, Map<String, String> tags, List<String> removed) {
-    KeyDescription key = services.key(call, call.required("KeyId"));
-    return services
-        .commands()
-        .send(
-            call,
-            new ChangeTags(
-                Resource.KEY,
-                Optional.empty(),
-                List.of(key.keyId().value()),
-                tags,
-                Removed.NAMED,
-                removed),
-            done -> new Fields().node());
+    KeyDescription key = services.key(call);
+    return call.send(
+        new ChangeTags(
+            Resource.KEY,
+            Optional.empty(),
+            List.of(key.keyId().value()),
+            tags,
+            Removed.NAMED,
+            removed));
   }
 
-  private CompletionStage<ObjectNode> list(RpcCall call) {
+  private Fields list(RpcCall call) {
     String id = call.required("KeyId");
-    return completedFuture(
-        new Fields()
-            .list(
-                "Tags",
-                "Tag",
-                tags(call, id).entrySet().stream()
-                    .sorted(Map.Entry.comparingByKey())
-                    .map(
-                        tag ->
-                            new Fields()
-                                .put("KeyId", id)
-                                .put("TagKey", tag.getKey())
-                                .put("TagValue", tag.getValue())))
-            .node());
+    return new Fields()
+        .list(
+            "Tags",
+            "Tag",
+            Fields.pairs(tags(call, id), "TagKey", "TagValue")
+                .map(new Fields().put("KeyId", id)::plus));
   }
 }

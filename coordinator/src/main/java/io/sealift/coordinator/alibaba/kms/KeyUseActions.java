@@ -2,12 +2,8 @@ package io.sealift.coordinator.alibaba.kms;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
 import io.sealift.coordinator.alibaba.rpc.Fields;
-import io.sealift.coordinator.alibaba.rpc.Product;
-import io.sealift.coordinator.alibaba.rpc.RpcActions;
+import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
@@ -28,37 +24,33 @@ record KeyUseActions(KmsServices services) {
   private static final int MAX_GENERATED_BYTES = 1024;
   private static final int MAX_CONTEXT_CHARACTERS = 8192;
 
-  void addTo(RpcActions actions) {
-    actions.add(generating("GenerateDataKey"), call -> generate(call, KeyUse.Plaintext.RETURNED));
-    actions.add(
-        generating("GenerateDataKeyWithoutPlaintext"),
-        call -> generate(call, KeyUse.Plaintext.WITHHELD));
-    actions.add(
-        ActionSpec.of(Product.KMS, "Encrypt", Access.CHANGE)
-            .required("KeyId", "Plaintext")
-            .honoured("EncryptionContext", "DryRun"),
-        this::encrypt);
-    actions.add(
-        ActionSpec.of(Product.KMS, "Decrypt", Access.CHANGE)
-            .required("CiphertextBlob")
-            .honoured("EncryptionContext", "DryRun"),
-        this::decrypt);
-    actions.add(
-        ActionSpec.of(Product.KMS, "ReEncrypt", Access.CHANGE)
-            .required("CiphertextBlob", "DestinationKeyId")
-            .honoured("SourceEncryptionContext", "DestinationEncryptionContext", "DryRun")
-            .unsupported("SourceKeyId", "SourceKeyVersionId", "SourceEncryptionAlgorithm"),
-        this::reEncrypt);
+  void addTo(ProductActions actions) {
+    addGenerate(actions, "GenerateDataKey", KeyUse.Plaintext.RETURNED);
+    addGenerate(actions, "GenerateDataKeyWithoutPlaintext", KeyUse.Plaintext.WITHHELD);
+    actions
+        .change("Encrypt", this::encrypt)
+        .required("KeyId", "Plaintext")
+        .honoured("EncryptionContext", "DryRun");
+    actions
+        .change("Decrypt", this::decrypt)
+        .required("CiphertextBlob")
+        .honoured("EncryptionContext", "DryRun");
+    actions
+        .change("ReEncrypt", this::reEncrypt)
+        .required("CiphertextBlob", "DestinationKeyId")
+        .honoured("SourceEncryptionContext", "DestinationEncryptionContext", "DryRun")
+        .unsupported("SourceKeyId", "SourceKeyVersionId", "SourceEncryptionAlgorithm");
   }
 
-  private static ActionSpec generating(String name) {
-    return ActionSpec.of(Product.KMS, name, Access.CHANGE)
+  private void addGenerate(ProductActions actions, String name, KeyUse.Plaintext plaintext) {
+    actions
+        .change(name, call -> generate(call, plaintext))
         .required("KeyId")
         .honoured("KeySpec", "NumberOfBytes", "EncryptionContext", "DryRun");
   }
 
   private static void answerDryRun(RpcCall call) {
-    if (call.parameters().flag("DryRun").orElse(false)) {
+    if (call.isDryRun()) {
       throw new RpcException(
           412, "DryRunOperationError", "The request would have succeeded without DryRun.");
     }
@@ -70,7 +62,7 @@ record KeyUseActions(KmsServices services) {
     return key;
   }
 
-  private CompletionStage<ObjectNode> generate(RpcCall call, KeyUse.Plaintext plaintext) {
+  private CompletionStage<Fields> generate(RpcCall call, KeyUse.Plaintext plaintext) {
     RpcParameters given = call.parameters();
     int ofSpec =
         given
@@ -86,7 +78,7 @@ record KeyUseActions(KmsServices services) {
         call, key, new KeyUse.Generate(call.account(), key.keyId(), context, bytes, plaintext));
   }
 
-  private CompletionStage<ObjectNode> encrypt(RpcCall call) {
+  private CompletionStage<Fields> encrypt(RpcCall call) {
     String plaintext = call.required("Plaintext");
     requireBase64(plaintext);
     String context = context(call.parameters(), "EncryptionContext");
@@ -95,7 +87,7 @@ record KeyUseActions(KmsServices services) {
     return use(call, key, new KeyUse.Encrypt(call.account(), key.keyId(), context, plaintext));
   }
 
-  private CompletionStage<ObjectNode> decrypt(RpcCall call) {
+  private CompletionStage<Fields> decrypt(RpcCall call) {
     KeyUse.Sealed sealed = CiphertextBlob.parse(call.required("CiphertextBlob"));
     String context = context(call.parameters(), "EncryptionContext");
     KeyDescription key = services.key(call, sealed.keyId().value());
@@ -104,7 +96,7 @@ record KeyUseActions(KmsServices services) {
     return use(call, key, new KeyUse.Decrypt(call.account(), sealed, context));
   }
 
-  private CompletionStage<ObjectNode> reEncrypt(RpcCall call) {
+  private CompletionStage<Fields> reEncrypt(RpcCall call) {
     KeyUse.Sealed sealed = CiphertextBlob.parse(call.required("CiphertextBlob"));
     String context = context(call.parameters(), "SourceEncryptionContext");
     String targetContext = context(call.parameters(), "DestinationEncryptionContext");
@@ -121,7 +113,7 @@ record KeyUseActions(KmsServices services) {
         new KeyUse.ReEncrypt(call.account(), sealed, context, target.keyId(), targetContext));
   }
 
-  private CompletionStage<ObjectNode> use(RpcCall call, KeyDescription key, KeyUse use) {
+  private CompletionStage<Fields> use(RpcCall call, KeyDescription key, KeyUse use) {
     return services
         .keyUses()
         .ask(key.region(), use, call.trace())
@@ -133,7 +125,7 @@ record KeyUseActions(KmsServices services) {
                       .put("KeyVersionId", KeyFields.version(key, done.keyVersion()))
                       .put("Plaintext", done.plaintext());
               done.blob().ifPresent(blob -> fields.put("CiphertextBlob", CiphertextBlob.of(done)));
-              return fields.node();
+              return fields;
             });
   }
 

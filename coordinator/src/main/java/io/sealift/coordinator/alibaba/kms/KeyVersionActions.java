@@ -1,14 +1,8 @@
 package io.sealift.coordinator.alibaba.kms;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
 import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.alibaba.rpc.Paging;
-import io.sealift.coordinator.alibaba.rpc.Product;
-import io.sealift.coordinator.alibaba.rpc.RpcActions;
+import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.command.Command;
@@ -23,46 +17,39 @@ import java.util.stream.IntStream;
 /**
  * Creates and lists versions of keys. The newest version encrypts, and every version can decrypt.
  */
-record KeyVersionActions(KmsServices services, KeyOperations operations) {
-  void addTo(RpcActions actions) {
-    actions.add(
-        ActionSpec.of(Product.KMS, "CreateKeyVersion", Access.CHANGE).required("KeyId"),
-        this::create);
-    actions.add(
-        ActionSpec.of(Product.KMS, "DescribeKeyVersion", Access.LOOK)
-            .required("KeyId", "KeyVersionId"),
-        this::describe);
-    actions.add(
-        ActionSpec.of(Product.KMS, "ListKeyVersions", Access.LOOK)
-            .required("KeyId")
-            .honoured("PageNumber", "PageSize"),
-        this::list);
-    actions.add(
-        ActionSpec.of(Product.KMS, "UpdateRotationPolicy", Access.CHANGE)
-            .required("KeyId", "EnableAutomaticRotation")
-            .honoured("RotationInterval"),
-        this::updatePolicy);
+record KeyVersionActions(KmsServices services) {
+  void addTo(ProductActions actions) {
+    actions.change("CreateKeyVersion", this::create).required("KeyId");
+    actions.look("DescribeKeyVersion", this::describe).required("KeyId", "KeyVersionId");
+    actions
+        .look("ListKeyVersions", this::list)
+        .required("KeyId")
+        .honoured("PageNumber", "PageSize");
+    actions
+        .change("UpdateRotationPolicy", this::updatePolicy)
+        .required("KeyId", "EnableAutomaticRotation")
+        .honoured("RotationInterval");
   }
 
-  private CompletionStage<ObjectNode> create(RpcCall call) {
-    KeyDescription key = services.key(call, call.required("KeyId"));
+  private CompletionStage<Fields> create(RpcCall call) {
+    KeyDescription key = services.key(call);
     KmsServices.requireEnabled(key);
     if (key.version() >= KeyRotation.MAX_VERSIONS) {
       throw new RpcException(
           400, "Rejected.LimitExceeded", "The key has as many versions as it may have.");
     }
-    return operations
+    return services
         .carryOut(
             call, new Command.ChangeKey(key.keyId().value(), KeyAction.ROTATE, Optional.empty()))
         .thenApply(
             operation -> {
               KeyDescription rotated = services.key(call, key.keyId().value());
-              return new Fields().put("KeyVersion", fields(rotated, rotated.version())).node();
+              return new Fields().put("KeyVersion", fields(rotated, rotated.version()));
             });
   }
 
-  private CompletionStage<ObjectNode> describe(RpcCall call) {
-    KeyDescription key = services.key(call, call.required("KeyId"));
+  private Fields describe(RpcCall call) {
+    KeyDescription key = services.key(call);
     String wanted = call.required("KeyVersionId");
     int version =
         IntStream.rangeClosed(1, key.version())
@@ -74,30 +61,24 @@ record KeyVersionActions(KmsServices services, KeyOperations operations) {
                         404,
                         "Forbidden.KeyVersionNotFound",
                         "The specified KeyVersion is not found."));
-    return completedFuture(new Fields().put("KeyVersion", fields(key, version)).node());
+    return new Fields().put("KeyVersion", fields(key, version));
   }
 
-  private CompletionStage<ObjectNode> list(RpcCall call) {
-    KeyDescription key = services.key(call, call.required("KeyId"));
+  private Fields list(RpcCall call) {
+    KeyDescription key = services.key(call);
     List<Integer> all = IntStream.rangeClosed(1, key.version()).boxed().toList();
-    Paging.NumberedPage<Integer> page = Paging.numbered(call.parameters(), all);
-    return completedFuture(
-        page.head()
-            .list(
-                "KeyVersions",
-                "KeyVersion",
-                page.items().stream().map(version -> fields(key, version)))
-            .node());
+    return Paging.numbered(call.parameters(), all)
+        .list("KeyVersions", "KeyVersion", version -> fields(key, version));
   }
 
-  private CompletionStage<ObjectNode> updatePolicy(RpcCall call) {
-    KeyDescription key = services.key(call, call.required("KeyId"));
+  private CompletionStage<Fields> updatePolicy(RpcCall call) {
+    KeyDescription key = services.key(call);
     Optional<Long> interval = RotationInterval.of(call.parameters(), "EnableAutomaticRotation");
     KmsServices.requireEnabled(key);
-    return operations
+    return services
         .carryOut(call, new Command.SetKeyRotation(key.keyId().value(), interval))
         .thenCompose(operation -> RotationInterval.keepText(services, call, key.keyId().value()))
-        .thenApply(keyId -> new Fields().node());
+        .thenApply(keyId -> new Fields());
   }
 
   private static Fields fields(KeyDescription key, int version) {

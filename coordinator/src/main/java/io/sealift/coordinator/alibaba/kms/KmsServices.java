@@ -1,21 +1,32 @@
 package io.sealift.coordinator.alibaba.kms;
 
+import io.sealift.api.OperationState;
 import io.sealift.coordinator.alibaba.rpc.Fields;
+import io.sealift.coordinator.alibaba.rpc.Product;
+import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.RpcActions;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.api.agent.AgentCall;
-import io.sealift.coordinator.api.http.Commands;
+import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.KeyProfile;
+import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.OperationWatch;
+import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
 import io.sealift.protocol.KeyUse;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The services that the actions use.
@@ -25,18 +36,22 @@ import java.util.Optional;
  */
 public record KmsServices(
     ClusterView view,
-    Commands commands,
     OperationWatch operations,
     AgentCall<KeyUse, KeyUse.Done> keyUses,
     Optional<RegionId> defaultRegion) {
   /** Adds all actions of the KMS interface. */
-  public void addTo(RpcActions actions) {
-    KeyOperations operations = new KeyOperations(this);
-    new KeyActions(this, operations).addTo(actions);
-    new KeyVersionActions(this, operations).addTo(actions);
+  public void addTo(RpcActions all) {
+    ProductActions actions = new ProductActions(all, Product.KMS);
+
+    new KeyActions(this).addTo(actions);
+    new KeyVersionActions(this).addTo(actions);
     new AliasActions(this).addTo(actions);
     new KeyTags(this).addTo(actions);
     new KeyUseActions(this).addTo(actions);
+  }
+
+  <T> T read(Function<ClusterState, T> question) {
+    return view.read(question);
   }
 
   private static final String HOST_PREFIX = "kms.";
@@ -88,6 +103,11 @@ public record KmsServices(
         .orElseThrow(KmsServices::noKey);
   }
 
+  /** Returns the key that the parameter {@code KeyId} names. */
+  KeyDescription key(RpcCall call) {
+    return key(call, call.required("KeyId"));
+  }
+
   /** Returns a key of the account, by its id or by its alias in the request's region. */
   KeyDescription keyOrAlias(RpcCall call, String idOrAlias) {
     if (!idOrAlias.startsWith("alias/")) {
@@ -132,5 +152,24 @@ public record KmsServices(
   static RpcException rejected(String code, KeyState state) {
     return new RpcException(
         409, code, "The request was rejected because the key is %s.".formatted(state.words()));
+  }
+
+  /** Lets a region's agents change a key, and returns the operation after it has succeeded. */
+  CompletionStage<Operation> carryOut(RpcCall call, Command command) {
+    return call.send(command, CopyJobId::new)
+        .thenCompose(id -> operations.ended(id).handle(KmsServices::ended));
+  }
+
+  private static Operation ended(@Nullable Operation operation, @Nullable Throwable problem) {
+    if (operation == null) {
+      throw problem instanceof TimeoutException
+          ? new RpcException(
+              503, "ServiceUnavailableTemporary", "The region's agents have not answered yet.")
+          : new CompletionException(problem);
+    }
+    if (operation.state() == OperationState.FAILED) {
+      throw new RpcException(409, "Rejected.StateModifiedFailed", operation.failure().orElse(""));
+    }
+    return operation;
   }
 }

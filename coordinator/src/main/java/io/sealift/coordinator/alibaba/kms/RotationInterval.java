@@ -54,16 +54,14 @@ final class RotationInterval {
    * id.
    */
   static CompletionStage<String> keepText(KmsServices services, RpcCall call, String keyId) {
-    KeyProfile profile = services.view().read(state -> KeyProfile.of(state, new KeyId(keyId)));
+    KeyProfile profile = services.read(state -> KeyProfile.of(state, new KeyId(keyId)));
     Optional<String> other =
         call.parameters()
             .text(INTERVAL)
             .filter(given -> !given.equals(text(seconds(given), profile)));
     return other.isEmpty()
         ? CompletableFuture.completedFuture(keyId)
-        : services
-            .commands()
-            .send(call, new CatalogCommand.KeepIntervalText(keyId, other.get()), done -> keyId);
+        : call.send(new CatalogCommand.KeepIntervalText(keyId, other.get()), done -> keyId);
   }
 
   private static long seconds(String text) {

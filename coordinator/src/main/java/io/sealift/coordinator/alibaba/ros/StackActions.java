@@ -1,14 +1,10 @@
 package io.sealift.coordinator.alibaba.ros;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.coordinator.alibaba.ecs.EcsServices;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
 import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.alibaba.rpc.Paging;
 import io.sealift.coordinator.alibaba.rpc.Product;
+import io.sealift.coordinator.alibaba.rpc.ProductActions;
 import io.sealift.coordinator.alibaba.rpc.ResourceTags;
 import io.sealift.coordinator.alibaba.rpc.RpcActions;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
@@ -34,150 +30,125 @@ public record StackActions(EcsServices services) {
   private static final Comparator<Stack> NEWEST_FIRST =
       Comparator.comparing(Stack::createdAt).reversed().thenComparing(Stack::stackId);
 
-  public void addTo(RpcActions actions) {
-    actions.add(
-        ActionSpec.of(Product.ROS, "CreateStack", Access.CHANGE)
-            .required("RegionId", "StackName")
-            .withLongText(TemplateBody.MAX_BYTES)
-            .honoured(
-                "TemplateBody",
-                "TemplateId",
-                "Parameters.N.ParameterKey",
-                "Parameters.N.ParameterValue",
-                "TimeoutInMinutes",
-                "Tags.N.Key",
-                "Tags.N.Value",
-                "ResourceGroupId",
-                "DisableRollback",
-                "Parallelism",
-                "ClientToken")
-            .unsupported(
-                "TemplateURL",
-                "TemplateVersion",
-                "TemplateScratchId",
-                "TemplateScratchRegionId",
-                "NotificationURLs.N",
-                "StackPolicyBody",
-                "StackPolicyURL",
-                "RamRoleName",
-                "CreateOption",
-                "CreateOptions.N")
-            .ignored("DeletionProtection", "a stack can always be deleted", "Disabled"),
-        this::create);
+  public void addTo(RpcActions all) {
+    ProductActions actions = new ProductActions(all, Product.ROS);
+    actions
+        .change("CreateStack", this::create)
+        .required("RegionId", "StackName")
+        .withLongText(TemplateBody.MAX_BYTES)
+        .honoured(
+            "TemplateBody",
+            "TemplateId",
+            "Parameters.N.ParameterKey",
+            "Parameters.N.ParameterValue",
+            "TimeoutInMinutes",
+            "Tags.N.Key",
+            "Tags.N.Value",
+            "ResourceGroupId",
+            "DisableRollback",
+            "Parallelism",
+            "ClientToken")
+        .unsupported(
+            "TemplateURL",
+            "TemplateVersion",
+            "TemplateScratchId",
+            "TemplateScratchRegionId",
+            "NotificationURLs.N",
+            "StackPolicyBody",
+            "StackPolicyURL",
+            "RamRoleName",
+            "CreateOption",
+            "CreateOptions.N")
+        .ignored("DeletionProtection", "a stack can always be deleted", "Disabled");
     addUpdates(actions);
-    actions.add(
-        ActionSpec.of(Product.ROS, "GetStack", Access.LOOK)
-            .required("RegionId", "StackId")
-            .honoured("ShowResourceProgress", "OutputOption")
-            .ignored("ClientToken", "reading changes nothing")
-            .unsupported("LogOption"),
-        this::get);
-    actions.add(
-        ActionSpec.of(Product.ROS, "ListStacks", Access.LOOK)
-            .required("RegionId")
-            .honoured(
-                "StackId",
-                "StackIds.N",
-                "StackName.N",
-                "Status.N",
-                "ResourceGroupId",
-                "PageNumber",
-                "PageSize")
-            .ignoredFlag("ShowNestedStack", "there are no nested stacks")
-            .unsupported("ParentStackId", "StartTime", "EndTime", "Tag.N.Key", "Tag.N.Value"),
-        this::list);
-    actions.add(
-        ActionSpec.of(Product.ROS, "ListStackResources", Access.LOOK)
-            .required("RegionId", "StackId"),
-        this::resources);
-    actions.add(
-        ActionSpec.of(Product.ROS, "DeleteStack", Access.CHANGE)
-            .required("RegionId", "StackId")
-            .honoured("RetainAllResources", "Parallelism")
-            .unsupported("RetainResources.N", "RamRoleName", "DeleteOptions.N"),
-        this::delete);
+    actions
+        .look("GetStack", this::get)
+        .required("RegionId", "StackId")
+        .honoured("ShowResourceProgress", "OutputOption")
+        .ignored("ClientToken", "reading changes nothing")
+        .unsupported("LogOption");
+    actions
+        .look("ListStacks", this::list)
+        .required("RegionId")
+        .honoured(
+            "StackId",
+            "StackIds.N",
+            "StackName.N",
+            "Status.N",
+            "ResourceGroupId",
+            "PageNumber",
+            "PageSize")
+        .ignoredFlag("ShowNestedStack", "there are no nested stacks")
+        .unsupported("ParentStackId", "StartTime", "EndTime", "Tag.N.Key", "Tag.N.Value");
+    actions.look("ListStackResources", this::resources).required("RegionId", "StackId");
+    actions
+        .change("DeleteStack", this::delete)
+        .required("RegionId", "StackId")
+        .honoured("RetainAllResources", "Parallelism")
+        .unsupported("RetainResources.N", "RamRoleName", "DeleteOptions.N");
   }
 
   /** Adds what Terraform needs in addition. */
-  private void addUpdates(RpcActions actions) {
-    actions.add(
-        ActionSpec.of(Product.ROS, "UpdateStack", Access.CHANGE)
-            .required("RegionId", "StackId")
-            .withLongText(TemplateBody.MAX_BYTES)
-            .honoured(
-                "TemplateBody",
-                "TemplateId",
-                "Parameters.N.ParameterKey",
-                "Parameters.N.ParameterValue",
-                "TimeoutInMinutes",
-                "DisableRollback")
-            .ignored("ClientToken", "the nonce already prevents a second update"),
-        this::update);
-    actions.add(
-        ActionSpec.of(Product.ROS, "GetStackPolicy", Access.LOOK).required("RegionId", "StackId"),
-        this::policy);
-    actions.add(
-        ActionSpec.of(Product.ROS, "GetTemplate", Access.LOOK).required("RegionId", "StackId"),
-        this::template);
+  private void addUpdates(ProductActions actions) {
+    actions
+        .change("UpdateStack", this::update)
+        .required("RegionId", "StackId")
+        .withLongText(TemplateBody.MAX_BYTES)
+        .honoured(
+            "TemplateBody",
+            "TemplateId",
+            "Parameters.N.ParameterKey",
+            "Parameters.N.ParameterValue",
+            "TimeoutInMinutes",
+            "DisableRollback")
+        .ignored("ClientToken", "the nonce already prevents a second update");
+    actions.look("GetStackPolicy", this::policy).required("RegionId", "StackId");
+    actions.look("GetTemplate", this::template).required("RegionId", "StackId");
     new ResourceTags(
-            services.commands(),
-            new ResourceTags.Kind(
-                Product.ROS,
-                "stack",
-                Resource.STACK,
-                this::tags,
-                tags -> new Fields().array("TagResources", tags)))
+            "stack", Resource.STACK, this::tags, tags -> new Fields().array("TagResources", tags))
         .addTo(actions);
   }
 
-  private CompletionStage<ObjectNode> create(RpcCall call) {
+  private CompletionStage<Fields> create(RpcCall call) {
     RpcParameters given = call.parameters();
     CreateStack command = new CreateStack(CopyImagesTemplate.request(given, services.token(given)));
-    return services.commands().send(call, command, id -> new Fields().put("StackId", id).node());
+    return call.send(command, id -> new Fields().put("StackId", id));
   }
 
-  private CompletionStage<ObjectNode> update(RpcCall call) {
-    return services
-        .commands()
-        .send(
-            call,
-            CopyImagesTemplate.update(call.parameters()),
-            id -> new Fields().put("StackId", id).node());
+  private CompletionStage<Fields> update(RpcCall call) {
+    return call.send(
+        CopyImagesTemplate.update(call.parameters()), id -> new Fields().put("StackId", id));
   }
 
-  private CompletionStage<ObjectNode> template(RpcCall call) {
-    Stack stack = services.view().read(state -> stack(state, call));
-    return completedFuture(
-        new Fields()
-            .put("StackId", stack.stackId())
-            .put("RegionId", stack.region().value())
-            .put("TemplateBody", stack.template().orElse(TemplateBody.SHORTEST))
-            .node());
+  private Fields template(RpcCall call) {
+    Stack stack = services.read(state -> stack(state, call));
+    return new Fields()
+        .put("StackId", stack.stackId())
+        .put("RegionId", stack.region().value())
+        .put("TemplateBody", stack.template().orElse(TemplateBody.SHORTEST));
   }
 
   /** Returns an empty policy, because stacks have none. */
-  private CompletionStage<ObjectNode> policy(RpcCall call) {
-    Stack unused = services.view().read(state -> stack(state, call));
-    return completedFuture(new Fields().put("StackPolicyBody", "").node());
+  private Fields policy(RpcCall call) {
+    Stack unused = services.read(state -> stack(state, call));
+    return new Fields().put("StackPolicyBody", "");
   }
 
   private Map<String, String> tags(RpcCall call, String stackId) {
-    return services
-        .view()
-        .read(
-            state ->
-                StackRules.stack(state, call.account(), call.parameters().text("RegionId"), stackId)
-                    .tags());
+    return services.read(
+        state ->
+            StackRules.stack(state, call.account(), call.parameters().text("RegionId"), stackId)
+                .tags());
   }
 
-  private CompletionStage<ObjectNode> delete(RpcCall call) {
+  private CompletionStage<Fields> delete(RpcCall call) {
     // All copies are deleted at the same time, so every valid number is accepted.
     call.parameters().number("Parallelism", 0, Integer.MAX_VALUE);
     boolean retain = call.parameters().flag("RetainAllResources").orElse(false);
     DeleteStack command =
         new DeleteStack(
             call.required("RegionId"), call.required("StackId"), retain ? Kept.ALL : Kept.NONE);
-    return services.commands().send(call, command, id -> new Fields().node());
+    return call.send(command);
   }
 
   private static Stack stack(ClusterState state, RpcCall call) {
@@ -185,12 +156,11 @@ public record StackActions(EcsServices services) {
         state, call.account(), Optional.of(call.required("RegionId")), call.required("StackId"));
   }
 
-  private CompletionStage<ObjectNode> get(RpcCall call) {
+  private Fields get(RpcCall call) {
     String outputs = word(call, "OutputOption", "Enabled", "Disabled");
     String progress =
         word(call, "ShowResourceProgress", "Disabled", "PercentageOnly", "EnabledIfCreateStack");
-    return completedFuture(
-        services.view().read(state -> shown(state, call, outputs, progress)).node());
+    return services.read(state -> shown(state, call, outputs, progress));
   }
 
   /** Returns a parameter that must be one of these words. The first word is the default. */
@@ -214,15 +184,14 @@ public record StackActions(EcsServices services) {
     return shown;
   }
 
-  private CompletionStage<ObjectNode> resources(RpcCall call) {
-    return completedFuture(
-        services.view().read(state -> new StackFields(state).resources(stack(state, call))).node());
+  private Fields resources(RpcCall call) {
+    return services.read(state -> new StackFields(state).resources(stack(state, call)));
   }
 
-  private CompletionStage<ObjectNode> list(RpcCall call) {
+  private Fields list(RpcCall call) {
     RpcParameters given = call.parameters();
     RegionId region = services.region(given);
-    return completedFuture(services.view().read(state -> page(state, call, region)).node());
+    return services.read(state -> page(state, call, region));
   }
 
   private static Fields page(ClusterState state, RpcCall call, RegionId region) {
@@ -247,7 +216,7 @@ public record StackActions(EcsServices services) {
                         ? !stack.isDeleted()
                         : statuses.contains(fields.status(stack)))
             .sorted(NEWEST_FIRST);
-    Paging.NumberedPage<Stack> page = Paging.numbered(given, wanted.toList());
+    Paging.Page<Stack> page = Paging.numbered(given, wanted.toList());
     return page.head().array("Stacks", page.items().stream().map(fields::line));
   }
 }

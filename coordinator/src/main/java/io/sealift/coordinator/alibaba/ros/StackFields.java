@@ -106,12 +106,7 @@ record StackFields(ClusterState state) {
             .put("UpdateTime", time(job(stack).finishedAt().orElse(stack.createdAt())))
             .put("DisableRollback", stack.rollback().isEmpty())
             .put("ResourceGroupId", stack.resourceGroup())
-            .array(
-                "Tags",
-                stack.tags().entrySet().stream()
-                    .sorted(Map.Entry.comparingByKey())
-                    .map(
-                        tag -> new Fields().put("Key", tag.getKey()).put("Value", tag.getValue())));
+            .array("Tags", Fields.pairs(stack.tags(), "Key", "Value"));
     stack.timeoutMinutes().ifPresent(minutes -> fields.put("TimeoutInMinutes", minutes));
     return fields;
   }
@@ -122,14 +117,7 @@ record StackFields(ClusterState state) {
     parameters.put("ALIYUN::Region", stack.region().value());
     return line(stack)
         .put("DeletionProtection", "Disabled")
-        .array(
-            "Parameters",
-            parameters.entrySet().stream()
-                .map(
-                    parameter ->
-                        new Fields()
-                            .put("ParameterKey", parameter.getKey())
-                            .put("ParameterValue", parameter.getValue())));
+        .array("Parameters", Fields.pairs(parameters, "ParameterKey", "ParameterValue"));
   }
 
   private String source(Stack stack) {

@@ -29,6 +29,8 @@ public final class ActionSpec {
   static final int BODY_BYTES = 64 << 10;
 
   private static final String TOKEN = "ClientToken";
+  private static final String NOT_SUPPORTED =
+      "The parameter \"%s\" is not supported by this service.";
   // In a form, one byte of a text can take three bytes.
   private static final int ESCAPE_BYTES = 3;
   private static final Pattern INDEX = Pattern.compile("\\.[1-9][0-9]{0,3}(?=\\.|$)");
@@ -52,7 +54,8 @@ public final class ActionSpec {
               + " RAM.");
   private int maxBodyBytes = BODY_BYTES;
 
-  private ActionSpec(Product product, String name, Access access) {
+  /** Declares an action that accepts only the common parameters. */
+  ActionSpec(Product product, String name, Access access) {
     this.product = product;
     this.name = name;
     this.access = access;
@@ -64,11 +67,6 @@ public final class ActionSpec {
       honoured("RegionId"); // KMS is regional, but the host name may contain the region.
       forbiddenAs("Forbidden.NoPermission", "This operation is forbidden by permission system.");
     }
-  }
-
-  /** Declares an action that accepts only the common parameters. */
-  public static ActionSpec of(Product product, String name, Access access) {
-    return new ActionSpec(product, name, access);
   }
 
   public ActionSpec required(String... names) {
@@ -111,11 +109,7 @@ public final class ActionSpec {
   /** Adds parameters that the action refuses as not supported. */
   public ActionSpec unsupported(String... names) {
     for (String each : names) {
-      refused(
-          each,
-          400,
-          "UnsupportedParameter",
-          "The parameter \"%s\" is not supported by this service.".formatted(each));
+      refused(each, 400, "UnsupportedParameter", NOT_SUPPORTED.formatted(each));
     }
     return this;
   }
@@ -182,10 +176,7 @@ public final class ActionSpec {
     }
     if (rule == null) {
       throw new RpcException(
-          400,
-          "UnsupportedParameter",
-          "The parameter \"%s\" is not supported by this service."
-              .formatted(RpcParameters.printable(given)));
+          400, "UnsupportedParameter", NOT_SUPPORTED.formatted(RpcParameters.printable(given)));
     }
     // Clients send an empty value for a parameter that is not given.
     if (rule.treatment() instanceof Refused refused && parameters.text(given).isPresent()) {

@@ -67,15 +67,25 @@ public final class Fields {
 
   /** Adds tags in the form that images and snapshots use. */
   public Fields tags(Map<String, String> tags) {
-    return list(
-        "Tags",
-        "Tag",
-        tags.entrySet().stream()
-            .sorted(Map.Entry.comparingByKey())
-            .map(tag -> new Fields().put("TagKey", tag.getKey()).put("TagValue", tag.getValue())));
+    return list("Tags", "Tag", pairs(tags, "TagKey", "TagValue"));
   }
 
-  public ObjectNode node() {
+  /** Returns an object for each entry, sorted by key. */
+  public static Stream<Fields> pairs(Map<String, String> entries, String key, String value) {
+    return entries.entrySet().stream()
+        .sorted(Map.Entry.comparingByKey())
+        .map(entry -> new Fields().put(key, entry.getKey()).put(value, entry.getValue()));
+  }
+
+  /** Returns a copy with the other fields added. */
+  public Fields plus(Fields more) {
+    Fields both = new Fields();
+    both.node.setAll(node);
+    both.node.setAll(more.node);
+    return both;
+  }
+
+  ObjectNode node() {
     return node;
   }
 }

@@ -2,7 +2,6 @@ package io.sealift.coordinator.alibaba.rpc;
 
 import io.sealift.copy.SortedLists;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 
 /** Splits lists into pages, which clients request by number or by token. */
@@ -15,37 +14,40 @@ public final class Paging {
   /**
    * One page of a list.
    *
-   * @param total number of items on all pages
+   * @param head the response fields that describe the page
    */
-  public record NumberedPage<T>(List<T> items, int number, int size, int total) {
-    /** Returns the response fields that describe the page. */
-    public Fields head() {
-      return new Fields().put("TotalCount", total).put("PageNumber", number).put("PageSize", size);
+  public record Page<T>(List<T> items, Fields head) {
+    /** Returns the response, with the items as {@code "names":{"name":[…]}}. */
+    public Fields list(String names, String name, Function<T, Fields> shown) {
+      return head.list(names, name, items.stream().map(shown));
     }
   }
 
   /** Returns the page that {@code PageNumber} and {@code PageSize} select. */
-  public static <T> NumberedPage<T> numbered(RpcParameters parameters, List<T> all) {
+  public static <T> Page<T> numbered(RpcParameters parameters, List<T> all) {
     int number = parameters.number("PageNumber", 1, MAX_PAGE).orElse(1);
     int size = parameters.number("PageSize", 1, MAX_SIZE).orElse(10);
     int from = (int) Math.min(all.size(), (number - 1L) * size);
     int to = Math.min(all.size(), from + size);
-    return new NumberedPage<>(List.copyOf(all.subList(from, to)), number, size, all.size());
+    return new Page<>(
+        List.copyOf(all.subList(from, to)),
+        new Fields().put("TotalCount", all.size()).put("PageNumber", number).put("PageSize", size));
   }
 
   public static boolean isByToken(RpcParameters parameters) {
     return parameters.text("MaxResults").isPresent() || parameters.text("NextToken").isPresent();
   }
 
-  /** Returns at most {@code MaxResults} items after {@code NextToken}. */
-  public static <T> Page<T> byToken(
+  /** Returns the page that the request selects, by token or by number. */
+  public static <T> Page<T> either(
       RpcParameters parameters, String scope, List<T> all, Function<T, PageToken> place) {
+    if (!isByToken(parameters)) {
+      return numbered(parameters, all);
+    }
     int most = parameters.number("MaxResults", 1, MAX_SIZE).orElse(10);
-    return following(parameters, scope, all, place, most);
+    Page<T> page = following(parameters, scope, all, place, most);
+    return new Page<>(page.items(), new Fields().put("TotalCount", all.size()).plus(page.head()));
   }
-
-  /** Part of a list, and the token for the next part. */
-  public record Page<T>(List<T> items, Optional<String> nextToken) {}
 
   /**
    * Returns at most {@code most} items after {@code NextToken}. This works even if the last item of
@@ -62,12 +64,8 @@ public final class Paging {
             .map(token -> behind(PageToken.ofToken(scope, token), all, place))
             .orElse(0);
     int to = Math.min(all.size(), from + most);
-    List<T> items = List.copyOf(all.subList(from, to));
-    return new Page<>(
-        items,
-        to < all.size()
-            ? Optional.of(place.apply(all.get(to - 1)).token(scope))
-            : Optional.empty());
+    String next = to < all.size() ? place.apply(all.get(to - 1)).token(scope) : "";
+    return new Page<>(List.copyOf(all.subList(from, to)), new Fields().put("NextToken", next));
   }
 
   private static <T> int behind(PageToken last, List<T> all, Function<T, PageToken> place) {

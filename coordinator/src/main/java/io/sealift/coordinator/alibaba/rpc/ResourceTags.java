@@ -1,10 +1,5 @@
 package io.sealift.coordinator.alibaba.rpc;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.command.CatalogCommand.ChangeTags;
 import io.sealift.coordinator.command.CatalogCommand.Removed;
 import io.sealift.coordinator.command.CatalogCommand.Resource;
@@ -20,45 +15,33 @@ import java.util.stream.Stream;
 /**
  * The actions {@code TagResources}, {@code UntagResources} and {@code ListTagResources}, as the KMS
  * and ROS interfaces have them.
+ *
+ * @param type the value of {@code ResourceType}
+ * @param tagsOf returns the tags of a resource; throws if the caller has no such resource
+ * @param answer returns the response with these tags
  */
-public record ResourceTags(Commands commands, Kind kind) {
+public record ResourceTags(
+    String type,
+    Resource resource,
+    BiFunction<RpcCall, String, Map<String, String>> tagsOf,
+    Function<Stream<Fields>, Fields> answer) {
   private static final int MAX_RESOURCES = 50;
 
-  /**
-   * A kind of resource.
-   *
-   * @param type the value of {@code ResourceType}
-   * @param tags returns the tags of a resource; throws if the caller has no such resource
-   * @param list returns the response with these tags
-   */
-  public record Kind(
-      Product product,
-      String type,
-      Resource resource,
-      BiFunction<RpcCall, String, Map<String, String>> tags,
-      Function<Stream<Fields>, Fields> list) {}
-
-  public void addTo(RpcActions actions) {
-    actions.add(
-        spec("TagResources", Access.CHANGE).honoured("Tag.N.Key", "Tag.N.Value"),
-        call -> change(call, tags(call.parameters()), Removed.NAMED, List.of()));
-    actions.add(spec("UntagResources", Access.CHANGE).honoured("TagKey.N", "All"), this::untag);
-    actions.add(
-        spec("ListTagResources", Access.LOOK)
-            .unsupported("Tag.N.Key", "Tag.N.Value")
-            .ignored("NextToken", "the list has one page"),
-        this::list);
+  public void addTo(ProductActions actions) {
+    common(actions.change("TagResources", this::tag)).honoured("Tag.N.Key", "Tag.N.Value");
+    common(actions.change("UntagResources", this::untag)).honoured("TagKey.N", "All");
+    common(actions.look("ListTagResources", this::list))
+        .unsupported("Tag.N.Key", "Tag.N.Value")
+        .ignored("NextToken", "the list has one page");
   }
 
-  private ActionSpec spec(String name, Access access) {
-    return ActionSpec.of(kind.product(), name, access)
-        .required("ResourceType", "ResourceId.N")
-        .honoured("RegionId");
+  private static ActionSpec common(ActionSpec spec) {
+    return spec.required("ResourceType", "ResourceId.N").honoured("RegionId");
   }
 
-  private static Map<String, String> tags(RpcParameters given) {
+  private CompletionStage<Fields> tag(RpcCall call) {
     Map<String, String> tags = new LinkedHashMap<>();
-    for (RpcParameters tag : given.objects("Tag")) {
+    for (RpcParameters tag : call.parameters().objects("Tag")) {
       if (tags.put(tag.required("Key"), tag.text("Value").orElse("")) != null) {
         throw RpcException.invalid("Tag");
       }
@@ -66,10 +49,10 @@ public record ResourceTags(Commands commands, Kind kind) {
     if (tags.isEmpty()) {
       throw RpcException.missing("Tag.1.Key");
     }
-    return tags;
+    return change(call, tags, Removed.NAMED, List.of());
   }
 
-  private CompletionStage<ObjectNode> untag(RpcCall call) {
+  private CompletionStage<Fields> untag(RpcCall call) {
     List<String> keys = call.parameters().list("TagKey");
     boolean all = call.parameters().flag("All").orElse(false) && keys.isEmpty();
     if (keys.isEmpty() && !all) {
@@ -78,18 +61,15 @@ public record ResourceTags(Commands commands, Kind kind) {
     return change(call, Map.of(), all ? Removed.ALL : Removed.NAMED, keys);
   }
 
-  private CompletionStage<ObjectNode> change(
+  private CompletionStage<Fields> change(
       RpcCall call, Map<String, String> tags, Removed removed, List<String> keys) {
     List<String> ids = List.copyOf(resources(call).keySet());
-    return commands.send(
-        call,
-        new ChangeTags(kind.resource(), Optional.empty(), ids, tags, removed, keys),
-        done -> new Fields().node());
+    return call.send(new ChangeTags(resource, Optional.empty(), ids, tags, removed, keys));
   }
 
   /** Returns the tags of the resources in the request, by id. */
   private Map<String, Map<String, String>> resources(RpcCall call) {
-    if (!call.required("ResourceType").equals(kind.type())) {
+    if (!call.required("ResourceType").equals(type)) {
       throw RpcException.invalid("ResourceType");
     }
     List<String> ids = call.parameters().list("ResourceId");
@@ -97,24 +77,18 @@ public record ResourceTags(Commands commands, Kind kind) {
       throw RpcException.invalid("ResourceId");
     }
     Map<String, Map<String, String>> found = new LinkedHashMap<>();
-    ids.forEach(id -> found.put(id, kind.tags().apply(call, id)));
+    ids.forEach(id -> found.put(id, tagsOf.apply(call, id)));
     return found;
   }
 
-  private CompletionStage<ObjectNode> list(RpcCall call) {
-    Stream<Fields> found =
+  private Fields list(RpcCall call) {
+    return answer.apply(
         resources(call).entrySet().stream()
-            .flatMap(
-                resource ->
-                    resource.getValue().entrySet().stream()
-                        .sorted(Map.Entry.comparingByKey())
-                        .map(
-                            tag ->
-                                new Fields()
-                                    .put("ResourceId", resource.getKey())
-                                    .put("ResourceType", kind.type())
-                                    .put("TagKey", tag.getKey())
-                                    .put("TagValue", tag.getValue())));
-    return completedFuture(kind.list().apply(found).node());
+            .flatMap(found -> listed(found.getKey(), found.getValue())));
+  }
+
+  private Stream<Fields> listed(String id, Map<String, String> tags) {
+    return Fields.pairs(tags, "TagKey", "TagValue")
+        .map(new Fields().put("ResourceId", id).put("ResourceType", type)::plus);
   }
 }

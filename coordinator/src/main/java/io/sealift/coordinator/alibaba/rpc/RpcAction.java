@@ -1,6 +1,5 @@
 package io.sealift.coordinator.alibaba.rpc;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -10,4 +9,4 @@ import java.util.function.Function;
  * @param run returns the fields of the response, without the request id. Throws {@link
  *     RpcException} to refuse the request
  */
-public record RpcAction(ActionSpec spec, Function<RpcCall, CompletionStage<ObjectNode>> run) {}
+public record RpcAction(ActionSpec spec, Function<RpcCall, CompletionStage<Fields>> run) {}

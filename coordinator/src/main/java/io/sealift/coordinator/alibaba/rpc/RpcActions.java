@@ -1,6 +1,5 @@
 package io.sealift.coordinator.alibaba.rpc;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -14,9 +13,9 @@ public final class RpcActions {
   private final Map<String, RpcAction> actions = new TreeMap<>();
   private final Map<String, String> refusals = new TreeMap<>();
 
-  public RpcActions add(ActionSpec spec, Function<RpcCall, CompletionStage<ObjectNode>> run) {
+  ActionSpec add(ActionSpec spec, Function<RpcCall, CompletionStage<Fields>> run) {
     actions.put(key(spec.product(), spec.name()), new RpcAction(spec, run));
-    return this;
+    return spec;
   }
 
   /** Answers an action that Sealift lacks with this message, whatever its parameters are. */

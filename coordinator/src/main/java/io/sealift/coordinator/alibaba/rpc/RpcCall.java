@@ -2,9 +2,13 @@ package io.sealift.coordinator.alibaba.rpc;
 
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.api.http.AuthenticatedRequest;
+import io.sealift.coordinator.api.http.Commands;
+import io.sealift.coordinator.command.Command;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.TraceParent;
 import java.time.Instant;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * An authenticated request with valid parameters.
@@ -14,7 +18,12 @@ import java.time.Instant;
  * @param host the host name that the client used
  */
 public record RpcCall(
-    Identity identity, TraceParent trace, RpcParameters parameters, Instant now, String host)
+    Identity identity,
+    TraceParent trace,
+    RpcParameters parameters,
+    Instant now,
+    String host,
+    Commands commands)
     implements AuthenticatedRequest {
   @Override
   public AccountId account() {
@@ -23,5 +32,19 @@ public record RpcCall(
 
   public String required(String name) {
     return parameters.required(name);
+  }
+
+  public boolean isDryRun() {
+    return parameters.flag("DryRun").orElse(false);
+  }
+
+  /** Sends a command to the engine. {@code answer} converts the id of its subject. */
+  public <T> CompletionStage<T> send(Command command, Function<String, T> answer) {
+    return commands.send(this, command, answer);
+  }
+
+  /** The same for an action with an empty response. */
+  public CompletionStage<Fields> send(Command command) {
+    return send(command, subject -> new Fields());
   }
 }

@@ -7,6 +7,7 @@ import io.sealift.coordinator.account.Authentication;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
 import io.sealift.coordinator.alibaba.rpc.BodyLimits.Allowance;
+import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.HttpExchange;
 import io.sealift.coordinator.api.http.RequestHead;
 import io.sealift.coordinator.api.http.RequestHead.BodyFormat;
@@ -35,6 +36,7 @@ public final class RpcServer implements Handler<HttpServerRequest> {
   private final RequestPipeline pipeline;
   private final RpcAuthenticator authenticator;
   private final RpcActions actions;
+  private final Commands commands;
   private final BodyLimits limits;
   private final InstantSource clock;
 
@@ -42,7 +44,9 @@ public final class RpcServer implements Handler<HttpServerRequest> {
       RequestPipeline pipeline,
       RpcAuthenticator authenticator,
       RpcActions actions,
+      Commands commands,
       InstantSource clock) {
+    this.commands = commands;
     this.pipeline = pipeline;
     this.authenticator = authenticator;
     this.actions = actions;
@@ -111,11 +115,16 @@ public final class RpcServer implements Handler<HttpServerRequest> {
     spec.check(parameters);
     RpcCall call =
         new RpcCall(
-            caller.identity(), exchange.trace(), parameters, clock.instant(), request.host());
+            caller.identity(),
+            exchange.trace(),
+            parameters,
+            clock.instant(),
+            request.host(),
+            commands);
     return pipeline
         .admit(caller, spec.effectOfRepeating(parameters), audit)
         .thenComposeAsync(admitted -> action.run().apply(call), workers)
-        .thenApply(fields -> success(exchange, request, spec.name(), fields, audit));
+        .thenApply(fields -> success(exchange, request, spec.name(), fields.node(), audit));
   }
 
   private static Response success(

@@ -56,7 +56,7 @@ class ManyImagesTest {
     }
   }
 
-  private Paging.NumberedPage<Image> page() {
+  private Paging.Page<Image> page() {
     return Paging.numbered(asked, ImageFilter.of(asked, EAST, ALICE).images(state));
   }
 
@@ -77,7 +77,7 @@ class ManyImagesTest {
     long amongMany = bytesPerPage();
 
     assertThat(amongMany).isLessThan(2 * amongFew);
-    assertThat(page().total()).isEqualTo(10_000);
+    assertThat(ImageFilter.of(asked, EAST, ALICE).images(state).size()).isEqualTo(10_000);
     assertThat(page().items().get(0).imageId()).isEqualTo(new ImageId("m-09979"));
   }
 }

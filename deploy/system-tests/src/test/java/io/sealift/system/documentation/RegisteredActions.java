@@ -4,7 +4,6 @@ import io.sealift.coordinator.alibaba.ecs.EcsServices;
 import io.sealift.coordinator.alibaba.kms.KmsServices;
 import io.sealift.coordinator.alibaba.rpc.RpcActions;
 import io.sealift.coordinator.api.ApiActions;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.rules.CatalogPolicy;
@@ -20,15 +19,9 @@ public final class RegisteredActions {
 
   public static RpcActions all() {
     ClusterView view = new ClusterView();
-    Commands commands =
-        new Commands(
-            (account, trace, command) ->
-                CompletableFuture.failedFuture(new IllegalStateException()),
-            Runnable::run);
     EcsServices ecs =
         new EcsServices(
             view,
-            commands,
             new ProgressAggregator(),
             new LiveAgents(),
             CatalogPolicy.DEFAULTS,
@@ -36,7 +29,6 @@ public final class RegisteredActions {
     KmsServices kms =
         new KmsServices(
             view,
-            commands,
             new OperationWatch(view),
             (region, use, trace) -> CompletableFuture.failedFuture(new IllegalStateException()),
             Optional.empty());

@@ -1,0 +1,22 @@
+package io.sealift.coordinator.alibaba.rpc;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Adds the actions of one interface. Each method returns the new action's declaration, to add its
+ * parameters.
+ */
+public record ProductActions(RpcActions all, Product product) {
+  /** Adds an action that only reads, and answers at once. */
+  public ActionSpec look(String name, Function<RpcCall, Fields> run) {
+    return all.add(
+        new ActionSpec(product, name, ActionSpec.Access.LOOK),
+        run.andThen(CompletableFuture::completedFuture));
+  }
+
+  public ActionSpec change(String name, Function<RpcCall, CompletionStage<Fields>> run) {
+    return all.add(new ActionSpec(product, name, ActionSpec.Access.CHANGE), run);
+  }
+}
