@@ -1,12 +1,10 @@
 package io.sealift.cli;
 
 import io.sealift.cli.command.CommandFailures;
-import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.report.ExitCode;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.util.List;
 import picocli.CommandLine;
 
 /**
@@ -17,8 +15,7 @@ final class OutputCheck implements CommandLine.IExecutionStrategy {
   @Override
   public int execute(CommandLine.ParseResult parsed) {
     CommandLine root = parsed.commandSpec().commandLine();
-    List<CommandLine> commands = parsed.asCommandLineList();
-    root.setErr(ProgramName.in(commands.get(commands.size() - 1).getCommandSpec(), root.getErr()));
+
     int exitCode = new CommandLine.RunLast().execute(parsed);
     boolean lost = root.getOut().checkError() || System.out.checkError();
     if (!lost || exitCode != ExitCode.DONE.value()) {

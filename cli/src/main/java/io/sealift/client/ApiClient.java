@@ -3,6 +3,8 @@ package io.sealift.client;
 import io.sealift.api.ApiRoute;
 import io.sealift.api.ErrorJson;
 import io.sealift.api.ListFilter;
+import io.sealift.api.Remedy;
+import io.sealift.client.report.Advised;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.signature.AccessKey;
@@ -256,16 +258,13 @@ public final class ApiClient {
     if (!proxies.route(settings.endpoint()).isEmpty()) {
       return unreachable(reason(cause) + "; to connect directly, add the host to NO_PROXY", cause);
     }
-    return outage.isReached()
-        ? unreachable("no connection", cause)
-        : new IOException(
-            "no cluster answers at %s: %s, or check the address"
-                .formatted(
-                    settings.endpoint(),
-                    trust.isPresent() && !isStopped.getAsBoolean()
-                        ? "start its coordinator"
-                        : "start it with sealift up"),
-            cause);
+    if (outage.isReached()) {
+      return unreachable("no connection", cause);
+    }
+    String text = "no cluster answers at " + settings.endpoint();
+    return trust.isPresent() && !isStopped.getAsBoolean()
+        ? new IOException(text + ": start its coordinator, or check the address", cause)
+        : new Advised.IoFailure(text, Remedy.of("check the address, or start it", "up"), cause);
   }
 
   private IOException unreachable(String reason, IOException cause) throws IOException {

@@ -1,5 +1,6 @@
 package io.sealift.client;
 
+import io.sealift.api.Remedy;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.schedule.Backoff;
@@ -83,10 +84,10 @@ public final class ClusterFinder {
     Variables found = variables(directory, context);
     if (found.source().isEmpty()) {
       throw new CommandFailure(
-          ExitCode.USAGE,
-          "no cluster found: no saved cluster is in use\n"
-              + "start one with 'sealift up', name its directory with --dir or SEALIFT_DIR, or"
-              + " use 'sealift login URL'");
+              ExitCode.USAGE,
+              "no cluster found: no saved cluster is in use\n"
+                  + "name its directory with --dir or SEALIFT_DIR, or use 'login URL'")
+          .with(Remedy.of("to start one", "up"));
     }
     ClientSettings settings = ClientSettings.of(found.values());
     URI console =
@@ -183,9 +184,10 @@ public final class ClusterFinder {
       variables = SavedContexts.of(environment).variables(name);
       if (Files.notExists(trial.get()) || !variables.containsKey(ClientSettings.ENDPOINT)) {
         throw new CommandFailure(
-            ExitCode.USAGE,
-            "context %s: no cluster runs in %s; start one with 'sealift up', or choose another with 'sealift context use NAME'"
-                .formatted(name, trial.get()));
+                ExitCode.USAGE,
+                "context %s: no cluster runs in %s; choose another with 'context use NAME'"
+                    .formatted(name, trial.get()))
+            .with(Remedy.of("to start one", "up"));
       }
     }
     return new Variables(new HashMap<>(variables), "context " + name, trial);
@@ -219,11 +221,15 @@ public final class ClusterFinder {
       return new Variables(
           read(Files.readString(file)), "directory " + directory, Optional.of(directory));
     } catch (IOException e) {
-      String advice =
-          Files.isDirectory(directory.resolve("regions"))
-              ? "to start this cluster, run sealift up"
-              : "check the path; for an installed cluster, log in and name no directory";
-      throw new CommandFailure(ExitCode.USAGE, "cannot read %s: %s".formatted(file, advice), e);
+      if (Files.isDirectory(directory.resolve("regions"))) {
+        throw new CommandFailure(ExitCode.USAGE, "cannot read " + file, e)
+            .with(Remedy.of("to start this cluster", "up"));
+      }
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "cannot read %s: check the path; for an installed cluster, log in and name no directory"
+              .formatted(file),
+          e);
     }
   }
 

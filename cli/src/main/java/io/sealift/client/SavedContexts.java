@@ -1,5 +1,6 @@
 package io.sealift.client;
 
+import io.sealift.api.Remedy;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.file.AtomicFile;
@@ -88,11 +89,13 @@ public final class SavedContexts {
   public Map<String, String> variables(String name) throws CommandFailure {
     Map<String, String> variables = contexts.get(name);
     if (variables == null) {
-      throw new CommandFailure(
-          ExitCode.NOT_FOUND,
-          contexts.isEmpty()
-              ? "no context '%s': there are none; 'sealift login URL' saves one".formatted(name)
-              : "no context '%s'; there are: %s"
+      throw contexts.isEmpty()
+          ? new CommandFailure(
+                  ExitCode.NOT_FOUND, "no context '%s': there are none".formatted(name))
+              .with(Remedy.of("to save one", "login", "URL"))
+          : new CommandFailure(
+              ExitCode.NOT_FOUND,
+              "no context '%s'; there are: %s"
                   .formatted(name, String.join(", ", contexts.keySet())));
     }
     return variables;

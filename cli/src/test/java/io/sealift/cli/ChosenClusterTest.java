@@ -128,22 +128,24 @@ class ChosenClusterTest extends WithTransfers {
     CliRun.withInput(
         clone, key.secret(), "login", proxy.endpoint(), "--access-key=ak-alice", "--context=trial");
     String id = imported("web");
-    String job = json("job list").findValue("jobId").asText();
-    String hint = "run: sealift image delete web";
-    String pasted = "run: ./sealift image delete --context trial web";
-    proxy.alter("GET /v1/images/.*", image -> image.put("label", hint));
-    proxy.alter("GET /v1/jobs/.*", shown -> shown.put("reason", hint));
+    String label = "run: sealift image delete web";
+    proxy.alter("GET /v1/images/.*", image -> image.put("label", label));
+    proxy.alterRefusals(
+        "GET /v1/accounts",
+        refusal ->
+            refusal
+                .putObject("remedy")
+                .put("purpose", "to see why")
+                .put("command", "image list")
+                .putArray("arguments")
+                .add("my web"));
 
-    assertThat(CliRun.of(clone, "image", "show", id, "--context=trial").out()).contains(hint);
-    assertThat(CliRun.of(clone, "job", "show", job, "--context=trial").out()).contains(pasted);
+    assertThat(CliRun.of(clone, "image", "show", id, "--context=trial").out()).contains(label);
     assertThat(
-            CliRun.of(
-                    clone,
-                    "image",
-                    "list",
-                    "--region=wait with sealift job watch j-1",
-                    "--context=trial")
+            CliRun.of(clone, "image", "list", "--region=with sealift job watch", "--context=trial")
                 .err())
-        .contains("with ./sealift job watch --context trial j-1");
+        .contains("with sealift job watch");
+    assertThat(CliRun.of(clone, "account", "list", "--context=trial").err())
+        .endsWith("; to see why: ./sealift image list --context trial 'my web'\n");
   }
 }

@@ -115,7 +115,7 @@ class ImportAndExportTest extends WithTransfers {
         .singleElement()
         .satisfies(request -> assertThat(request.path("name").asText()).isEqualTo("Büro-Server"));
     assertThat(run.err())
-        .contains("Imported as Büro-Server:1: ", "sealift image copy Büro-Server --to REGION");
+        .contains("Imported as Büro-Server:1: ", "sealift image copy 'Büro-Server' --to REGION");
   }
 
   @Test

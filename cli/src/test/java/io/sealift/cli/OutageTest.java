@@ -43,7 +43,7 @@ class OutageTest extends WithCoordinator {
     assertThat(run.exitCode()).isEqualTo(1);
     assertThat(run.err())
         .isEqualTo(
-            "sealift: no cluster answers at %s/: start it with sealift up, or check the address%n"
+            "sealift: no cluster answers at %s/; check the address, or start it: sealift up%n"
                 .formatted(proxy.endpoint()));
   }
 

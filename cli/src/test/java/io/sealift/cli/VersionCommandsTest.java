@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.cli.command.JobWatcher;
+import io.sealift.cli.terminal.ProgramName;
 import io.sealift.cli.terminal.Waits;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
@@ -61,7 +62,9 @@ class VersionCommandsTest extends WithCoordinator {
             Duration.ofSeconds(30),
             line -> {});
 
-    assertThatThrownBy(new JobWatcher(client, job, waits)::untilStarted)
+    assertThatThrownBy(
+            new JobWatcher(client, job, waits, new ProgramName("sealift", List.of(), false))
+                ::untilStarted)
         .isInstanceOf(InterruptedException.class);
 
     assertThat(notes).containsExactly("waiting for west: region west has no running agent");

@@ -83,7 +83,7 @@ class ClusterFinderTest {
 
     assertThatThrownBy(this::found).hasMessageContaining("no cluster runs in " + directory);
     assertThatThrownBy(() -> found(Optional.of(directory), Optional.empty()))
-        .hasMessageEndingWith("to start this cluster, run sealift up");
+        .hasMessageEndingWith("to start this cluster: sealift up");
   }
 
   @Test
@@ -138,7 +138,7 @@ class ClusterFinderTest {
     assertThatThrownBy(this::found)
         .isInstanceOf(CommandFailure.class)
         .hasMessageContainingAll(
-            "no cluster found", "'sealift up'", "--dir or SEALIFT_DIR", "'sealift login URL'");
+            "no cluster found", "to start one: sealift up", "--dir or SEALIFT_DIR", "'login URL'");
   }
 
   @Test

@@ -1,13 +1,13 @@
 package io.sealift.cli.argument;
 
 import io.sealift.api.Reason;
+import io.sealift.api.Remedy;
 import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.remote.RemoteImages;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.client.report.ShellWord;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -23,11 +23,14 @@ public final class ReadableImage {
       image = new ObjectFinder(client).image(name, region);
     } catch (RestFailure e) {
       if (e.is(Reason.NOT_IN_REGION) && region.isPresent()) {
-        throw new CommandFailure(
-            ExitCode.NOT_FOUND,
-            "%s. You can read a version as soon as its copy is requested: sealift image copy %s --to %s"
-                .formatted(e.reason(), ShellWord.quoted(name), region.get()),
-            e);
+        throw new CommandFailure(ExitCode.NOT_FOUND, e.reason(), e)
+            .with(
+                Remedy.of(
+                    "you can read a version as soon as its copy is requested",
+                    "image copy",
+                    name,
+                    "--to",
+                    region.get()));
       }
       throw e;
     }

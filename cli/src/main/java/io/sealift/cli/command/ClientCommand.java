@@ -1,5 +1,6 @@
 package io.sealift.cli.command;
 
+import io.sealift.api.Remedy;
 import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.cli.terminal.Printout;
@@ -177,9 +178,9 @@ public abstract class ClientCommand implements Callable<Integer> {
   }
 
   /** Suggests the next command to a person at a terminal. */
-  protected final void suggest(String purpose, String arguments) {
+  protected final void suggest(String purpose, String command, Object... arguments) {
     if (isInteractive()) {
-      note("%s: %s %s".formatted(purpose, spec.root().name(), arguments));
+      note(program().hint(Remedy.of(purpose, command, arguments)));
     }
   }
 

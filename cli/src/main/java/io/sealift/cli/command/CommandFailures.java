@@ -36,14 +36,13 @@ public final class CommandFailures
 
   /** Prints the failure, and returns the exit code. */
   static int report(Exception problem, CommandLine command) {
-    String message = message(problem);
-    if (problem instanceof Advised advised) {
-      String text =
-          problem instanceof RestFailure refusal
-              ? FieldNames.of(command.getParseResult()).describe(refusal.field(), refusal.reason())
-              : advised.reason();
-      message = ProgramName.of(command.getCommandSpec()).after(text, advised.remedy());
-    }
+    ProgramName program = ProgramName.of(command.getCommandSpec());
+    String message =
+        problem instanceof RestFailure refusal
+            ? program.after(
+                FieldNames.of(command.getParseResult()).describe(refusal.field(), refusal.reason()),
+                refusal.remedy())
+            : message(problem, program);
     message.lines().forEach(line -> print(command.getErr(), line));
     return exitCode(problem).value();
   }
@@ -112,6 +111,13 @@ public final class CommandFailures
       return ExitCode.NOT_FOUND;
     }
     return problem instanceof InterruptedException ? ExitCode.INTERRUPTED : ExitCode.FAILED;
+  }
+
+  /** Returns the text for people, with a remedy that they can paste. */
+  public static String message(Exception problem, ProgramName program) {
+    return problem instanceof Advised advised
+        ? program.after(advised.reason(), advised.remedy())
+        : message(problem);
   }
 
   /** Returns the text for people. */

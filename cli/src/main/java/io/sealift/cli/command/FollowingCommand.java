@@ -73,7 +73,7 @@ public abstract class FollowingCommand extends ClientCommand {
             .formatted(
                 program().command("job watch", jobId), program().command("job cancel", jobId)));
     try (ProgressDisplay display = progress()) {
-      return new JobWatcher(client, jobId, waits()).untilEnd(display, regions);
+      return new JobWatcher(client, jobId, waits(), program()).untilEnd(display, regions);
     }
   }
 

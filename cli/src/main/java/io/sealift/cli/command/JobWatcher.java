@@ -15,6 +15,7 @@ import io.sealift.api.Open;
 import io.sealift.api.Remedy;
 import io.sealift.api.TargetJson;
 import io.sealift.api.TargetJson.FailureJson;
+import io.sealift.cli.terminal.ProgramName;
 import io.sealift.cli.terminal.Waits;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
@@ -48,10 +49,12 @@ public final class JobWatcher {
 
   private final ApiClient client;
   private final String jobId;
+  private final ProgramName program;
   private final Waits waits;
 
   /** Follows the job through this client, and tells {@code waits} what the job waits for. */
-  public JobWatcher(ApiClient client, String jobId, Waits waits) {
+  public JobWatcher(ApiClient client, String jobId, Waits waits, ProgramName program) {
+    this.program = program;
     this.waits = waits;
     this.client = client.withTimeout(TIMEOUT);
     this.jobId = jobId;
@@ -125,7 +128,7 @@ public final class JobWatcher {
 
   private String reason(TargetJson target) {
     return target.state().is(PAUSED)
-        ? Wording.paused(jobId)
+        ? "paused; to continue: " + program.command("job resume", jobId)
         : target
             .waitingReason()
             .map(FailureJson::message)

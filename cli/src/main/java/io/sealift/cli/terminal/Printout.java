@@ -54,11 +54,7 @@ public final class Printout {
 
   /** Prints a line, except with {@code --json}. */
   public void line(String text) {
-    data(ProgramName.of(command).in(text));
-  }
 
-  /** Like {@link #line}, for the user's own data or a complete hint: nothing in it is rewritten. */
-  public void data(String text) {
     if (!asJson) {
       print(ForeignText.printable(text));
     }
@@ -77,6 +73,6 @@ public final class Printout {
 
   /** Prints a table, except with {@code --json}. */
   public void table(TerminalTable table) {
-    table.lines(columns()).forEach(this::data);
+    table.lines(columns()).forEach(this::line);
   }
 }

@@ -2,38 +2,28 @@ package io.sealift.cli.terminal;
 
 import io.sealift.api.Remedy;
 import io.sealift.client.report.ShellWord;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Names the program in hints as the user has called it, so that they can be pasted. Texts write
- * {@code sealift}.
+ * Writes command lines with the name by which the user has called the program, so that they can be
+ * pasted.
  *
  * @param cluster the option that chose the cluster, and its value; or empty. Without it, a pasted
  *     hint would act on another cluster.
  * @param isSite whether the option names the directory of an installed site
  */
 public record ProgramName(String calledAs, List<String> cluster, boolean isSite) {
-  private static final Pattern IN_HINT =
-      Pattern.compile("(?<=[:;] |'|[Rr]un |[ (]or | (?:with|of) |&& )sealift(?= [a-z])");
-
-  private static final String CLIENT_COMMANDS =
-      "(?:image|disk|job|operation|snapshot|key|region|agent|account|resource-group)"
-          + " [a-z-]+|status|console|rebuild|confirm-restore";
-
   /** These work on the files of a cluster, so they have {@code --dir} but no {@code --context}. */
   private static final String FILE_COMMANDS = "up|backup|restore";
 
   /** Only these take the directory of an installed site. Other commands use its login. */
   private static final String SITE_COMMANDS = "backup|restore";
 
-  private static final String WITHOUT_CLUSTER = "init|join|login|server";
+  private static final String WITHOUT_CLUSTER = "context|init|join|login|server";
 
   /** A mixin with a {@code --dir} that may name an installed site. */
   public interface SiteOption {
@@ -94,38 +84,5 @@ public record ProgramName(String calledAs, List<String> cluster, boolean isSite)
     return command.matches(FILE_COMMANDS)
         ? cluster.indexOf("--dir") == 0
         : !command.matches(WITHOUT_CLUSTER);
-  }
-
-  /** Adds only what the text lacks: it may repeat the user's arguments. */
-  public String in(String text) {
-    String named =
-        text.contains(calledAs + " ")
-            ? text
-            : IN_HINT.matcher(text).replaceAll(Matcher.quoteReplacement(calledAs));
-    if (cluster.isEmpty() || hasOption(named, cluster.get(0))) {
-      return named;
-    }
-    String option = cluster.stream().map(ShellWord::quoted).collect(Collectors.joining(" "));
-    String commands =
-        isSite
-            ? SITE_COMMANDS
-            : CLIENT_COMMANDS + (cluster.get(0).equals("--dir") ? "|" + FILE_COMMANDS : "");
-    return named.replaceAll(
-        "(?<![\\w./-])(?:sealift|%s) (?:%s)(?![\\w-])".formatted(Pattern.quote(calledAs), commands),
-        "$0 " + Matcher.quoteReplacement(option));
-  }
-
-  private static boolean hasOption(String text, String option) {
-    return Pattern.compile("(?<![\\w./-])" + option + "(?![\\w-])").matcher(text).find();
-  }
-
-  /** Returns a writer that does the same for each text that a command prints. */
-  public static PrintWriter in(CommandSpec command, PrintWriter writer) {
-    return new PrintWriter(writer, true) {
-      @Override
-      public void write(String text) {
-        super.write(of(command).in(text));
-      }
-    };
   }
 }

@@ -3,7 +3,6 @@ package io.sealift.cli.terminal;
 import io.sealift.api.AccessScopeJson;
 import io.sealift.api.JobJson;
 import io.sealift.api.Open;
-import io.sealift.api.VersionJson.VersionCopy;
 import io.sealift.client.report.Amounts;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,19 +40,6 @@ public final class Wording {
   /** A paused job still runs for the API, but not for people. */
   public static String state(JobJson job) {
     return job.paused().orElse(false) ? "paused" : constant(job.state());
-  }
-
-  public static String paused(String jobId) {
-    return "paused; to continue: sealift job resume " + jobId;
-  }
-
-  /** What a version waits for in one region, or why it cannot be used there. */
-  public static String reason(VersionCopy copy) {
-    return copy.jobId()
-        .filter(job -> copy.paused().orElse(false))
-        .map(job -> paused(job.value()))
-        .or(copy::reason)
-        .orElse("");
   }
 
   /** The scope of an access key, as {@code pull web in south}. */

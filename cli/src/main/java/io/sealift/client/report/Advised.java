@@ -3,6 +3,7 @@ package io.sealift.client.report;
 import io.sealift.api.Remedy;
 import java.io.IOException;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A failure that may know a command that helps. Only the command line knows how to print that. */
 public interface Advised {
@@ -16,7 +17,11 @@ public interface Advised {
     private final String text;
     private final transient Remedy remedy;
 
-    public IoFailure(String text, Remedy remedy, Throwable cause) {
+    public IoFailure(String text, Remedy remedy) {
+      this(text, remedy, null);
+    }
+
+    public IoFailure(String text, Remedy remedy, @Nullable Throwable cause) {
       super(remedy.after(text), cause);
       this.text = text;
       this.remedy = remedy;

@@ -13,12 +13,12 @@ import picocli.CommandLine.Model.OptionSpec;
 class ProgramNameTest {
   @Test
   void aBackupTakesTheDirectoryButNoContext() {
-    String hint = "Run on its machine: sealift backup DIR";
-
-    assertThat(new ProgramName("sealift", List.of("--dir", "my lab"), false).in(hint))
-        .endsWith("sealift backup --dir 'my lab' DIR");
-    assertThat(new ProgramName("sealift", List.of("--context", "lab"), false).in(hint))
-        .isEqualTo(hint);
+    assertThat(
+            new ProgramName("sealift", List.of("--dir", "my lab"), false).command("backup", "DIR"))
+        .isEqualTo("sealift backup --dir 'my lab' DIR");
+    assertThat(
+            new ProgramName("sealift", List.of("--context", "lab"), false).command("backup", "DIR"))
+        .isEqualTo("sealift backup DIR");
   }
 
   @ParameterizedTest
@@ -28,17 +28,25 @@ class ProgramNameTest {
         CommandSpec.create().addOption(OptionSpec.builder("--dir").type(String.class).build());
     new CommandLine(CommandSpec.create().name("sealift").addSubcommand(name, command))
         .parseArgs(name, "--dir", "lab");
-    String hint = "run sealift restore%1$s, then 'sealift up%1$s'";
 
-    assertThat(ProgramName.of(command).in(hint.formatted("")))
-        .isEqualTo(hint.formatted(isCluster ? " --dir lab" : ""));
+    assertThat(ProgramName.of(command).command("restore"))
+        .isEqualTo(isCluster ? "sealift restore --dir lab" : "sealift restore");
   }
 
   @Test
-  void aNameThatContainsTheOptionIsNotTheOption() {
-    assertThat(
-            new ProgramName("sealift", List.of("--dir", "lab"), false)
-                .in("Run sealift image delete a--dir"))
-        .isEqualTo("Run sealift image delete --dir lab a--dir");
+  void onlyBackupAndRestoreTakeTheDirectoryOfASite() {
+    ProgramName atSite = new ProgramName("sealift", List.of("--dir", "/etc/sealift"), true);
+
+    assertThat(atSite.command("restore")).isEqualTo("sealift restore --dir /etc/sealift");
+    assertThat(atSite.command("confirm-restore")).isEqualTo("sealift confirm-restore");
+  }
+
+  @Test
+  void aShellReadsEachArgumentAsOneWord() {
+    ProgramName program = new ProgramName("./sealift", List.of("--context", "lab"), false);
+
+    assertThat(program.command("image delete", "a; reboot"))
+        .isEqualTo("./sealift image delete --context lab 'a; reboot'");
+    assertThat(program.command("login", "URL")).isEqualTo("./sealift login URL");
   }
 }

@@ -40,7 +40,7 @@ public final class ShowCommand extends ClientCommand {
       printout.result(found);
       details = found instanceof KeyJson key ? Details.of(key) : Details.of((SnapshotJson) found);
     }
-    details.lines(Instant.now()).forEach(printout::data);
+    details.lines(Instant.now()).forEach(printout::line);
     return ExitCode.DONE;
   }
 }

@@ -98,7 +98,7 @@ public final class CopyCommand extends FollowingCommand {
     started.jobs().keySet().forEach(jobId -> printout.line("job: " + jobId));
     if (!wait) {
       printout.result(started.accepted(), result);
-      suggest("follow it", "job watch " + started.accepted().jobId());
+      suggest("follow it", "job watch", started.accepted().jobId());
       return ExitCode.DONE;
     }
     JobJson job = follow(client, started, printout);

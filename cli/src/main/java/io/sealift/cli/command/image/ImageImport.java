@@ -171,7 +171,8 @@ public final class ImageImport extends FollowingCommand {
       throws IOException, InterruptedException, CommandFailure {
     ImportState state =
         requestToken == null
-            ? ImportState.of(file, typed, source.identities()).current(client, file, this::note)
+            ? ImportState.of(file, typed, source.identities())
+                .current(client, file, this::note, program())
             : ImportState.ofToken(requestToken);
     Optional<ImportRequest> earlier = state.request();
     if (earlier.isPresent()) {
@@ -249,18 +250,21 @@ public final class ImageImport extends FollowingCommand {
           return job;
         };
     UsedCluster cluster = UsedCluster.announce(client, clusterSource(), this::note);
-    return new UnchangedImport(client, cluster, id -> printId(printout, id), follower, this::note)
+    return new UnchangedImport(
+            client, cluster, id -> printId(printout, id), follower, this::note, program())
         .finish(request, same);
   }
 
   private VersionJson awaitRelease(ApiClient client, ImportResult result)
       throws IOException, InterruptedException, CommandFailure {
     String name = result.family();
-    onEarlyEnd("the rule goes on; see: %s image list %s".formatted(spec().root().name(), name));
+    onEarlyEnd("the rule goes on; see: " + program().command("image list", name));
     ReleaseWatcher.Released released;
     try (ProgressDisplay display = progress()) {
       released =
-          new ReleaseWatcher(client, name, result.version(), display, this::note, waits()).await();
+          new ReleaseWatcher(
+                  client, name, result.version(), display, this::note, waits(), program())
+              .await();
     }
     if (released.rule().flatMap(FamilyJson.Rule::transfer).isEmpty()) {
       explainSmallSaving(
@@ -271,7 +275,7 @@ public final class ImageImport extends FollowingCommand {
                   copy ->
                       copy.state().is(ImageStatus.AVAILABLE)
                           && 2 * copy.bytesTransferred().orElse(0L) > copy.bytesTotal().orElse(0L)),
-          "'sealift image replicate %s --transfer compact'".formatted(name));
+          "'%s'".formatted(program().command("image replicate", name, "--transfer", "compact")));
     }
     return released.version();
   }
@@ -289,7 +293,7 @@ public final class ImageImport extends FollowingCommand {
     ImageUpload upload =
         new ImageUpload(
             source.disks(), connections.count, JobWatcher.TIMEOUT, options.transfer(accepted));
-    JobJson job = upload(new ImportJob(client, accepted.jobId().value()), upload, state);
+    JobJson job = upload(new ImportJob(client, accepted.jobId().value(), program()), upload, state);
     state.delete();
     notResumable();
     ExitCode end = JobWatcher.exitCode(job);
@@ -326,7 +330,7 @@ public final class ImageImport extends FollowingCommand {
                 wait && isInteractive() ? "" : "size %s, ".formatted(Amounts.bytes(sizeBytes)),
                 Amounts.moved(upload.sentBytes(), elapsed)));
     if (result.version() == 1) {
-      suggest("copy it", "image copy %s --to REGION".formatted(result.family()));
+      suggest("copy it", "image copy", result.family(), "--to", "REGION");
     }
     return result;
   }

@@ -13,7 +13,6 @@ import io.sealift.client.ImageNames;
 import io.sealift.client.remote.RemoteImages;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.client.report.ShellWord;
 import io.sealift.client.serve.NbdDisks;
 import io.sealift.client.serve.UrlSecret;
 import io.sealift.client.serve.UrlServer;
@@ -113,11 +112,14 @@ public final class ImageServe extends ClientCommand {
         lines.addAll(addresses(socket, image));
         suggest(
             "to create a disk on it",
-            "disk create %s --region %s --output vm1.qcow2 --linked %s"
-                .formatted(
-                    Objects.requireNonNullElse(name, "NAME"),
-                    where,
-                    ShellWord.quoted(socket.toString())));
+            "disk create",
+            Objects.requireNonNullElse(name, "NAME"),
+            "--region",
+            where,
+            "--output",
+            "vm1.qcow2",
+            "--linked",
+            socket);
       }
       note("serving %s; Ctrl-C stops".formatted(served));
       print(printout, lines);

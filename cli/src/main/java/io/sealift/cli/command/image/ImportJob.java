@@ -2,15 +2,18 @@ package io.sealift.cli.command.image;
 
 import io.sealift.api.JobApi;
 import io.sealift.api.JobJson;
+import io.sealift.api.Remedy;
 import io.sealift.api.TargetStateName;
 import io.sealift.api.TransferApi;
 import io.sealift.api.TransferApi.UploadComplete;
 import io.sealift.api.TransferApi.UploadedDisk;
 import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.command.JobWatcher;
+import io.sealift.cli.terminal.ProgramName;
 import io.sealift.cli.terminal.Waits;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
+import io.sealift.client.report.Advised;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.transfer.ImageUpload;
@@ -29,9 +32,11 @@ final class ImportJob {
 
   private final ApiClient client;
   private final String jobId;
+  private final ProgramName program;
   private boolean uploaded;
 
-  ImportJob(ApiClient client, String jobId) {
+  ImportJob(ApiClient client, String jobId, ProgramName program) {
+    this.program = program;
     this.client = client.withTimeout(JobWatcher.TIMEOUT);
     this.jobId = jobId;
   }
@@ -39,7 +44,7 @@ final class ImportJob {
   /** Uploads the disks. Returns the job when it has ended. */
   JobJson run(ImageUpload upload, TransferProgress progress, Waits waits)
       throws IOException, InterruptedException {
-    JobWatcher watcher = new JobWatcher(client, jobId, waits);
+    JobWatcher watcher = new JobWatcher(client, jobId, waits, program);
     for (int conflicts = 1; ; conflicts++) {
       JobJson job = watcher.untilStarted();
       if (!job.targets().get(0).state().is(TargetStateName.CREATING)) {
@@ -55,9 +60,9 @@ final class ImportJob {
       try {
         upload(upload, progress);
       } catch (RegionFullException e) {
-        throw new IOException(
-            "region %s is full; delete images there, or give up: sealift job cancel %s"
-                .formatted(job.targets().get(0).region(), jobId),
+        throw new Advised.IoFailure(
+            "region %s is full".formatted(job.targets().get(0).region()),
+            Remedy.of("delete images there, or give up", "job cancel", jobId),
             e);
       } catch (RestFailure e) {
         // The job may be paused or cancelled: read its state again.
@@ -118,7 +123,7 @@ final class ImportJob {
     } catch (RestFailure e) {
       return "the import has ended";
     } catch (IOException e) {
-      return "cancel it with: sealift job cancel " + jobId;
+      return "cancel it with: " + program.command("job cancel", jobId);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.sealift.cli.command.image;
 
 import io.sealift.api.ImportRequest;
+import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
 import io.sealift.client.RestFailure;
@@ -112,15 +113,17 @@ final class ImportState {
   /**
    * Ends the job of an earlier run if it must not be continued. Returns the state to go on with.
    */
-  ImportState current(ApiClient client, Path image, Consumer<String> notes)
+  ImportState current(ApiClient client, Path image, Consumer<String> notes, ProgramName program)
       throws IOException, InterruptedException {
     if (outdatedJob.isPresent()) {
       notes.accept(
           "%s has changed since job %s: %s"
               .formatted(
-                  image, outdatedJob.get(), new ImportJob(client, outdatedJob.get()).cancel()));
+                  image,
+                  outdatedJob.get(),
+                  new ImportJob(client, outdatedJob.get(), program).cancel()));
     }
-    Optional<ImportJob> job = resumedJob().map(id -> new ImportJob(client, id));
+    Optional<ImportJob> job = resumedJob().map(id -> new ImportJob(client, id, program));
     if (job.isPresent() && job.get().isOvertaken()) {
       notes.accept(
           "a newer version was imported since job %s: %s, and starts again"

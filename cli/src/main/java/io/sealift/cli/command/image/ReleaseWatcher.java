@@ -7,8 +7,8 @@ import io.sealift.api.VersionJson.VersionCopy;
 import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.version.Families;
+import io.sealift.cli.terminal.ProgramName;
 import io.sealift.cli.terminal.Waits;
-import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
@@ -35,7 +35,8 @@ record ReleaseWatcher(
     int number,
     ProgressDisplay display,
     Consumer<String> notes,
-    Waits waits) {
+    Waits waits,
+    ProgramName program) {
 
   /** Far more versions than are imported while one is copied. */
   private static final int VERSIONS = 100;
@@ -109,14 +110,15 @@ record ReleaseWatcher(
 
   private String end(FamilyJson family, VersionJson version) {
     if (family.rule().isEmpty()) {
-      return "%1$s has no replication rule; to set one: sealift image replicate %1$s --to REGION"
-              .formatted(name)
+      return "%s has no replication rule; to set one: %s"
+              .formatted(name, program.command("image replicate", name, "--to", "REGION"))
           + (number == 1 ? "; for a version of another image, import it with --name" : "");
     }
-    return (version.state().is(VersionState.READY)
-            ? "%1$s:%2$d is ready; after your test: sealift image release %1$s:%2$d"
-            : "%s:%d is released")
-        .formatted(name, number);
+    String reference = name + ":" + number;
+    return version.state().is(VersionState.READY)
+        ? "%s is ready; after your test: %s"
+            .formatted(reference, program.command("image release", reference))
+        : reference + " is released";
   }
 
   private boolean isDone(
@@ -135,7 +137,7 @@ record ReleaseWatcher(
           "needs you: "
               + awaited.stream()
                   .filter(copy -> copy.reason().isPresent())
-                  .map(ReleaseWatcher::reason)
+                  .map(this::reason)
                   .collect(Collectors.joining("; ")));
     }
     show(version, awaited, reasons);
@@ -143,7 +145,8 @@ record ReleaseWatcher(
     if (version.state().is(VersionState.READY)
         && !isManual
         && rule.filter(FamilyJson.Rule::held).isPresent()) {
-      throw failure("is not released until an administrator runs: sealift confirm-restore");
+      throw failure(
+          "is not released until an administrator runs: " + program.command("confirm-restore"));
     }
     return awaited.isEmpty()
         && (version.state().is(VersionState.RELEASED)
@@ -176,8 +179,8 @@ record ReleaseWatcher(
     }
   }
 
-  private static String reason(VersionCopy copy) {
-    return copy.region() + ": " + Wording.reason(copy);
+  private String reason(VersionCopy copy) {
+    return copy.region() + ": " + program.after(copy.reason().orElse(""), copy.remedy());
   }
 
   private CommandFailure failure(String text) {

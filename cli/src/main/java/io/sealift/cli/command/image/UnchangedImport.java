@@ -6,6 +6,7 @@ import io.sealift.api.JobJson;
 import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.StartedCopy;
+import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
@@ -33,7 +34,8 @@ record UnchangedImport(
     UsedCluster cluster,
     Consumer<ImageId> printId,
     Follower follower,
-    Consumer<String> notes) {
+    Consumer<String> notes,
+    ProgramName program) {
   /** Shows a copy to the user, and returns its ended job. */
   @FunctionalInterface
   interface Follower {
@@ -67,8 +69,8 @@ record UnchangedImport(
                     ? ""
                     : ", and does not get the new " + String.join(" and ", ignored),
                 isWithdrawn
-                    ? ", but it is withdrawn; to use it again: sealift image release "
-                        + ImageNames.version(image)
+                    ? ", but it is withdrawn; to use it again: "
+                        + program.command("image release", ImageNames.version(image))
                     : ""));
     return new ImportResult(
         imageId,

@@ -166,7 +166,7 @@ public final class ImageReplicate extends ClientCommand {
     if (dryRun) {
       printout.line("Dry run: nothing was changed.");
     } else if (!plan.copies().isEmpty()) {
-      suggest("follow it", "image list " + plan.family().name());
+      suggest("follow it", "image list", plan.family().name());
     }
     return ExitCode.DONE;
   }

@@ -1,6 +1,7 @@
 package io.sealift.cli.command.vm;
 
 import io.sealift.api.ImageJson;
+import io.sealift.api.Remedy;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
@@ -45,13 +46,17 @@ record BackingFile(NbdAddress export, long sizeBytes) {
                         : Optional.of("it belongs to another program"));
     if (problem.isPresent()) {
       throw new CommandFailure(
-          ExitCode.REFUSED,
-          "--linked: %s does not serve %s (%s); use the socket of 'sealift image serve --region %s --socket PATH'"
-              .formatted(
-                  export.socket(),
-                  ImageNames.version(image),
-                  problem.get(),
-                  image.region().value()));
+              ExitCode.REFUSED,
+              "--linked: %s does not serve %s (%s)"
+                  .formatted(export.socket(), ImageNames.version(image), problem.get()))
+          .with(
+              Remedy.of(
+                  "use the socket of",
+                  "image serve",
+                  "--region",
+                  image.region(),
+                  "--socket",
+                  "PATH"));
     }
   }
 

@@ -81,7 +81,7 @@ public final class DiskCreate extends ClientCommand {
     ImageJson image = find(client);
     boolean isOwn = image.keyName().isPresent();
     List<VmDiskFile> disks = new ArrayList<>();
-    try (NewDisks files = new NewDisks(new DiskHolds(client), this::note)) {
+    try (NewDisks files = new NewDisks(new DiskHolds(client), this::note, program())) {
       for (int number = 0; number < image.disks().size(); number++) {
         files.reserve(file(number));
       }

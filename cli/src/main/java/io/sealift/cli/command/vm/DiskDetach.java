@@ -1,6 +1,7 @@
 package io.sealift.cli.command.vm;
 
 import io.sealift.api.ImageJson.ImageHold;
+import io.sealift.api.Remedy;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
@@ -83,9 +84,16 @@ public final class DiskDetach extends ClientCommand {
     }
     if (!all.isEmpty()) {
       throw new CommandFailure(
-          ExitCode.REFUSED,
-          "the hold is for a disk that was at %s; if that disk is gone, run: sealift disk detach --image %s --hold %s"
-              .formatted(DiskHolds.placeOf(all.get(0)), image, all.get(0).holdId()));
+              ExitCode.REFUSED,
+              "the hold is for a disk that was at %s".formatted(DiskHolds.placeOf(all.get(0))))
+          .with(
+              Remedy.of(
+                  "if that disk is gone, run",
+                  "disk detach",
+                  "--image",
+                  image,
+                  "--hold",
+                  all.get(0).holdId()));
     }
     printout.result(Map.of("imageId", image));
     printout.line(disk.path() + " holds no image");

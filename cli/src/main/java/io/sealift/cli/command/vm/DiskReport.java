@@ -3,7 +3,6 @@ package io.sealift.cli.command.vm;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ShellWord;
 import io.sealift.copy.ImageId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,7 +11,6 @@ import java.util.List;
 import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import picocli.CommandLine;
 
 /** Prints the disks of one VM, and the options that give them to libvirt or QEMU. */
@@ -72,9 +70,6 @@ record DiskReport(CommandLine.Model.CommandSpec spec, Printout printout) {
 
   /** It must find the same cluster as this command. */
   private String keyCommand(Path disk) {
-    List<String> words =
-        new ArrayList<>(List.of(spec.root().name(), "disk", "key", disk.toString()));
-    words.addAll(ProgramName.of(spec).cluster());
-    return words.stream().map(ShellWord::quoted).collect(Collectors.joining(" "));
+    return ProgramName.of(spec).command("disk key", disk);
   }
 }

@@ -1,5 +1,7 @@
 package io.sealift.cli.command.vm;
 
+import io.sealift.api.Remedy;
+import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -24,11 +26,13 @@ import java.util.function.Consumer;
  */
 final class NewDisks implements AutoCloseable {
   private final DiskHolds holds;
+  private final ProgramName program;
   private final Consumer<String> notes;
   private final List<Path> temporary = new ArrayList<>();
   private final List<VmDiskFile> held = new ArrayList<>();
 
-  NewDisks(DiskHolds holds, Consumer<String> notes) {
+  NewDisks(DiskHolds holds, Consumer<String> notes, ProgramName program) {
+    this.program = program;
     this.holds = holds;
     this.notes = notes;
   }
@@ -64,9 +68,13 @@ final class NewDisks implements AutoCloseable {
 
   private static CommandFailure taken(Path file) {
     return new CommandFailure(
-        ExitCode.REFUSED,
-        "--output: %s exists; choose another name. To discard the old disk, run 'sealift disk detach FILE --force', then delete it and its key file"
-            .formatted(file));
+            ExitCode.REFUSED, "--output: %s exists; choose another name".formatted(file))
+        .with(
+            Remedy.of(
+                "to discard the old disk, detach it before you delete it and its key file",
+                "disk detach",
+                file,
+                "--force"));
   }
 
   /**
@@ -118,8 +126,8 @@ final class NewDisks implements AutoCloseable {
       wasInterrupted |= e instanceof InterruptedException;
       if (!(e instanceof RestFailure refusal && refusal.isAboutContent())) {
         notes.accept(
-            "warning: a hold may remain; see 'sealift image show %s'"
-                .formatted(held.get(0).content().imageId()));
+            "warning: a hold may remain; see: "
+                + program.command("image show", held.get(0).content().imageId()));
       }
     }
     if (wasInterrupted) {

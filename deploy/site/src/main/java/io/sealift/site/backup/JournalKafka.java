@@ -1,5 +1,7 @@
 package io.sealift.site.backup;
 
+import io.sealift.api.Remedy;
+import io.sealift.client.report.Advised;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.file.Directories;
 import io.sealift.file.Owners;
@@ -77,9 +79,9 @@ record JournalKafka(
             }
           });
     } catch (RuntimeException e) {
-      throw new IOException(
-          "cannot start Kafka in %s (%s); if its files are damaged, run sealift restore BACKUPS --replace-journal"
-              .formatted(own.data(), e.getMessage()),
+      throw new Advised.IoFailure(
+          "cannot start Kafka in %s (%s)".formatted(own.data(), e.getMessage()),
+          Remedy.of("if its files are damaged", "restore", "BACKUPS", "--replace-journal"),
           e);
     } finally {
       if (!started) {

@@ -1,6 +1,8 @@
 package io.sealift.site.backup;
 
+import io.sealift.api.Remedy;
 import io.sealift.cipher.Passphrase;
+import io.sealift.client.report.Advised;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.coordinator.account.AccessKeyFile;
@@ -83,9 +85,9 @@ record JournalPart(
               .filter(found -> found.first() == 0)
               .orElseThrow(
                   () ->
-                      new IOException(
-                          "the journal is missing or has lost records: run sealift restore"
-                              + " BACKUPS"));
+                      new Advised.IoFailure(
+                          "the journal is missing or has lost records",
+                          Remedy.of("run", "restore", "BACKUPS")));
       saved.put(END, bytes(Long.toString(extent.end())));
       // A cluster that started empty may have the old secrets, but it has another beginning.
       Set<String> marks =

@@ -1,7 +1,9 @@
 package io.sealift.site.backup;
 
+import io.sealift.api.Remedy;
 import io.sealift.authority.RoleCertificate;
 import io.sealift.cipher.Passphrase;
+import io.sealift.client.report.Advised;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
@@ -47,9 +49,8 @@ record SettingsPart(MachineLayout layout, String machine) implements Part {
   public BackupSeries.Written backUp(BackupSeries series, Passphrase passphrase, Instant now)
       throws IOException {
     if (Role.configuredIn(directory()).isEmpty()) {
-      throw new IOException(
-          "%s has no settings; if they are lost, run sealift restore BACKUPS"
-              .formatted(directory()));
+      throw new Advised.IoFailure(
+          directory() + " has no settings", Remedy.of("if they are lost", "restore", "BACKUPS"));
     }
     return series.write(contents(), rest -> {}, passphrase, now);
   }

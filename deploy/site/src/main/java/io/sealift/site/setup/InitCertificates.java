@@ -1,5 +1,6 @@
 package io.sealift.site.setup;
 
+import io.sealift.api.Remedy;
 import io.sealift.authority.CertificateDirectory;
 import io.sealift.authority.RoleCertificate;
 import io.sealift.cli.argument.RegionOption;
@@ -98,10 +99,8 @@ public final class InitCertificates implements Callable<Integer> {
     Counts.requireUpTo(MAX_DAYS, "--days", days);
     if (Files.isDirectory(directory.resolve("agent"))
         && (forget || rotate.contains(CertificateDirectory.AUTHORITY))) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
-          "%s is from server init; replace its authority with: sealift server init --new-authority"
-              .formatted(directory));
+      throw new CommandFailure(ExitCode.REFUSED, directory + " is from server init")
+          .with(Remedy.of("to replace its authority", "server init", "--new-authority"));
     }
     List<String> names = names();
     Map<String, Set<String>> given = HostOptions.read(hosts, names);

@@ -232,8 +232,10 @@ public final class JoinCommand implements Callable<Integer> {
     }
     for (String part : lost) {
       printout.line(
-          "The agent stops until the %s is back, or an administrator gives it up: sealift region accept-%s %s"
-              .formatted(part.replace('-', ' '), part, region));
+          "The agent stops until the %s is back, or an administrator gives it up: %s"
+              .formatted(
+                  part.replace('-', ' '),
+                  printout.program().command("region accept-" + part, region)));
     }
     printout.result(new Joined(region, agentId, agent.get(SettingsFile.HOST), runs, links, start));
   }

@@ -1,5 +1,6 @@
 package io.sealift.site.setup;
 
+import io.sealift.api.Remedy;
 import io.sealift.authority.CertificateDirectory;
 import io.sealift.authority.RoleCertificate;
 import io.sealift.client.report.CommandFailure;
@@ -108,9 +109,10 @@ public record ServerSetup(
   public void requireAuthority() throws IOException, CommandFailure {
     if (!certificates().hasAuthority() && !roles().stream().allMatch(SettingsFile::isNew)) {
       throw new CommandFailure(
-          ExitCode.REFUSED,
-          "%s has the settings of a cluster, but not its authority; if this was the server, run sealift restore BACKUPS"
-              .formatted(layout.settings()));
+              ExitCode.REFUSED,
+              "%s has the settings of a cluster, but not its authority"
+                  .formatted(layout.settings()))
+          .with(Remedy.of("if this was the server", "restore", "BACKUPS"));
     }
   }
 

@@ -1,6 +1,8 @@
 package io.sealift.site.trial;
 
+import io.sealift.api.Remedy;
 import io.sealift.authority.RoleCertificate;
+import io.sealift.client.report.Advised;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.coordinator.CoordinatorSettings;
@@ -91,9 +93,9 @@ final class TrialSites {
     Optional<RegionId> found = layout.server();
     for (RegionId region : layout.regions()) {
       if (found.isEmpty() && Files.exists(Role.AGENT.fileIn(layout.site(region).settings()))) {
-        throw new IOException(
-            "%s lacks the site with Kafka and the coordinator: move its directory back, or run sealift restore BACKUPS"
-                .formatted(layout.sites()));
+        throw new Advised.IoFailure(
+            layout.sites() + " lacks the site with Kafka and the coordinator",
+            Remedy.of("move its directory back, or run", "restore", "BACKUPS"));
       }
     }
     return found.orElse(settings.regions().get(0));

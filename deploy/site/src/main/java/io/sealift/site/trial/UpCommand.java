@@ -157,7 +157,7 @@ public final class UpCommand implements Callable<Integer> {
             running,
             login.context())
         .lines()
-        .forEach(printout::data);
+        .forEach(printout::line);
     Foreground.run(cluster, spec.commandLine().getErr());
     return ExitCode.DONE.value();
   }

@@ -34,7 +34,7 @@ record ScopeAttacks(Scene scene) {
       Pattern.compile(
           String.join(
               "|",
-              "GET /v1/(regions|families|lookup|images|images/\\{imageId}(/read)?)",
+              "GET /v1/(regions|problems|families|lookup|images|images/\\{imageId}(/read)?)",
               "POST /v1/(tokens|sign-in-links|images/\\{imageId}/(download|read))",
               "POST /v1/(disk-keys/unwrap|images/\\{imageId}/(disk-keys|holds))",
               "DELETE /v1/images/\\{imageId}/holds/.*",

@@ -1,6 +1,8 @@
 package io.sealift.site.backup.series;
 
+import io.sealift.api.Remedy;
 import io.sealift.cipher.Passphrase;
+import io.sealift.client.report.Advised;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
 import io.sealift.file.Owners;
@@ -155,11 +157,10 @@ public record BackupSeries(Path root, String part) {
             e);
       }
       if (previous.isOfAnotherCluster(next)) {
-        throw new IOException(
-            ("the backups in %s belong to another cluster or machine: use another directory, or"
-                    + " --machine NAME if two machines have one host name. If this machine has lost"
-                    + " its data, run sealift restore BACKUPS instead")
-                .formatted(directory()));
+        throw new Advised.IoFailure(
+            "the backups in %s belong to another cluster or machine: use another directory, or --machine NAME if two machines have one host name"
+                .formatted(directory()),
+            Remedy.of("if this machine has lost its data", "restore", "BACKUPS"));
       }
       return Optional.of(backup).filter(unused -> previous.holdsMoreThan(next, now));
     }

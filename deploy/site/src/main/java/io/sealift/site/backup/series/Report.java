@@ -45,9 +45,9 @@ public final class Report {
       if (Thread.interrupted()) {
         throw (InterruptedException) new InterruptedException().initCause(e);
       }
-      failed(part, ExitCode.FAILED, CommandFailures.message(e));
+      failed(part, ExitCode.FAILED, CommandFailures.message(e, printout.program()));
     } catch (CommandFailure e) {
-      failed(part, e.exitCode(), CommandFailures.message(e));
+      failed(part, e.exitCode(), CommandFailures.message(e, printout.program()));
     }
   }
 
