@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Accounts, access keys, sessions, quotas and resource groups. */
+@SuppressWarnings("MissingSummary") // The routes say what each record is for.
 public final class AccountApi {
   public static final ApiRoute<Empty, AccountsJson> LIST_ACCOUNTS =
       ApiRoute.get("/v1/accounts", AccountsJson.class);

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Images and their snapshots. */
+@SuppressWarnings("MissingSummary") // The routes say what each record is for.
 public final class ImageApi {
   public static final ApiRoute<ListFilter, ImagesJson> LIST_IMAGES =
       ApiRoute.get("/v1/images", ImagesJson.class);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Jobs, their dry runs, and the operations of agents. */
+@SuppressWarnings("MissingSummary") // The routes say what each record is for.
 public final class JobApi {
   public static final ApiRoute<ListFilter, JobsJson> LIST_JOBS =
       ApiRoute.get("/v1/jobs", JobsJson.class);

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The keys that encrypt images. */
+@SuppressWarnings("MissingSummary") // The routes say what each record is for.
 public final class KeyApi {
   public static final ApiRoute<ListFilter, KeysJson> LIST_KEYS =
       ApiRoute.get("/v1/keys", KeysJson.class);

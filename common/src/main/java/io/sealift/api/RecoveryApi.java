@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The steps after a restore, or after the loss of the journal, a store or a key ring. */
+@SuppressWarnings("MissingSummary") // The routes say what each record is for.
 public final class RecoveryApi {
   public static final ApiRoute<Empty, RestoreJson> GET_RESTORE =
       ApiRoute.get("/v1/restore", RestoreJson.class);

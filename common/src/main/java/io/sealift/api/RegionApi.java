@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Regions, their agents and the links between them. */
+@SuppressWarnings("MissingSummary") // The routes say what each record is for.
 public final class RegionApi {
   public static final ApiRoute<ListFilter, RegionsJson> LIST_REGIONS =
       ApiRoute.get("/v1/regions", RegionsJson.class);

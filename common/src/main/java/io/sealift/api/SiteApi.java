@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The joining of sites, certificates, and a coordinator's health. */
+@SuppressWarnings("MissingSummary") // The routes say what each record is for.
 public final class SiteApi {
   public static final ApiRoute<Empty, CertificatesJson> LIST_CERTIFICATES =
       ApiRoute.get("/v1/certificates", CertificatesJson.class);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Names, their versions, replication rules and shares. */
+@SuppressWarnings("MissingSummary") // The routes say what each record is for.
 public final class VersionApi {
   public static final ApiRoute<ListFilter, FamiliesJson> LIST_FAMILIES =
       ApiRoute.get("/v1/families", FamiliesJson.class);

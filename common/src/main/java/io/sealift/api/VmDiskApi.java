@@ -5,6 +5,7 @@ import io.sealift.copy.RegionId;
 import java.util.Optional;
 
 /** The passphrases of VMs' disks, and the holds of linked disks. */
+@SuppressWarnings("MissingSummary") // The routes say what each record is for.
 public final class VmDiskApi {
   public static final ApiRoute<NewDiskKey, DiskPassphrase> CREATE_DISK_KEY =
       ApiRoute.post("/v1/images/:imageId/disk-keys", DiskPassphrase.class);

@@ -1,11 +1,11 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.api.Remedy;
 import io.sealift.api.CertificateJson;
+import io.sealift.api.RegionJson;
+import io.sealift.api.Remedy;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.Restore;
-import io.sealift.api.RegionJson;
 import io.sealift.copy.Counted;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.BackupCoverage;

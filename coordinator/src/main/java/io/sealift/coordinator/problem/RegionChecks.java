@@ -1,14 +1,14 @@
 package io.sealift.coordinator.problem;
 
+import io.sealift.api.KeyProtectionJson;
 import io.sealift.api.KeyRingCondition;
+import io.sealift.api.RegionJson;
 import io.sealift.api.Remedy;
+import io.sealift.api.StoreJson;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionStore;
-import io.sealift.api.KeyProtectionJson;
-import io.sealift.api.RegionJson;
-import io.sealift.api.StoreJson;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.StoreStatus;
 import java.util.List;

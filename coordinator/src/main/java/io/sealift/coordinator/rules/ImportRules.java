@@ -4,7 +4,6 @@ import io.sealift.api.ImportRequest;
 import io.sealift.api.ImportedFrom;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
-import io.sealift.api.ImportRequest;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;

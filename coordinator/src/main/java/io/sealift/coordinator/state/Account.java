@@ -38,7 +38,6 @@ public record Account(
         .collect(Collectors.toUnmodifiableSet());
   }
 
-
   /**
    * An access key. Its secret is encrypted under the coordinators' own key and stored in base64.
    */

@@ -56,6 +56,4 @@ public record CopyJob(
   public String key() {
     return KIND + jobId;
   }
-
-
 }

@@ -10,7 +10,6 @@ import io.sealift.coordinator.command.StackCommand.CreateStack;
 import io.sealift.coordinator.command.StackCommand.OnFailure;
 import io.sealift.coordinator.command.StackCommand.StackRequest;
 import io.sealift.coordinator.state.CommandOutcome;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Stack;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.CopyJobId;

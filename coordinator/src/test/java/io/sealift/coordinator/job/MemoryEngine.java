@@ -1,8 +1,8 @@
 package io.sealift.coordinator.job;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.coordinator.command.Command;
 import io.sealift.api.ImportRequest;
+import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.ArchivedWork;
