@@ -28,7 +28,7 @@ public record BandwidthCalendar(
   public static final BandwidthCalendar UNLIMITED =
       new BandwidthCalendar(Optional.empty(), List.of(), "UTC");
 
-  /** A change of daylight saving time can skip a window for one week. */
+  /** More than one week, because a change to daylight saving time can skip a window once. */
   private static final Duration SEARCHED = Duration.ofDays(15);
 
   /** The rate for some hours of each week. */
@@ -59,8 +59,8 @@ public record BandwidthCalendar(
   public Optional<Instant> nextChange(Instant now) {
     ZoneId clocks = ZoneId.of(zone);
     LocalDate today = LocalDate.ofInstant(now, clocks);
-    // An edge in a repeated hour comes twice. One in a skipped hour takes effect when the clocks
-    // change.
+    // When the clocks go back, a window can start or end twice. When they go forward, a start or
+    // end in the skipped hour takes effect at the jump.
     Stream<Instant> edges =
         today
             .minusDays(1)

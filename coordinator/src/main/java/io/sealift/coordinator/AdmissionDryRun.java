@@ -95,7 +95,8 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
     Optional<Long> transferred =
         past.transferredFor(plan.bytes() - growth).map(bytes -> bytes + growth);
     Optional<Long> all = Optional.of(plan.bytes());
-    // A first copy transfers everything, unless earlier ones were compressed.
+    // Without an older version in the region, the whole disk is transferred, unless earlier copies
+    // show that it compresses.
     Optional<Long> seconds =
         longer(
             past.secondsFor(plan.bytes()),
@@ -156,7 +157,8 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
         .whyOff(region, clock.instant())
         .or(() -> Optional.of("waits for hub " + lastSource(route)).filter(why -> route.size() > 2))
         .or(() -> agents.outage(region, clock.instant()).map(why -> "waits: " + why))
-        // A source that cannot write may still be able to read.
+        // The copy only may have to wait, because a source that cannot write may still be able to
+        // read.
         .or(
             () ->
                 agents
@@ -164,7 +166,6 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
                     .map(why -> "may wait for the source: " + why));
   }
 
-  /** Returns the lowest of the job's limit and the region's, when the copy starts. */
   private Optional<Long> rate(ClusterState state, CopyPlan plan, RegionId region) {
     BandwidthCalendar calendar = RegionSettings.of(state, region).calendar();
     Instant now = clock.instant();
@@ -178,12 +179,15 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
         .min(Comparator.naturalOrder());
   }
 
-  /** Returns how much more data the source has than its older version. That data is new. */
+  /**
+   * Returns how much more data the source has than its older version. At least this much must be
+   * transferred.
+   */
   private static long growth(ClusterState state, CopyPlan plan, List<SnapshotId> bases) {
     return bases.isEmpty() ? 0 : Math.max(0, plan.bytes() - state.segments().plainBytes(bases));
   }
 
-  /** Earlier copies may have had no rate limit, or another one. */
+  /** Applies the current rate limit, because earlier copies may have had none, or another one. */
   private static Optional<Long> secondsToTransfer(
       PastCopies past, Optional<Long> limit, Optional<Long> measured, long bytes) {
     Function<Long, Long> seconds = rate -> (long) Math.ceil((double) bytes / Math.max(1, rate));

@@ -274,7 +274,8 @@ public final class Coordinator implements AutoCloseable {
         return;
       }
     }
-    // The next owner adds a new region of the settings. A standby must not wait for that.
+    // Waits only for a limited time, because a region that is new in the settings is added by the
+    // next owner, and this coordinator may stay a standby.
     var retries = new Retries(Backoff.NEARBY, CoordinatorSettings.SESSION_TIMEOUT.multipliedBy(2));
     while (!view.regions().containsAll(regions) && !retries.isOver()) {
       retries.pause();

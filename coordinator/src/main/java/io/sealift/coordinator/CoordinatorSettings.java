@@ -282,8 +282,8 @@ public record CoordinatorSettings(
   }
 
   /**
-   * Names a setting with an unknown region. A misspelled one would otherwise not require
-   * encryption.
+   * Finds a setting that names an unknown region. Without this check, a misspelled region would
+   * silently not require encryption.
    */
   Optional<String> unknownRegion(Predicate<RegionId> isInJournal) {
     Map<ConfigKey<?>, Stream<RegionId>> named =

@@ -12,7 +12,6 @@ import java.util.List;
  * @param port 0 means any free port
  */
 public record MetricsAddress(String bindHost, int port) {
-  /** Any free port, for this machine only. */
   public static final MetricsAddress LOCAL = new MetricsAddress("127.0.0.1", 0);
 
   static final ConfigKey<String> BIND =
@@ -32,7 +31,10 @@ public record MetricsAddress(String bindHost, int port) {
     return new MetricsAddress(values.get(BIND), values.get(PORT));
   }
 
-  /** Vert.x would let two servers share a port, and take turns. */
+  /**
+   * Vert.x lets two servers share a port without an error, and then gives them the requests in
+   * turn.
+   */
   static ConfigCheck differ(ConfigKey<Integer> one, ConfigKey<Integer> other) {
     return values ->
         values.find(one).orElse(0) != 0 && values.find(one).equals(values.find(other))

@@ -6,7 +6,6 @@ import java.io.IOException;
 
 /** A raw disk that an import reads. It must not change meanwhile. Thread-safe. */
 public sealed interface LocalDisk extends FileDisk.Bytes, Closeable permits DiskFile, NbdSnapshot {
-  /** Its name in messages. */
   String shown();
 
   /** Throws a {@link LocalFileException} if the disk may have changed since it was opened. */

@@ -78,7 +78,7 @@ public final class OutputDevice implements AutoCloseable {
     try {
       channel.read(present, position);
     } catch (IOException e) {
-      // Writing often repairs a sector that cannot be read.
+      // The block is written anyway, because writing often repairs a sector that cannot be read.
       present.clear();
     }
     if (!present.flip().equals(block)) {

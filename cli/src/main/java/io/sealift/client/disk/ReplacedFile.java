@@ -55,7 +55,7 @@ public final class ReplacedFile {
     PosixFileAttributeView view = view(newer);
     PosixFileAttributes found = view.readAttributes();
     boolean isForeign = !found.owner().equals(wanted.owner());
-    // Anybody can place a file in /tmp, and would get the disk.
+    // Refused, because anybody can place a file in /tmp, and would then own the exported disk.
     if (isForeign && (mode(Directories.of(older)) & STICKY_AND_OPEN) == STICKY_AND_OPEN) {
       throw new CommandFailure(
           ExitCode.REFUSED,
@@ -90,7 +90,7 @@ public final class ReplacedFile {
     if (list.length > 0) {
       Libc.lsetxattr(newer.toString(), ACCESS_LIST, list, list.length, 0);
     } else if (accessList(newer).length > 0) {
-      // It came from the directory.
+      // Removes the access list that the new file has inherited from its directory.
       Libc.lremovexattr(newer.toString(), ACCESS_LIST);
     }
   }

@@ -85,7 +85,7 @@ public final class VmLock {
     if (DiskSource.isBlockDevice(disk) && isLockedUnderAnotherName(disk, range)) {
       return true;
     }
-    // The list saves the time to load the native library.
+    // Reads the list of locks, because that is faster than loading the native library.
     if (DataExtents.isSmall(disk) && isLocal(disk) && !isListed(disk, range)) {
       return false;
     }
@@ -153,7 +153,10 @@ public final class VmLock {
     return false;
   }
 
-  /** Java could only try to take the lock, and would have to open the disk for writing. */
+  /**
+   * Asks the kernel directly, because Java could only try to take the lock, and would have to open
+   * the disk for writing.
+   */
   private static boolean ask(Path disk, Range range) {
     byte[] bytes = writeLock(range);
     int descriptor = Libc.open(disk.toString(), Libc.CLOSE_ON_EXEC);

@@ -21,7 +21,9 @@ public final class Address {
   private static final Pattern URL =
       Pattern.compile("(?is)(https?://)(?:([^/?#]*)@)?([^?#]*)(\\?[^#]*)?(?:#.*)?");
 
-  /** A password with a slash, or a port and a path with an at sign. */
+  /**
+   * An ambiguous URL: it has either a password with a slash, or a port and a path with an at sign.
+   */
   private static final String UNCLEAR = "://[^/?#@:]*:[^/?#@]*/[^?#]*@";
 
   /**
@@ -151,7 +153,6 @@ public final class Address {
         normal, next.shown, next.credentials.or(() -> credentials.filter(any -> isSameServer)));
   }
 
-  /** Whether the scheme is HTTPS. */
   public boolean isSecure() {
     return target.getScheme().equals("https");
   }

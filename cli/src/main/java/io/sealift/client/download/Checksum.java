@@ -22,7 +22,6 @@ import java.util.Optional;
 public record Checksum(String hex) {
   private static final int SHA256_DIGITS = 64;
 
-  /** Changes the digits to lower case. */
   public Checksum {
     hex = hex.toLowerCase(Locale.ROOT);
     if (!hex.matches("[0-9a-f]{64}|[0-9a-f]{128}")) {

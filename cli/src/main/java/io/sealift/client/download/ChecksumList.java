@@ -30,7 +30,7 @@ public final class ChecksumList {
    */
   public static Checksum find(byte[] list, String name) throws CommandFailure {
     String text = ChecksumLine.textOf(list);
-    // As Alpine's NAME.sha512.
+    // A file with only the digits, as Alpine's NAME.sha512.
     if (text.strip().matches("[0-9a-fA-F]{128}|[0-9a-fA-F]{64}")) {
       return new Checksum(text.strip());
     }

@@ -75,7 +75,6 @@ public final class Download implements AutoCloseable {
         directory.entry(expected.isPresent() ? url.split("\\?", 2)[0] : "unchecked " + url);
   }
 
-  /** Where the file is after {@link #fetch}. Its name ends like the URL's path. */
   public Path file() {
     String name = address.fileName().replaceAll("[^A-Za-z0-9._+-]", "_");
     String end = name.substring(Math.max(0, name.length() - MAX_NAME));
@@ -142,10 +141,12 @@ public final class Download implements AutoCloseable {
   private long attempt(PartialFile part, ProgressDisplay display)
       throws IOException, InterruptedException, CommandFailure {
     if (part.size() > 0 && (expected.isPresent() || !part.validator().isEmpty())) {
-      // With one known byte, the range is valid even if the file is whole.
+      // Asks again for the last known byte, so that the range is valid even if the file is already
+      // complete.
       Map<String, String> headers =
           new HashMap<>(Map.of("Range", "bytes=%d-".formatted(part.size() - 1)));
-      // Mirrors have different validators for one file. The checksum detects a changed one.
+      // Sends the validator only without a checksum. Mirrors have different validators for one
+      // file, and a checksum detects a changed file anyway.
       if (expected.isEmpty()) {
         headers.put("If-Range", part.validator());
       }
@@ -183,7 +184,7 @@ public final class Download implements AutoCloseable {
     return fits ? total : -1;
   }
 
-  /** A weak ETag does not promise equal bytes. */
+  /** Ignores a weak ETag, because it does not promise equal bytes. */
   private static String validator(HttpCall response) {
     String tag = response.header("ETag");
     String found = tag.isEmpty() || tag.startsWith("W/") ? response.header("Last-Modified") : tag;

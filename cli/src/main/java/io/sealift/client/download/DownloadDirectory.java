@@ -79,7 +79,7 @@ public final class DownloadDirectory {
     try {
       Files.createDirectory(root, PosixFilePermissions.asFileAttribute(Directories.OWNER_ONLY));
     } catch (FileAlreadyExistsException e) {
-      // From an earlier run, or from another user.
+      // It exists from an earlier run, or another user has created it. The owner is checked below.
     }
     PosixFileAttributes found =
         Files.readAttributes(root, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);

@@ -20,7 +20,7 @@ import java.util.Optional;
 final class PartialFile implements AutoCloseable {
   private static final long SAVE_EVERY_BYTES = 128 << 20;
 
-  /** Unlike a channel, it stays open after an interrupt. */
+  /** Not a channel, because an interrupt would close that. */
   private final RandomAccessFile content;
 
   private final Path stateFile;
@@ -54,7 +54,8 @@ final class PartialFile implements AutoCloseable {
       Files.deleteIfExists(stateFile);
     }
     content = new RandomAccessFile(file.toFile(), "rw");
-    // A whole file must keep its time, or the import takes it for another file.
+    // Truncates only if needed, because a new modification time would make the import take it for
+    // another file.
     if (content.length() > size) {
       content.setLength(size);
     }

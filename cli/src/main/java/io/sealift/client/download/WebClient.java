@@ -214,7 +214,7 @@ public final class WebClient {
           + AUTHORITIES
           + " can name a PEM file with its authority";
     }
-    // Some messages of the JDK end with the whole URL.
+    // Removes the query, because some messages of the JDK end with the whole URL.
     return problem instanceof UnknownHostException
         ? "unknown host " + text
         : text.replaceAll("(://[^?\\s]*)\\?\\S*", "$1");

@@ -69,7 +69,7 @@ public enum Compression {
     InputStream buffered = new BufferedInputStream(rationed, 64 << 10);
     InputStream plain =
         switch (this) {
-          // Java's own class ignores a damaged second stream.
+          // Not Java's own class, because it silently ignores a damaged second stream.
           case GZIP ->
               GzipCompressorInputStream.builder()
                   .setInputStream(buffered)
@@ -109,8 +109,8 @@ public enum Compression {
   }
 
   /**
-   * The library for zstd misses a frame that is cut off, if the frame before it ended in the same
-   * read.
+   * Returns the last byte in a read of its own. Otherwise the zstd library would not notice a
+   * truncated frame if the frame before it ended in the same read.
    */
   private static final class LastByteAlone extends PushbackInputStream {
     LastByteAlone(InputStream packed) {

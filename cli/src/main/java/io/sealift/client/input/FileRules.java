@@ -119,7 +119,7 @@ public record FileRules(Optional<ImageFormat> format, boolean allowsTruncated) {
     return inspector().inspect(source, declared);
   }
 
-  /** An export is read in place, so it must be a raw disk. */
+  /** Requires a raw disk, because an NBD export is read in place and cannot be converted. */
   void inspect(NbdSnapshot export) throws IOException, ImageRefusedException {
     Optional<FileKind> kind = inspector().inspectRaw(export);
     if (kind.isPresent() && !isRaw()) {

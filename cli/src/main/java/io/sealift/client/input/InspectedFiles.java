@@ -69,7 +69,6 @@ public final class InspectedFiles implements AutoCloseable {
     }
   }
 
-  /** The raw disks, in order. An OVA may give several. */
   public List<LocalDisk> disks() {
     return List.copyOf(disks);
   }
@@ -79,7 +78,6 @@ public final class InspectedFiles implements AutoCloseable {
     return List.copyOf(raw);
   }
 
-  /** The identities of the user's files, in order. */
   public List<DiskFile.Identity> identities() {
     return List.copyOf(identities);
   }

@@ -28,7 +28,6 @@ final class JoinedParts extends InputStream {
     return parts.stream().mapToLong(DiskSource::sizeBytes).sum();
   }
 
-  /** Reads a small part into memory. */
   static byte[] bytesOf(DiskSource part) throws IOException {
     try (InputStream stream = new JoinedParts(List.of(part), done -> {})) {
       return stream.readAllBytes();

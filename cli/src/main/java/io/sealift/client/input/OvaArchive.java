@@ -70,7 +70,10 @@ final class OvaArchive {
     }
   }
 
-  /** {@code tar cf vm.ova vm/} puts all files into one folder. */
+  /**
+   * Removes the common folder from the names, because {@code tar cf vm.ova vm/} puts all files into
+   * one.
+   */
   private static Map<String, DiskSource> withoutFolder(Map<String, DiskSource> all) {
     String folder =
         all.keySet().stream()
@@ -166,8 +169,8 @@ final class OvaArchive {
         file.sizeBytes().isEmpty() && file.isChunked(),
         "the OVF file states no size, so a chunk may be missing");
     long size = JoinedParts.sizeBytes(sources(names));
-    // govc and Packer state wrong sizes. A manifest proves that a file is whole, but not that all
-    // chunks are there.
+    // govc and Packer state wrong sizes, so a manifest overrules the size. But not for chunks: a
+    // manifest cannot show that one is missing.
     refuseIf(
         file.sizeBytes().orElse(size) != size && (file.isChunked() || !hasManifest),
         "the archive has %d bytes of it, but the OVF file states %d; get the file again, or unpack"

@@ -46,7 +46,6 @@ final class OvfDescription {
       return format.contains("qcow") ? Optional.of(ImageFormat.QCOW2) : Optional.empty();
     }
 
-    /** The name for messages. */
     String name() {
       return ForeignText.of(file.map(FileReference::href).orElse(id));
     }

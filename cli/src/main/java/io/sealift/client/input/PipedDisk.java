@@ -28,7 +28,7 @@ public record PipedDisk(InputStream input, Optional<Long> sizeBytes, Optional<Ch
 
   DiskSource saveIn(Workspace workspace) throws IOException, ImageRefusedException, CommandFailure {
     Optional<MessageDigest> digest = checksum.map(Checksum::newDigest);
-    // Ctrl-C ends a read from a channel.
+    // Reads through a channel, because only then does Ctrl-C interrupt the read.
     InputStream stream = Channels.newInputStream(Channels.newChannel(input));
     DiskSource saved =
         workspace.saved(

@@ -47,7 +47,8 @@ final class TarIndex {
     for (int count = 0; position < archive.sizeBytes(); count++) {
       byte[] head = bytes(archive, position, MAX_HEADER_BYTES);
       if (head[0] == 0) {
-        // Zeros in place of a header must not hide the manifest.
+        // Checks the following bytes, because zeros in place of one header would end the archive
+        // early and hide the manifest.
         byte[] end = bytes(archive, position, CHECKED_END_BYTES);
         refuseIf(!Arrays.equals(end, new byte[end.length]), DAMAGED);
         break;

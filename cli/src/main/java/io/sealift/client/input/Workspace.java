@@ -29,7 +29,6 @@ import org.apache.commons.io.function.IOSupplier;
  * thread.
  */
 public final class Workspace implements AutoCloseable {
-  /** The default of {@code --max-unpacked}. */
   public static final long DEFAULT_UNPACKED_BYTES = 100L << 30;
 
   /** Smaller files are read too fast to watch. */
@@ -80,7 +79,6 @@ public final class Workspace implements AutoCloseable {
     return bytes < SHOWN_BYTES ? ProgressDisplay.SILENT : display;
   }
 
-  /** Copies parts of files into one temporary file. */
   DiskSource joined(List<DiskSource> parts, String name) throws IOException, ImageRefusedException {
     try (InputStream stream = read(parts, name, "unpacking")) {
       return saved(into -> stream.readNBytes(into, 0, into.length));
@@ -195,7 +193,6 @@ public final class Workspace implements AutoCloseable {
     return end;
   }
 
-  /** Returns a disk of zeros. */
   Path blank(long sizeBytes) throws IOException, ImageRefusedException {
     return resized(newFile(), sizeBytes);
   }

@@ -183,7 +183,8 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
   @Override
   public void recover(IOException problem, int tries)
       throws FailureException, InterruptedException {
-    // A coordinator knows whether a right was withdrawn, or a repair has replaced the snapshot.
+    // Asks a coordinator again, because it knows whether a right was withdrawn or a repair has
+    // replaced the snapshot.
     image.lease().doubt();
     awaitRight();
     if (problem instanceof TransferRefusedException && tries > 1) {

@@ -28,7 +28,6 @@ final class BlockCache {
 
   private record Key(Object disk, int block) {}
 
-  /** A block that has arrived or was requested. */
   static final class Entry {
     private final Key key;
     private final CompletableFuture<Optional<IOException>> ended = new CompletableFuture<>();
@@ -128,7 +127,6 @@ final class BlockCache {
     entry.ended.complete(problem);
   }
 
-  /** Wipes all blocks of a disk. */
   synchronized void drop(Object disk) {
     for (Entry entry : List.copyOf(entries.values())) {
       if (entry.key.disk() == disk) {

@@ -5,7 +5,6 @@ import io.sealift.delta.SegmentSource;
 import io.sealift.disk.Blocks;
 import java.io.IOException;
 
-/** The way to the blocks of one disk. Safe for use by many threads. */
 interface BlockSource {
   /** Waits until reading is known to be allowed. Throws {@code TICKET_REFUSED} if it is not. */
   void awaitRight() throws FailureException, InterruptedException;

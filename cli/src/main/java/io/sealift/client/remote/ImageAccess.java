@@ -45,7 +45,6 @@ final class ImageAccess {
     return lease;
   }
 
-  /** Returns an agent, and a new ticket for each disk. */
   DownloadJson offer() throws IOException, InterruptedException {
     return client.callWithin(ReadLease.VALID, TransferApi.READ_IMAGE.of(id));
   }

@@ -13,16 +13,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * A coordinator's recent word that an image may be read, and where. Each read needs it, also a read
- * from the cache. Reads renew it, so an idle image costs no request. Safe for use by many threads.
+ * A coordinator's recent permission to read an image, and the snapshots to read. Each read needs
+ * it, also a read from the cache. Reads renew it, so an idle image costs no request. Safe for use
+ * by many threads.
  */
 final class ReadLease implements AutoCloseable {
-  /** Counts from the question. So reads end within 10 seconds after a right was withdrawn. */
+  /**
+   * Counts from the moment of the request, not of the answer. So reads end within 10 seconds after
+   * a right was withdrawn.
+   */
   static final Duration VALID = Duration.ofSeconds(9);
 
   static final Duration RENEWED_AFTER = Duration.ofSeconds(2);
 
-  /** A refusal is repeated for this long without a new question. */
+  /** How long a refusal is cached. */
   static final Duration REFUSED = Duration.ofSeconds(2);
 
   @FunctionalInterface
@@ -111,7 +115,7 @@ final class ReadLease implements AutoCloseable {
     try {
       return Optional.of(new Answer(grantor.ask(), Optional.empty(), asked + VALID.toNanos()));
     } catch (FailureException e) {
-      // A question that was delayed by an outage may be refused only for its age.
+      // A request that an outage has delayed may be refused only because it is too old.
       long end = Math.min(asked + VALID.toNanos(), nanoTime.getAsLong() + REFUSED.toNanos());
       return Optional.of(new Answer(List.of(), Optional.of(e), end));
     } catch (IOException e) {

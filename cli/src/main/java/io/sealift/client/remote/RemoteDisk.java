@@ -76,7 +76,6 @@ public final class RemoteDisk implements FileDisk.Bytes {
     fetching.allowCoreThreadTimeOut(true);
   }
 
-  /** The layout of this disk as a raw or qcow2 file. */
   public DiskLayout layout(ImageFormat format) {
     return format == ImageFormat.RAW ? new DiskLayout.Raw(sizeBytes()) : qcow2;
   }
@@ -160,7 +159,7 @@ public final class RemoteDisk implements FileDisk.Bytes {
     return entry;
   }
 
-  /** Looks as far ahead as the reader has come in order. */
+  /** The longer a reader has read in order, the further this reads ahead. */
   private void readAhead(int block) {
     int run = readBefore(block, REQUESTS_AHEAD * blocksInRequest);
     int next = data.nextSetBit(block + 1);
@@ -233,7 +232,6 @@ public final class RemoteDisk implements FileDisk.Bytes {
     return Math.toIntExact(position / blockBytes);
   }
 
-  /** Wipes the cached blocks. */
   void forget() {
     cache.drop(this);
   }

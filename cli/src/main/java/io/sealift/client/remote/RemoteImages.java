@@ -192,7 +192,7 @@ public final class RemoteImages implements AutoCloseable {
     }
   }
 
-  // A coordinator's reason may name images that this server does not offer.
+  // Hides the coordinator's reason, because it may name images that this server does not offer.
   private FailureException unknown() {
     return new FailureException(
         FailureCode.SOURCE_GONE, "this server has no such image in region " + region);
@@ -218,7 +218,7 @@ public final class RemoteImages implements AutoCloseable {
     }
   }
 
-  /** Only one caller tries again and again. The others wait behind it. */
+  /** During an outage, only one caller retries. The others wait for it. */
   private <A> Optional<A> askAfterOutage(Question<A> question)
       throws FailureException, InterruptedException {
     retrying.lockInterruptibly();

@@ -59,7 +59,10 @@ public final class UrlSecret {
     return new UrlSecret(text);
   }
 
-  /** Anybody can place a file or a link below /tmp, and would know the secret. Root is trusted. */
+  /**
+   * Refuses another user's file or link below a directory such as /tmp, because that user would
+   * know the secret. Root is trusted.
+   */
   private static void requireNotPlanted(Path file) throws IOException {
     UserPrincipal owner = Files.getOwner(file, LinkOption.NOFOLLOW_LINKS);
     for (Path above = file.toAbsolutePath().getParent(); above != null; above = above.getParent()) {
@@ -79,8 +82,8 @@ public final class UrlSecret {
   }
 
   /**
-   * Returns the rest of a path that starts with {@link #root}. The time shows nothing about the
-   * secret.
+   * Returns the rest of a path that starts with {@link #root}. Compares in constant time, so that
+   * timing reveals nothing about the secret.
    */
   Optional<String> below(String path) {
     int length = Math.min(root().length(), path.length());

@@ -43,7 +43,9 @@ public final class UrlServer implements AutoCloseable {
   private static final ConnectionGuard.Limits LIMITS =
       new ConnectionGuard.Limits(512, Duration.ofSeconds(10), Duration.ofMinutes(1));
 
-  /** Each needs three parts of a file in memory. One address gets a third of them. */
+  /**
+   * Each request holds three parts of a file in memory. One address may use a third of this limit.
+   */
   private static final int MAX_REQUESTS = 96;
 
   private static final int START_SECONDS = 30;
@@ -68,7 +70,6 @@ public final class UrlServer implements AutoCloseable {
   private final FileRequests files;
   private volatile Optional<CertificateMonitor> monitor = Optional.empty();
 
-  /** Prepares a server. Closing it leaves the images open. */
   public UrlServer(RemoteImages images, UrlSecret secret) {
     this.secret = secret;
     this.files = new FileRequests(images, new FileChecksums(images));

@@ -78,7 +78,6 @@ public final class AgentClient {
     trust = CertificateTrust.pinned(offer.certificateSha256()).getSocketFactory();
   }
 
-  /** The work of one transfer, on its channel. */
   @FunctionalInterface
   interface Conversation {
     void on(SealedChannel channel) throws FailureException;
@@ -126,7 +125,6 @@ public final class AgentClient {
     }
   }
 
-  /** Starts a session that reads any blocks of a disk. */
   public ReadSession read(TransferOffer.OfferedDisk disk) throws IOException, InterruptedException {
     byte[] key = new byte[TransferCipher.KEY_LENGTH];
     return new ReadSession(
@@ -148,7 +146,10 @@ public final class AgentClient {
     return new BlockConnection.Timeouts(CONNECT_TIMEOUT, stallLimit);
   }
 
-  /** The agent chooses only the port. So it cannot send the client to another machine. */
+  /**
+   * Takes only the port from the agent's answer, so that an agent cannot send the client to another
+   * machine.
+   */
   SegmentTransfer.Ready ready(byte[] answer) throws IOException {
     SegmentTransfer.Ready ready = decode(answer, SegmentTransfer.Ready.class);
     return new SegmentTransfer.Ready(
@@ -199,7 +200,6 @@ public final class AgentClient {
     }
   }
 
-  /** Sends a short request to the control port. */
   private byte[] call(String method, String path, TransferOffer.OfferedDisk disk, byte[] body)
       throws IOException, InterruptedException {
     Map<String, String> headers =
@@ -253,7 +253,7 @@ public final class AgentClient {
         .anyMatch(code -> code.isServiceOutage() && words.endsWith("(%s)".formatted(code)))) {
       return new ServiceOutageException(words);
     }
-    // After a conflict, a new offer shows whether the job was paused or cancelled.
+    // A conflict is retried, because the next offer shows whether the job was paused or cancelled.
     boolean passing =
         status == UNAUTHORIZED
             || status == REQUEST_TIMEOUT

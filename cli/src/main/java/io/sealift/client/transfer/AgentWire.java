@@ -48,7 +48,7 @@ final class AgentWire implements SealedChannel.Wire, AutoCloseable {
 
   @Override
   public void read(byte[] into, int length, StopSignal waiting) throws FailureException {
-    // Anybody on the network may have written the head, so it gives no reason.
+    // The head of the answer is not authenticated, so its text is not shown as the reason.
     if (!isAnswered && connection.readHead(StopSignal.NONE).status() != OK) {
       throw connection.failure("it did not start the transfer");
     }

@@ -120,7 +120,7 @@ public final class DiskDownload {
       throws IOException, InterruptedException {
     continues = !part.isEmpty();
     part.writeFrame();
-    // Opening loads a native library, which would delay a new export.
+    // Opened only for a continued export, because opening loads a native library, which is slow.
     try (DiskFile earlier = continues ? DiskFile.open(part.file(), Files.size(part.file())) : null;
         DiskFile old =
             Files.isReadable(replaced) ? DiskFile.open(replaced, Files.size(replaced)) : null) {
@@ -128,7 +128,8 @@ public final class DiskDownload {
         compareWith(part.diskIn(old));
       }
       Disk present = earlier == null ? null : new FileDisk(part.diskIn(earlier), geometry);
-      // Damage can also be in segments where the image is empty.
+      // A continued export checks all segments, because the file may also be damaged where the
+      // image is empty.
       run(
           continues ? allSegments() : disk.dataSegments(),
           progress,
@@ -140,7 +141,7 @@ public final class DiskDownload {
             }
           });
     } finally {
-      // The next disk needs the memory of the index.
+      // Frees the index of the older version, because the next disk needs the memory.
       older = OlderVersion::none;
     }
     part.sync();
@@ -239,7 +240,10 @@ public final class DiskDownload {
     return false;
   }
 
-  /** Names the current work for people. A continued export is checking until it receives. */
+  /**
+   * Names the current work for the progress display. A continued export shows as checking until it
+   * receives the first block.
+   */
   public String state() {
     if (isErasing) {
       return "zeroing";

@@ -30,7 +30,6 @@ final class OrderedOutput {
   private final Map<Long, ByteBuffer> early = new HashMap<>();
   private long written;
 
-  /** Writes the head of the file. */
   OrderedOutput(WritableByteChannel stream, DiskLayout layout) throws LocalFileException {
     this.stream = stream;
     this.layout = layout;

@@ -90,7 +90,7 @@ public final class PartialDisk implements AutoCloseable {
       throw taken(file);
     }
     try {
-      // A channel makes a file longer only by writing.
+      // Writes the last byte, because a channel can make a file longer only by writing.
       created.write(ByteBuffer.allocate(1), sizeBytes - 1);
       return created;
     } catch (IOException e) {
@@ -301,7 +301,10 @@ public final class PartialDisk implements AutoCloseable {
     }
   }
 
-  /** Another program may clean the directory. The file is then replaced or gone. */
+  /**
+   * Checks that the file is still there, because another program may clean the directory and delete
+   * or replace it.
+   */
   private void requireIntact() throws LocalFileException {
     boolean isIntact;
     try {

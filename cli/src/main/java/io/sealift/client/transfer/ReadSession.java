@@ -34,7 +34,7 @@ public final class ReadSession implements AutoCloseable {
   private final AtomicLong requests = new AtomicLong();
   private final LinkSpeed link = new LinkSpeed();
 
-  // The newest is first, because its TCP window is the widest.
+  // The newest connection is reused first, because its TCP window is the widest.
   private final Deque<Idle> idle = new ArrayDeque<>();
   private boolean closed;
 

@@ -34,10 +34,13 @@ final class SegmentTransfers {
   /** A restart of an agent fails one or two attempts, which users need not see. */
   private static final int SILENT_ATTEMPTS = 2;
 
-  /** Less than one try at a port that a firewall hides. */
+  /**
+   * Shorter than one attempt to connect to a port that a firewall drops, so that users hear of the
+   * first one.
+   */
   private static final Duration SILENT_FAILURES = Duration.ofSeconds(4);
 
-  /** On a slow link, another transfer keeps its place at the agent for this long. */
+  /** On a slow link, another transfer may occupy the agent's slot for this long. */
   private static final Duration BUSY_TIMEOUT = Duration.ofHours(3);
 
   private static final Duration SILENT_BUSY = Duration.ofSeconds(20);
@@ -60,7 +63,6 @@ final class SegmentTransfers {
     this.session = new Session(first);
   }
 
-  /** A segment of a disk of the offer. */
   record Piece(int disk, int segment) {}
 
   @FunctionalInterface
@@ -155,7 +157,7 @@ final class SegmentTransfers {
         if (hasStoodFor(BUSY_TIMEOUT)) {
           throw e;
         }
-        // The other transfers may be this command's own.
+        // Says nothing at first, because the agent may be busy with this command's own transfers.
         retryReason = hasStoodFor(SILENT_BUSY) ? String.valueOf(e.getMessage()) : "";
       } catch (IOException e) {
         attempt =

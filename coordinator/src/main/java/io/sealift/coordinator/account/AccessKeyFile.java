@@ -23,7 +23,6 @@ public final class AccessKeyFile {
 
   private AccessKeyFile() {}
 
-  /** Reads the key from the file. Creates the file with a new key if it does not exist. */
   public static AccessKey openOrCreate(Path file, IdSource ids) throws IOException {
     String text = OwnerOnlyFile.readOrCreate(file, () -> lines(AccessKey.random(ids)));
     Map<String, String> values = new LinkedHashMap<>();
@@ -43,7 +42,6 @@ public final class AccessKeyFile {
     return new AccessKey(value(file, values, ID), value(file, values, SECRET));
   }
 
-  /** Formats a key as the contents of an access key file. */
   public static String lines(AccessKey key) {
     return "%s=%s%n%s=%s%n".formatted(ID, key.id(), SECRET, key.secret());
   }

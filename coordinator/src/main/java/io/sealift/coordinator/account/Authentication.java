@@ -12,7 +12,8 @@ public record Authentication(Identity identity, Optional<Signed> signed) {
   /** The access key, the nonce and the date of a signature. */
   public record Signed(String accessKeyId, String nonce, Instant date) {}
 
-  // A token or session must not create tokens that outlive it.
+  // Such a caller counts as not having signed, because a token or session must not create tokens
+  // that outlive it.
   static Authentication reusable(Identity owner) {
     return new Authentication(owner.unsigned(), Optional.empty());
   }

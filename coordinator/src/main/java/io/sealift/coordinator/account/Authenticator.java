@@ -60,11 +60,6 @@ public final class Authenticator {
     SOME
   }
 
-  /**
-   * Creates an authenticator for the accounts of the view.
-   *
-   * @param nonces the cache that {@code log} fills with the claims of all coordinators
-   */
   public Authenticator(
       ClusterView view,
       SecretSealer sealer,

@@ -19,7 +19,6 @@ final class Credentials {
   private static final Logger LOGGER = LoggerFactory.getLogger(Credentials.class);
   private static final String NOBODY = "nobody";
 
-  /** Whether a key may be used. */
   enum Status {
     ENABLED,
     DISABLED,
@@ -34,9 +33,9 @@ final class Credentials {
   /** A key with its unsealed secret. The identity is empty if the key is disabled or unknown. */
   record Credential(Optional<Identity> identity, Status status, String secret) {
     /**
-     * Returns the owner if the key is enabled and the signature matches. Otherwise the caller gets
-     * the same text, unless it knows the secret of a suspended key. Only the reason of the refusal
-     * tells the cases apart.
+     * Returns the owner if the key is enabled and the signature matches. All other cases get the
+     * same message, so that nobody can probe for keys. Only a caller who knows the secret of a
+     * suspended key learns of the suspension.
      */
     Identity require(boolean matches, String field) {
       if (status == Status.UNKNOWN) {

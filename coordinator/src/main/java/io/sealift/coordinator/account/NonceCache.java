@@ -27,7 +27,6 @@ public final class NonceCache {
   private static final int MAX_NONCES = 600_000;
   private static final String NO_CLAIM_YET = "";
 
-  /** The result of using a nonce. */
   enum Answer {
     FRESH,
     USED,
@@ -42,7 +41,10 @@ public final class NonceCache {
   private final TreeMap<Long, Map<Nonce, String>> claims = new TreeMap<>();
   private final UnaryOperator<String> accountOfKey;
 
-  /** For each minute, the number of nonces of each account. Deleting a key frees none. */
+  /**
+   * For each minute, the number of nonces of each account. They count by account, so that deleting
+   * a key frees no room.
+   */
   private final Map<Long, Map<String, Integer>> counts = new HashMap<>();
 
   private long forgottenBefore = Long.MIN_VALUE;
@@ -139,8 +141,8 @@ public final class NonceCache {
   }
 
   /**
-   * Only minutes that held nonces count. Otherwise, after a clock was a day ahead, every request of
-   * the next day would be refused.
+   * Remembers a minute as forgotten only if it had nonces. Otherwise, after a clock was a day
+   * ahead, every request of the next day would be refused.
    */
   private void forgotten(long minute) {
     forgottenBefore = Math.max(forgottenBefore, minute + 1);

@@ -31,7 +31,7 @@ import java.util.function.Predicate;
  * have the names of the audit log.
  */
 public final class Permissions {
-  /** Each list among these actions must leave out what {@link Identity#covers} does not. */
+  /** Every action here that returns a list must filter it with {@code Identity#covers}. */
   private static final Set<String> PULL =
       Set.of(
           AccountApi.CREATE_SESSION.toString(),
@@ -56,7 +56,9 @@ public final class Permissions {
           "ecs:DescribeImages",
           "ecs:DescribeImageFromFamily");
 
-  /** The uploads need a ticket, which only an import in the scope gives. */
+  /**
+   * Uploads need no check of the scope, because their ticket comes from an import that was checked.
+   */
   private static final Set<String> PUSH =
       Set.of(
           TransferApi.CREATE_IMPORT.toString(),
@@ -129,7 +131,6 @@ public final class Permissions {
                             .orElse(true));
   }
 
-  /** Refuses a region outside the scope. */
   public static void requireRegion(Identity caller, String region) {
     require(
         caller,
@@ -162,7 +163,8 @@ public final class Permissions {
   }
 
   /**
-   * Refuses a new access key that would outlive the caller's. Keys with a scope create none at all.
+   * Refuses a new access key that would outlive the caller's. A key with a scope cannot create keys
+   * at all.
    */
   public static void requireNoLater(Identity caller, Optional<Instant> expiresAt) {
     if (expiresAt.orElse(Instant.MAX).isAfter(caller.expiresAt().orElse(Instant.MAX))) {

@@ -31,7 +31,6 @@ public final class RefusalLimit {
   private final Map<String, Integer> counts = new HashMap<>();
   private long minute;
 
-  /** Allows {@code most} refusals per address and minute. */
   public RefusalLimit(int most, MeterRegistry meters) {
     this.most = most;
     this.refusals = meters.counter(MetricNames.AUTHENTICATION_REFUSALS);

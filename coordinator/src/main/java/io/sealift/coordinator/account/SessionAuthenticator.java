@@ -21,7 +21,6 @@ import java.util.concurrent.CompletionStage;
  * nonces. A session also ends when its access key is disabled or deleted.
  */
 public final class SessionAuthenticator {
-  /** The lifetime of a token. */
   public static final Duration VALIDITY = Duration.ofMinutes(30);
 
   /** The longest lifetime of a session, with all renewals. */

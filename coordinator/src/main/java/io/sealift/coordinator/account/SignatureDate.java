@@ -7,7 +7,6 @@ import java.util.regex.Pattern;
 
 /** Parses the date of a signature, which has exactly one valid format. */
 public final class SignatureDate {
-  /** The error message for any other format. */
   public static final String FORM = "must be a time in UTC like 2026-01-31T12:00:00Z";
 
   private static final Pattern PATTERN =

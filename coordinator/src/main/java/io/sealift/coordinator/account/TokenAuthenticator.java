@@ -28,7 +28,6 @@ public final class TokenAuthenticator {
     this.credentials = credentials;
   }
 
-  /** Returns whether an {@code Authorization} header contains a token. */
   public static boolean isToken(String authorization) {
     return authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length());
   }
@@ -54,7 +53,6 @@ public final class TokenAuthenticator {
     return BearerToken.parse(authorization.substring(SCHEME.length()).strip());
   }
 
-  /** Checks the token of an {@code Authorization} header. */
   public Authentication authenticate(String authorization, Instant now) {
     BearerToken token = token(authorization).orElseThrow(() -> refused("the token is invalid"));
     Credential credential = credentials.read(view, token.accessKeyId());

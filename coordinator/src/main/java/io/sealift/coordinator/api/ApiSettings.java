@@ -43,7 +43,6 @@ public record ApiSettings(
     }
   }
 
-  /** Creates settings for HTTP that accept the older signature. */
   public ApiSettings(
       String bindHost,
       int port,
@@ -71,7 +70,6 @@ public record ApiSettings(
         bindHost, port, limits, maxEventStreams, oldSignature, kmsRegion, Optional.of(other));
   }
 
-  /** Creates settings with the default limits. */
   public static ApiSettings listeningOn(String bindHost, int port) {
     return new ApiSettings(
         bindHost, port, 1000, 200, Duration.ofSeconds(10), Duration.ofSeconds(30));

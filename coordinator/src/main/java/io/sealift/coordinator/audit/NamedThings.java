@@ -43,7 +43,6 @@ final class NamedThings {
     this.keyNames = keyNames;
   }
 
-  /** Adds the value if the field holds an id. */
   void add(String field, String value) {
     if (value.isEmpty()) {
       return;
@@ -90,7 +89,6 @@ final class NamedThings {
     return (isId && !NOT_RESOURCES.contains(name)) || name.equals("aliasname");
   }
 
-  /** Adds the ids in an object and in the objects that it contains. */
   void add(JsonNode object) {
     add("", object, 0);
   }
@@ -125,7 +123,6 @@ final class NamedThings {
     return Optional.of(omitted).filter(count -> count > 0);
   }
 
-  /** Shortens a text from a client to a length that fits into a record. */
   static String shortened(String text) {
     return text.length() <= MAX_CHARACTERS ? text : text.substring(0, MAX_CHARACTERS) + "...";
   }

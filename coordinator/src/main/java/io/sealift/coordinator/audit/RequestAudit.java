@@ -21,7 +21,8 @@ import java.util.TreeMap;
  * denied, or if an administrator looks at other accounts. Used by one thread at a time.
  */
 public final class RequestAudit {
-  // A longer claim may be a secret: users confuse the two, and secrets are longer than ids.
+  // A longer text is shortened, because it may be the secret: users confuse the two, and secrets
+  // are longer than ids.
   private static final int KEY_ID_CHARACTERS = 23;
   private static final int SHOWN_CHARACTERS = 8;
 
@@ -70,7 +71,10 @@ public final class RequestAudit {
     names("accountId", other.map(AccountId::value).orElse("*"));
   }
 
-  /** Adds a value that the request sets, as {@code quota:1024}. It must be no name of an image. */
+  /**
+   * Adds a value that the request sets, as {@code quota:1024}. Never pass the name of an image:
+   * user text must not reach the audit log.
+   */
   public void sets(String kind, Object value) {
     things.addFact(kind, value);
   }

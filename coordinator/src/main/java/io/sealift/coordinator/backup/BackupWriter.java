@@ -18,7 +18,6 @@ final class BackupWriter {
   private final DataOutputStream out;
   private long records;
 
-  /** Starts the file. The caller must close the stream. */
   BackupWriter(OutputStream file) throws IOException {
     this.digested = new DigestOutputStream(file, Hashes.newSha256());
     this.out = new DataOutputStream(new BufferedOutputStream(digested, 1 << 16));

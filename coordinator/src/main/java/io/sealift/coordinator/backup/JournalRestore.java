@@ -54,7 +54,7 @@ public final class JournalRestore {
     this.name = name;
     this.source = source;
     this.summary = read(mark::read, record -> {});
-    // Only after the digest: a damaged record would look like one of another version.
+    // Checked after the digest, because a damaged record would look like one of another version.
     Optional<String> unreadable = summary.unreadable();
     if (unreadable.isPresent()) {
       throw new IOException(
@@ -127,7 +127,10 @@ public final class JournalRestore {
         });
   }
 
-  /** Passes on the valid records only. The others could look valid after a compaction. */
+  /**
+   * Passes on only the valid records, because a record of a deposed owner could look valid after a
+   * compaction.
+   */
   private JournalSummary read(
       BiConsumer<String, Optional<Entity>> entities,
       Consumer<ProducerRecord<String, byte @Nullable []>> records)

@@ -21,12 +21,15 @@ import java.util.function.BiConsumer;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
-/** What the records of a journal or of its backup say about it. Confined to one thread. */
+/** Facts about a journal or its backup, collected from its records. Confined to one thread. */
 public final class JournalSummary {
   private final GenerationGate gate = new GenerationGate();
   private final Map<String, String> unreadable = new TreeMap<>();
 
-  /** The keys with a record that ends a replay, even if a later record replaces it. */
+  /**
+   * The keys that had an unreadable record. Such a record stops a coordinator's replay, even if a
+   * later record replaces it.
+   */
   private final Set<String> fatal = new HashSet<>();
 
   private final Map<String, Account> accounts = new HashMap<>();
@@ -77,7 +80,7 @@ public final class JournalSummary {
     } catch (MessageFormatException e) {
       unreadable.put(key, String.valueOf(e.getMessage()));
     }
-    // A coordinator reads on after unknown fields and types, as of a newer release.
+    // Unknown fields and types are tolerated, because a coordinator also reads past them.
     try {
       return JournalCodec.decodeToShow(value);
     } catch (MessageFormatException e) {
@@ -93,7 +96,6 @@ public final class JournalSummary {
         .map(first -> "record %s (%s)".formatted(first.getKey(), first.getValue()));
   }
 
-  /** The last generation; {@link Generation#NONE} for an empty journal. */
   public Generation generation() {
     return gate.current();
   }
@@ -106,12 +108,10 @@ public final class JournalSummary {
     return Optional.ofNullable(createdAt);
   }
 
-  /** The regions that are not removed. */
   public List<Region> regions() {
     return regions.values().stream().filter(region -> !region.isRemoved()).toList();
   }
 
-  /** Whether a restore waits for its confirmation. */
   public boolean isUnconfirmed() {
     return unconfirmed;
   }

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The certificates that agents have shown. A hostile region can neither fill the memory nor keep
- * the authority busy: each region has two places. Thread-safe.
+ * The certificates that agents have presented. Only two are kept for each region, so that a hostile
+ * region can neither fill the memory nor keep the authority busy. Thread-safe.
  */
 final class AgentCertificates {
   private static final Duration SILENCE = AgentMessage.CertificateHeld.INTERVAL.multipliedBy(2);
@@ -44,7 +44,10 @@ final class AgentCertificates {
     return List.copyOf(earliest.values());
   }
 
-  /** The same among those that were shown since the last call. */
+  /**
+   * Like {@link #earliest}, but only among the certificates that were presented since the last
+   * call.
+   */
   synchronized List<Held> takeWaiting() {
     List<Held> taken = List.copyOf(waiting.values());
     waiting.clear();

@@ -80,7 +80,6 @@ public final class ClusterCertificates implements AutoCloseable {
                 "this coordinator signs no certificates, because authority.directory is not set"));
   }
 
-  /** The addresses of the brokers, for new sites. */
   public String kafka() {
     return kafka;
   }

@@ -22,7 +22,6 @@ public sealed interface AccountCommand extends Command {
       Optional<Instant> expiresAt,
       Optional<String> description)
       implements AccountCommand {
-    /** Adds a key with all rights of the account. */
     public AddAccessKey(String accountId, NewKey key) {
       this(accountId, key, Optional.empty(), Optional.empty(), Optional.empty());
     }

@@ -67,7 +67,6 @@ public sealed interface Command
       options = Set.copyOf(options);
     }
 
-    /** Creates a request with the rules that all interfaces have. */
     public SubmitCopy(CopyRequest request) {
       this(request, Set.of());
     }

@@ -18,7 +18,6 @@ final class CommandDeadline {
   private static final String HEADER = "sealift-deadline";
   private static final Duration FRESH = Duration.ofSeconds(10);
 
-  /** A reading of the broker's clock. */
   private record Told(long millis, long atNanos) {
     Duration age() {
       return Duration.ofNanos(System.nanoTime() - atNanos);

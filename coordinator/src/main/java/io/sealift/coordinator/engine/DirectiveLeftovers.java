@@ -30,11 +30,6 @@ final class DirectiveLeftovers implements RecordHandler {
   private final Map<String, Long> withdrawnAtNanos = new HashMap<>();
   private long ownAnnouncements;
 
-  /**
-   * Creates an instance that has not read any records.
-   *
-   * @param ownKey the record key of this coordinator's announcements
-   */
   DirectiveLeftovers(String ownKey, InstantSource clock) {
     this.ownKey = ownKey;
     this.age = new RecordAge(clock);
@@ -65,7 +60,6 @@ final class DirectiveLeftovers implements RecordHandler {
     }
   }
 
-  /** Returns the keys of the records to remove. */
   synchronized List<String> find() {
     long expired = System.nanoTime() - TICKETS_EXPIRED_AFTER.toNanos();
     List<String> found = new ArrayList<>();

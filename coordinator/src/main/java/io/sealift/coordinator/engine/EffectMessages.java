@@ -82,7 +82,8 @@ public final class EffectMessages {
    * Directives follow with the next decisions, because there may be very many jobs.
    */
   List<ProducerRecord<String, byte[]>> messagesAtClaim(Changes changes) {
-    // The stores come last: an agent that has heard of its store has heard of its keys.
+    // The stores come last, because an agent starts when it hears of its store, and must know its
+    // keys by then.
     return Stream.of(
             suspended(changes.state()),
             removedKeys(changes),
@@ -104,8 +105,8 @@ public final class EffectMessages {
   }
 
   /**
-   * If the name of a removed region is added again, its agents must find no store, key ring or
-   * limit.
+   * Announces a removal, or takes it back. If the name is added again, the new agents must not find
+   * the old store, key ring or limit.
    */
   private Stream<ProducerRecord<String, byte[]>> ofRegion(Region region) {
     RegionId id = region.region();
@@ -120,7 +121,10 @@ public final class EffectMessages {
         control(new DirectiveMessage.RegionDirective(id, Optional.empty(), Optional.empty())));
   }
 
-  /** Agents that outlived a restore still accept the tickets of suspended access keys. */
+  /**
+   * Withdraws the suspended access keys, because agents that ran before a restore still accept
+   * their tickets.
+   */
   private Stream<ProducerRecord<String, byte[]>> suspended(ClusterState state) {
     return Suspended.all(state).stream()
         .filter(Suspended.AccessKey.class::isInstance)

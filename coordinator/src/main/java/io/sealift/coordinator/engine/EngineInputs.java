@@ -66,7 +66,6 @@ final class EngineInputs {
     age.readingFrom(ends);
   }
 
-  /** Returns the decision for one record. */
   Decision decision(ConsumerRecord<String, byte[]> record, Changes changes, Instant now) {
     return new Decision(
         RecordKey.place(record),
@@ -121,7 +120,8 @@ final class EngineInputs {
     }
     if (CommandDeadline.isMissed(record)
         || age.of(record).compareTo(KafkaCommandSender.TIMEOUT) > 0) {
-      // The sender has already reported that the command was not decided. This must stay true.
+      // The sender has already told its client that the command was not decided, so it must not be
+      // decided now.
       LOGGER
           .atWarn()
           .addKeyValue("topic", record.topic())
@@ -142,7 +142,8 @@ final class EngineInputs {
         .addKeyValue("offset", record.offset())
         .addKeyValue("reason", reason)
         .log("unreadable record set aside");
-    // Users correct their own requests, and learn of the refusal from an event.
+    // A bad copy request raises no alert: its user learns of the refusal from an event, and
+    // corrects it.
     if (!record.topic().equals(Topics.COPY_REQUESTS)) {
       metrics.setAside();
     }
@@ -185,7 +186,8 @@ final class EngineInputs {
     } else if (message instanceof AgentMessage.LinksProbed links) {
       decider.roster().probed(links);
     } else if (message instanceof AgentMessage.AgentRegistered registered
-        // After a pause, the topic contains registrations of agents that stopped long ago.
+        // Old registrations are skipped: after a pause, the topic contains those of agents that
+        // stopped long ago.
         && recordAge.toSeconds() <= AgentMessage.SILENCE_SECONDS
         && decider.acceptsStore(changes, registered, now)) {
       decider.agent(registered, changes.time().minus(recordAge));

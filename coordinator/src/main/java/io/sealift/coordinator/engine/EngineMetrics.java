@@ -45,7 +45,6 @@ final class EngineMetrics {
     decisionLatency.record(latency);
   }
 
-  /** Counts an input that could not be decided. */
   void setAside() {
     setAside.increment();
   }

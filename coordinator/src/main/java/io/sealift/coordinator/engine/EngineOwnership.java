@@ -37,7 +37,8 @@ final class EngineOwnership implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(EngineOwnership.class);
   private static final Duration ADVANCE_INTERVAL = Duration.ofMillis(200);
   private static final Duration OFFSET_INTERVAL = Duration.ofSeconds(5);
-  // So that the first decisions of a new owner need not wait for the directives of all jobs.
+  // Limits the directives of one step, so that the first decisions of a new owner need not wait for
+  // those of all jobs.
   private static final int MOST_DIRECTED = 500;
   // A decision that failed would fail again in each step, so it is skipped for this time.
   private static final Duration REST = Duration.ofMinutes(1);
@@ -90,7 +91,6 @@ final class EngineOwnership implements AutoCloseable {
     return taken.generation();
   }
 
-  /** Makes changes and appends them to the journal. */
   @FunctionalInterface
   private interface Work {
     boolean on(Changes changes) throws JournalLostException;
@@ -124,7 +124,6 @@ final class EngineOwnership implements AutoCloseable {
     inputs.readingFrom(ends);
   }
 
-  /** Handles inputs that were deleted. */
   void lost(Collection<TopicPartition> partitions) {
     decided.keySet().removeAll(partitions);
   }

@@ -134,7 +134,6 @@ public final class JobEngine implements AutoCloseable {
     return engine;
   }
 
-  /** Whether this coordinator owns the engine now. */
   public boolean isOwner() {
     return owner;
   }
@@ -285,7 +284,8 @@ public final class JobEngine implements AutoCloseable {
               behind = false;
             }
             boolean decided = held.step(records, !health.isUnreachable());
-            // A successful claim is not enough: in a loop of failures, it succeeds each time.
+            // Only a step that works shows that the engine is healthy. In a loop of failures, the
+            // claim succeeds each time.
             if (decided || System.nanoTime() - claimedAtNanos > CALM_NANOS) {
               health.resolved(PART);
             }
@@ -293,7 +293,8 @@ public final class JobEngine implements AutoCloseable {
         }
       } finally {
         stepDown();
-        // Otherwise the others would wait until the session ends.
+        // Leaves the group explicitly. Otherwise the other coordinators would wait for the session
+        // timeout.
         consumer.close(
             CloseOptions.groupMembershipOperation(GroupMembershipOperation.LEAVE_GROUP)
                 .withTimeout(FAREWELL));
@@ -313,7 +314,8 @@ public final class JobEngine implements AutoCloseable {
               clock);
       ownership = held;
       Generation generation = held.claim(member.coordinatorId());
-      // Only after the claim can no earlier owner commit offsets any more.
+      // The offsets are read after the claim, because until then an earlier owner can still commit
+      // some.
       held.readFrom(
           new InputPositions(settings).settle(consumer),
           consumer.endOffsets(consumer.assignment()));
@@ -328,8 +330,9 @@ public final class JobEngine implements AutoCloseable {
           .log("engine claimed");
     }
 
-    // A removal ends the session. Its producer would keep the ids of the deleted topics, and could
-    // commit no offsets if the name returns.
+    // The removal of a region ends the session, because the session's producer would keep the ids
+    // of the deleted topics. It could then commit no offsets if a region of the same name is added
+    // again.
     private boolean followsRegions() {
       if (regionChanges != followed.regionChanges()) {
         regionChanges = followed.regionChanges();

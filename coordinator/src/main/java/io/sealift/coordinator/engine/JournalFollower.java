@@ -59,7 +59,8 @@ public final class JournalFollower implements RecordHandler {
   /** The engine's own records from the last appends, by offset. The reader removes them. */
   private final Map<Long, Change> appended = new ConcurrentHashMap<>();
 
-  // These belong to the reader's thread. The engine looks at them when the reader has no records.
+  // The reader's thread owns these fields. The engine reads them only while the reader has no
+  // records.
   private final GenerationGate gate = new GenerationGate();
   private final Set<String> ignored = new HashSet<>();
   private final Map<String, String> unknown = new HashMap<>();
@@ -115,7 +116,8 @@ public final class JournalFollower implements RecordHandler {
   }
 
   /**
-   * The entities stay. The view would otherwise go back to older values, which the journal keeps.
+   * Keeps the entities while the journal is read again. Otherwise the view would go back to older
+   * values, which the journal still contains.
    */
   @Override
   public void readingAgain() {
@@ -175,7 +177,8 @@ public final class JournalFollower implements RecordHandler {
   }
 
   private void apply(ConsumerRecord<String, byte[]> record) {
-    // If the engine is waiting for the journal to store this record, it knows the entity.
+    // Waits for the lock, because the engine may be appending this very record. Its entity then
+    // need not be decoded.
     boolean isNew = record.offset() >= end;
     if (isNew) {
       lock.lock();
@@ -280,7 +283,6 @@ public final class JournalFollower implements RecordHandler {
     return state;
   }
 
-  /** Returns the newest generation that the reader has seen. */
   Generation generation() {
     return gate.current();
   }

@@ -48,8 +48,8 @@ public final class KafkaArchive implements Archive, AutoCloseable {
   private static final int FETCH_BYTES = 64 << 10;
 
   /**
-   * Requests that may wait for Kafka. The others are refused, because they share their threads. One
-   * account gets two.
+   * How many requests may wait for Kafka at once, at most two of one account. Further ones are
+   * refused, because they would block the API's threads.
    */
   private static final int READERS = 4;
 
@@ -58,7 +58,9 @@ public final class KafkaArchive implements Archive, AutoCloseable {
   private final TopicReader reader;
   private final FairPlaces<AccountId> readers = new FairPlaces<>(READERS);
 
-  /** By the part of the key before the id. Guards itself and its values. */
+  /**
+   * The offsets by kind and account. Synchronize on this map for any access to it or its values.
+   */
   private final Map<String, Offsets> places = new HashMap<>();
 
   /** The offsets of one account's jobs or operations. */
@@ -66,7 +68,8 @@ public final class KafkaArchive implements Archive, AutoCloseable {
     static final Offsets NONE = new Offsets(Map.of(), List.of());
 
     void put(String id, Long offset) {
-      // After a restored backup, a job may be archived once more.
+      // The newer record replaces the older one: after a restore, a job may be archived a second
+      // time.
       Optional.ofNullable(byId.put(id, offset))
           .ifPresent(old -> oldestFirst.remove(Collections.binarySearch(oldestFirst, old)));
       oldestFirst.add(offset);
@@ -79,7 +82,6 @@ public final class KafkaArchive implements Archive, AutoCloseable {
         TopicReader.fromBeginning(settings, List.of(Topics.ARCHIVE), health, new Places());
   }
 
-  /** Starts to look for all records. */
   public static KafkaArchive start(KafkaSettings settings, KafkaHealth health) {
     return new KafkaArchive(settings, health);
   }

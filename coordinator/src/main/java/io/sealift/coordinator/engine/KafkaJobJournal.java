@@ -130,7 +130,7 @@ public final class KafkaJobJournal implements JobJournal {
     try (LoneConsumer consumer = new LoneConsumer(settings.consumer())) {
       long first = consumer.beginningOffsets(List.of(JOURNAL)).getOrDefault(JOURNAL, 0L);
       if (first > 0) {
-        // Compaction alone never moves a topic's start.
+        // Compaction alone never moves a topic's start, so records were deleted.
         throw new UnusableJournalException(
             "the journal has lost its first %d records. Stop all coordinators, and run sealift restore BACKUPS"
                 .formatted(first));

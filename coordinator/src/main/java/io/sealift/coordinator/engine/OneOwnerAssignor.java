@@ -17,7 +17,7 @@ import org.apache.kafka.common.TopicPartition;
  * coordinator in the alphabet gets them. Kafka's client creates this object.
  */
 public final class OneOwnerAssignor implements ConsumerPartitionAssignor {
-  // If two members name themselves the owner, the later assignment is the valid one.
+  // If two members claim to be the owner, the one with the later assignment wins.
   private static final Comparator<Subscription> OWNER_FIRST =
       Comparator.comparingInt(OneOwnerAssignor::ownedSince)
           .reversed()
@@ -43,7 +43,7 @@ public final class OneOwnerAssignor implements ConsumerPartitionAssignor {
   public GroupAssignment assign(Cluster cluster, GroupSubscription group) {
     Map<String, Subscription> members = group.groupSubscription();
     Subscription owner = members.values().stream().min(OWNER_FIRST).orElseThrow();
-    // A member must give up a partition before another one may have it.
+    // Kafka requires that a member gives up a partition before another member gets it.
     Set<TopicPartition> taken =
         members.values().stream()
             .filter(member -> !member.equals(owner))

@@ -13,7 +13,6 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  * is lost.
  */
 final class RecordKey {
-  /** The consumer settings that this class needs. */
   static final Map<String, Object> CONSUMER_PROPERTIES =
       Map.of("key.deserializer.encoding", ISO_8859_1.name());
 

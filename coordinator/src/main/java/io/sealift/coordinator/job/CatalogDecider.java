@@ -32,7 +32,6 @@ import java.util.Optional;
 
 /** Decides commands about images, snapshots, tags, aliases and accounts. */
 record CatalogDecider(DecisionContext context) implements Decider {
-  /** Carries out a command and returns the id of the object. */
   String decide(AccountId account, CatalogCommand command) {
     if (command instanceof CatalogCommand.CreateSnapshot create) {
       return createSnapshot(account, create.request());

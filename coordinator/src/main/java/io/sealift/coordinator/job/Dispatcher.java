@@ -32,7 +32,6 @@ import java.util.Set;
  * has garbage deleted.
  */
 final class Dispatcher implements Decider {
-  /** The maximum number of snapshots in one deletion task. */
   private static final int SNAPSHOTS_PER_DELETION = 100;
 
   /** The maximum number of segments per turn, so that the next reports do not wait long. */
@@ -59,7 +58,7 @@ final class Dispatcher implements Decider {
     for (TargetId id : state().queue().next(policy().runningPerAccountAndRegion())) {
       if (!Restore.holds(state(), id.region())) {
         dispatches.add(admission(TargetCopy.KIND + id));
-        // A resumed target has segments at once.
+        // Visits its region in this turn, because a resumed target can start segments at once.
         regions.add(id.region());
       }
     }
@@ -81,7 +80,10 @@ final class Dispatcher implements Decider {
     return dispatches;
   }
 
-  /** A region with agents is visited every two seconds, so a new window holds within that time. */
+  /**
+   * Applies the current window of the calendar. A region with agents is visited every two seconds,
+   * so a new window takes effect within that time.
+   */
   private void followCalendar(RegionId region) {
     RegionRate rate = RegionRate.at(state(), region, roster().agents(region, engineTime()), now());
     if (!rate.equals(RegionRate.of(state(), region))) {

@@ -87,7 +87,6 @@ public final class JobDecider {
     return new DecisionContext(changes, policy, roster, liveness, ids, now);
   }
 
-  /** Makes the first decisions of a new owner. */
   public void claimed(Changes changes, Instant now) {
     new RegionDecider(context(changes, now)).reconcile();
   }
@@ -157,7 +156,6 @@ public final class JobDecider {
     changes.tell(new JobEvents(ids, now).refused(request));
   }
 
-  /** Records that a command could not be decided. */
   public void giveUp(Changes changes, CommandMessage message, String reason) {
     changes.put(
         new CommandOutcome(
@@ -197,7 +195,8 @@ public final class JobDecider {
   private void running(Changes changes, ReportMessage.RunningAttempt attempt) {
     if (heard(changes, attempt.head())) {
       liveness.advanced(attempt.head().taskId(), attempt.bytesDone());
-      // An attempt may run for hours. Users must not see why an earlier one hung.
+      // The attempt makes progress and may run for hours. So users must no longer see why an
+      // earlier one hung.
       changes
           .state()
           .task(attempt.head().taskId())
@@ -257,7 +256,6 @@ public final class JobDecider {
     visits.add(agent.region());
   }
 
-  /** Makes all decisions that are due after inputs or the passing of time. */
   public void advance(Changes changes, Instant now) {
     due(changes, now, subject -> false).forEach(decision -> decision.work().run());
   }
@@ -269,7 +267,6 @@ public final class JobDecider {
     families.forget();
   }
 
-  /** Whether regions are left for the next turn. */
   public boolean hasDueRegions() {
     return !visits.isEmpty();
   }

@@ -18,7 +18,6 @@ import java.util.Optional;
  * the engine's thread.
  */
 final class RateShares {
-  /** The most jobs in one turn. */
   static final int AT_ONCE = 100;
 
   /**

@@ -141,8 +141,8 @@ record ReportDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * A repair only keeps the account's data. After a restore, the usage is unknown until the region
-   * is compared.
+   * Returns why the bytes exceed the quota. A repair is exempt, because it adds no data. So is a
+   * region that is not yet compared after a restore, because its usage is unknown.
    */
   private Optional<String> excess(TargetCopy target, long bytes) {
     return QuotaRules.excess(state(), target.account(), target.region(), bytes)
@@ -192,7 +192,10 @@ record ReportDecider(DecisionContext context) implements Decider {
     lifecycle().committed(target.get(), report.snapshots());
   }
 
-  /** During a rebuild, the records stay. The deletion is repeated afterwards. */
+  /**
+   * During a rebuild, the garbage records stay, because the agent's list may still name these
+   * snapshots. The deletion is repeated afterwards.
+   */
   private void deleted(ReportMessage.SnapshotsDeleted report) {
     if (state().work().isRebuilding(report.head().region())) {
       return;

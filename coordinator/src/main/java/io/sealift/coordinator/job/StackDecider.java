@@ -165,7 +165,10 @@ record StackDecider(DecisionContext context) implements Decider {
         .toList();
   }
 
-  /** After a restore, the stack's copies may have succeeded long ago. */
+  /**
+   * A stack does not time out until its regions are compared after a restore, because its copies
+   * may have succeeded long ago.
+   */
   private boolean isHeld(Stack stack) {
     return state().job(stack.jobId()).stream()
         .flatMap(job -> job.targets().stream())

@@ -144,7 +144,8 @@ record TaskClock(DecisionContext context) implements Decider {
     List<Decision> expiries = new ArrayList<>(new StackDecider(context).expiries(isSkipped));
     expiries.add(Decision.repeated("outcomes and request tokens", this::expire));
     expiries.add(Decision.repeated("abandoned imports", this::endAbandonedImports));
-    // The times of users' objects come from this machine's clock.
+    // Uses the time of day, not the engine's time, because jobs and operations record their end in
+    // it.
     state()
         .expiry()
         .endedBefore(now().minus(policy().archiveAfter()))

@@ -40,7 +40,10 @@ record TaskWaits(DecisionContext context) implements Decider {
     }
   }
 
-  /** Parks an operation that waits for a service. A key must not change long after its request. */
+  /**
+   * Parks an operation that waits for a service. A key change fails instead, because it must not
+   * take effect long after its request.
+   */
   boolean holdsOperation(CopyTask task, FailureCode code, String reason) {
     return code.isServiceOutage()
         && state()
@@ -52,7 +55,8 @@ record TaskWaits(DecisionContext context) implements Decider {
 
   /** Returns false if the outage has lasted too long. */
   private boolean holds(CopyTask task, FailureCode code, String reason) {
-    // While the calendar is off, the link may be down on purpose.
+    // Time in which the calendar is off does not count as an outage, because the link may be down
+    // on purpose.
     boolean isOff = RegionRate.of(state(), task.region()).isOff();
     Instant since =
         task.outage().filter(outage -> !isOff).map(CopyTask.Outage::since).orElse(engineTime());

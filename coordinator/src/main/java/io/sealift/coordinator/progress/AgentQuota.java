@@ -17,10 +17,8 @@ final class AgentQuota {
 
   private final Map<AgentName, Second> seconds = new HashMap<>();
 
-  /** The number of reports that an agent sent in one second. */
   private record Second(long number, int reports) {}
 
-  /** What happens to a report. */
   enum Verdict {
     HEARD,
     /** The first report over the limit in this second. */

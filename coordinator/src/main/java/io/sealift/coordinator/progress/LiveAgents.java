@@ -19,14 +19,13 @@ import org.jspecify.annotations.Nullable;
 public final class LiveAgents extends AgentRegistry {
   private static final Duration SILENCE = Duration.ofSeconds(AgentMessage.SILENCE_SECONDS);
 
-  /** A restart of an agent or of this coordinator takes less. */
+  /** Longer than a restart of an agent or of this coordinator takes. */
   private static final Duration ABSENCE = Duration.ofMinutes(1);
 
   private final Map<RegionId, Instant> lastHeard = new HashMap<>();
   private final KnownLinks links = new KnownLinks(this);
   private @Nullable Instant firstHeard;
 
-  /** Which of them reach each other. */
   public KnownLinks links() {
     return links;
   }
@@ -49,7 +48,7 @@ public final class LiveAgents extends AgentRegistry {
     return Optional.ofNullable(lastHeard.get(region));
   }
 
-  /** Takes each region in the journal. A removed one has no agents. */
+  /** Must be called with each region of the journal, so that a removed region has no agents. */
   public void follow(Region region, Instant now) {
     if (region.isRemoved()) {
       removed(region.region());
@@ -62,7 +61,6 @@ public final class LiveAgents extends AgentRegistry {
     return find(agent).filter(heard -> heard.isWithin(SILENCE, now)).isPresent();
   }
 
-  /** Whether the region has an agent that was heard recently. */
   public boolean isAlive(RegionId region, Instant now) {
     return of(region).stream().anyMatch(heard -> heard.isWithin(SILENCE, now));
   }

@@ -66,7 +66,7 @@ public final class ProgressAggregator {
 
   private void note(RunningAttempt report, Optional<SegmentSealed> end, Instant at) {
     TargetId id = new TargetId(report.head().jobId(), report.head().region());
-    // Whether the target exists is checked only in the next sweep.
+    // Limits the memory, because entries of unknown targets are removed only by the next sweep.
     if (entries.size() >= MAX_TARGETS && !entries.containsKey(id)) {
       return;
     }
@@ -133,7 +133,7 @@ public final class ProgressAggregator {
   public synchronized TargetProgress of(ClusterState state, TargetCopy target, Instant now) {
     long journaled = journaledBytes(state, target);
     if (target.state() instanceof TargetState.Available) {
-      // How much of an import holds data is known only at its end.
+      // An import knows only at its end how many of its bytes hold data.
       long total =
           target.mode() == CopyMode.IMPORTED && journaled > 0 ? journaled : target.bytesTotal();
       return new TargetProgress(100, total, total, Optional.empty(), Optional.empty());
@@ -146,7 +146,8 @@ public final class ProgressAggregator {
         hasEnded
             ? journaled
             : state.work().bytesDone(target, task -> mostBytes.getOrDefault(task, 0L));
-    // This coordinator may have shown more than the engine knew when it ended the target.
+    // Progress never goes down, although this coordinator may have shown more than the engine knew
+    // when it ended the target.
     if (bytes > 0 && !hasEnded) {
       entry = entries.computeIfAbsent(target.id(), key -> new Entry());
       bytes = shown(entry, target.round(), bytes);
@@ -159,7 +160,8 @@ public final class ProgressAggregator {
     }
     EtaEstimator estimator = new EtaEstimator(now);
     entry.tracks.values().forEach(track -> track.addGains(estimator));
-    // After a pause or a crash, more is left than the displayed progress says.
+    // After a pause or a crash, work is repeated. So the estimate uses the running attempts, not
+    // the displayed progress.
     Map<TaskId, Long> living = livingBytes(entry);
     long left = total - state.work().bytesDone(target, task -> living.getOrDefault(task, 0L));
     return new TargetProgress(
@@ -221,7 +223,10 @@ public final class ProgressAggregator {
     return mostBytes;
   }
 
-  /** The same without the attempts that a later one has replaced. Their bytes are sent again. */
+  /**
+   * Like {@link #mostBytes}, but without the attempts that a later one has replaced, because their
+   * bytes are sent again.
+   */
   private static Map<TaskId, Long> livingBytes(Entry entry) {
     Map<TaskId, Long> lastReport = new HashMap<>();
     for (AttemptTrack track : entry.tracks.values()) {

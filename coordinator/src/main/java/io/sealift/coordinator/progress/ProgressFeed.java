@@ -47,11 +47,6 @@ public final class ProgressFeed implements RecordHandler {
   private Instant sweptAt;
   private int sinceSweep;
 
-  /**
-   * Reads nothing before {@link #start}.
-   *
-   * @param state passes the current cluster state to a visitor
-   */
   public ProgressFeed(
       ProgressAggregator aggregator, Consumer<Consumer<ClusterState>> state, InstantSource clock) {
     this.aggregator = aggregator;
@@ -104,7 +99,7 @@ public final class ProgressFeed implements RecordHandler {
 
   private void accept(ReportMessage message, Instant at) {
     if (message instanceof AttemptsRunning running) {
-      // Each attempt counts, because each one takes memory.
+      // Each attempt counts against the quota, because each one takes memory.
       AgentName agent = new AgentName(running.region(), running.agentId());
       if (running.attempts().stream().allMatch(attempt -> isAllowed(agent, at))) {
         aggregator.accept(running, at);

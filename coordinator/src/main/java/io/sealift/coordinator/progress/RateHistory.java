@@ -52,7 +52,6 @@ final class RateHistory {
     stepSeconds *= 2;
   }
 
-  /** Returns the bytes of each step, the first step first. */
   TargetTrace.Rates rates() {
     return new TargetTrace.Rates(since, stepSeconds, steps);
   }

@@ -57,16 +57,10 @@ public final class KafkaRegionTopics implements RegionTopics, AutoCloseable {
    */
   private record Wanted(List<Region> regions, Map<RegionId, String> users) {}
 
-  /** A change of Kafka. */
   private interface Change<T> {
     T run() throws IOException, InterruptedException;
   }
 
-  /**
-   * Starts nothing yet.
-   *
-   * @param admin the rights of a super user. Without them, an operator creates the access rules
-   */
   public KafkaRegionTopics(
       KafkaSettings own,
       Optional<KafkaSettings> admin,
@@ -147,8 +141,9 @@ public final class KafkaRegionTopics implements RegionTopics, AutoCloseable {
   }
 
   /**
-   * Counts seconds, because a restore turns a counter back, and old certificates would work again.
-   * An operator who creates the rules needs a name that is known beforehand.
+   * Uses the time in seconds, because a restore would set a counter back, and old certificates
+   * would work again. Without admin rights it is constant: the operator who creates the access
+   * rules must know the name beforehand.
    */
   @Override
   public int lowestGeneration() {
@@ -172,7 +167,7 @@ public final class KafkaRegionTopics implements RegionTopics, AutoCloseable {
   private void createNow(Region region) throws IOException, InterruptedException {
     List<RegionId> one = List.of(region.region());
     if (admin.isPresent() && region.generation() > 1) {
-      // A removal may have been interrupted.
+      // Old topics may be left over from a removal that was interrupted.
       admin.get().deleteTopics(one);
     }
     try {

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletionStage;
 
 /** The part of adding and removing a region that happens in Kafka. Can be repeated. Thread-safe. */
 public interface RegionTopics {
-  /** The lowest generation of a region that is added now. */
   int lowestGeneration();
 
   /**

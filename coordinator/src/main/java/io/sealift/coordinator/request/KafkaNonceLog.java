@@ -89,7 +89,6 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
             this::read);
   }
 
-  /** Starts to read all nonces that are still valid, and all later ones. */
   public static KafkaNonceLog start(
       KafkaSettings settings, NonceCache nonces, KafkaHealth health, IdSource ids, Clock clock) {
     return new KafkaNonceLog(settings, nonces, health, ids, clock);

@@ -235,7 +235,10 @@ public record AccountResources(ClusterState state, AccountId account) {
     }
   }
 
-  /** Returns the key that a family's rule names for a region. It holds if a request names none. */
+  /**
+   * Returns the key that a family's rule names for a region. It is used if the request names no
+   * key.
+   */
   Optional<KeyReference> ruleKey(String field, FamilyId family, RegionId region) {
     return new FamilyVersions(state, family)
         .rule()

@@ -29,7 +29,9 @@ import java.util.regex.Pattern;
 
 /** The rules for accounts, access keys and resource groups. */
 public final class AccountRules {
-  /** With the next limit, an account always fits into one record of the journal. */
+  /**
+   * Together with the next limit, this keeps an account small enough for one record of the journal.
+   */
   private static final int MAX_KEYS = 250;
 
   private static final int MAX_SCOPE_BYTES = 1_000;
@@ -38,7 +40,6 @@ public final class AccountRules {
 
   private AccountRules() {}
 
-  /** Creates an account with its first access key. */
   public static CatalogChange create(
       ClusterState state, AccountId caller, CreateAccount request, Instant now) {
     new AccountResources(state, caller).requireAdministrator();
@@ -155,7 +156,8 @@ public final class AccountRules {
           "accessKeyId",
           "is the last enabled key of an administrator without a scope or an expiry");
     }
-    // The confirmation of a restore must not undo this decision.
+    // The suspension is removed too, because the confirmation of a restore would enable the key
+    // again.
     String suspension = Suspended.AccessKey.key(request.accessKeyId());
     return new CatalogChange(
         request.accessKeyId(),

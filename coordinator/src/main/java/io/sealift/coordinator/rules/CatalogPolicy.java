@@ -42,7 +42,6 @@ public record CatalogPolicy(
     transfers = List.copyOf(transfers);
   }
 
-  /** Whether copies into the region must be encrypted under a customer or service key. */
   public boolean encrypts(RegionId region) {
     return encryptedRegions.contains(region);
   }

@@ -45,7 +45,6 @@ import java.util.Set;
  * encryption. It refuses {@code encrypt: false}, and handles a missing {@code encrypt} as true.
  */
 public final class CopyRules {
-  /** The priority of requests that do not name one. */
   public static final int DEFAULT_PRIORITY = 5;
 
   private final ClusterState state;
@@ -95,7 +94,6 @@ public final class CopyRules {
     }
   }
 
-  /** Plans a request if all its targets are acceptable. */
   public CopyPlan check(CopyRequest request, Set<CopyOption> options) {
     return plan(
         request,
@@ -251,7 +249,8 @@ public final class CopyRules {
             .filter(id -> wanted.encrypt().isEmpty())
             .flatMap(id -> own.ruleKey(field + ".keyId", id.family(), region))
             .orElseGet(() -> key(field, wanted, region, source, options));
-    // A repeated request may have a source with another key than the first one.
+    // Several keys can fit, because a repeated request may choose a source with another key than
+    // the first request did.
     List<KeyReference> fitting =
         wanted.encrypt().orElse(false) ? List.of(key) : List.of(key, KeyReference.DEFAULT);
     CopyPlan.Target target =
@@ -266,7 +265,8 @@ public final class CopyRules {
             version,
             version.flatMap(id -> versions.existing(field, id, region, fitting)));
     if (source.image().isPresent() && !target.isPresent()) {
-      // Another name is a reason for a copy within the region, but not for the ECS interface.
+      // A copy within the region must differ from its source. Another name is enough, except in the
+      // ECS interface.
       boolean needsReason =
           options.contains(CopyOption.ALWAYS_NEW_IMAGE)
               || version.equals(source.image().map(image -> image.image().version()));

@@ -19,7 +19,6 @@ import java.util.Optional;
  * @param relation why the account sees the image
  */
 public record CopySource(Image image, Relation relation, ImageStatus status) {
-  /** Returns the image with this id in this region, if the account sees it. */
   public static Optional<CopySource> find(
       ClusterState state, AccountId account, RegionId region, String imageId) {
     return state

@@ -45,7 +45,8 @@ record CopyVersions(
     name.ifPresent(given -> ImageReference.requireNewName(field + ".name", given));
     VersionId version = under(name.orElse(family), source);
     FamilyVersions own = new FamilyVersions(state, version.family());
-    // The other account chooses this name, and can change it at any time.
+    // The copy must not silently join the caller's own image of this name: the other account
+    // chooses the name, and can change it at any time.
     if (name.isEmpty()
         && own.find(version.number()).isEmpty()
         && own.newestFirst().findAny().isPresent()) {
@@ -61,7 +62,7 @@ record CopyVersions(
     return Numbering.under(state, new FamilyId(account, name), source, targets);
   }
 
-  /** A new number would make an old version the latest. */
+  /** Refuses a version that the region has. A new number would make an old version the latest. */
   private VersionId free(String field, VersionId version, RegionId region) {
     if (new FamilyVersions(state, version.family())
         .in(version, region)

@@ -75,7 +75,6 @@ public final class CreateImageRules {
     return CatalogChange.of(id.value(), image, profile);
   }
 
-  /** Returns the id of the image that this token creates. */
   public static ImageId idOf(AccountId account, String token) {
     String hash = UUID.nameUUIDFromBytes((account + "/" + token).getBytes(UTF_8)).toString();
     return new ImageId(ImageId.PREFIX + hash.replace("-", "").substring(0, 20));

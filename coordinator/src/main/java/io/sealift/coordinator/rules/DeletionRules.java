@@ -23,7 +23,6 @@ import java.util.Set;
 public final class DeletionRules {
   private DeletionRules() {}
 
-  /** Returns the image with the copy to cancel. */
   public static Image cancelled(ClusterState state, AccountId account, CancelCopy request) {
     String region = FieldRules.region("region", request.region(), state.regions()).value();
     Image image =
@@ -38,7 +37,6 @@ public final class DeletionRules {
     return image;
   }
 
-  /** Returns the image to delete. */
   public static Image image(
       ClusterState state, AccountId account, CatalogCommand.DeleteImage request) {
     Image image =
@@ -122,7 +120,7 @@ public final class DeletionRules {
               throw new RefusedException(Reason.IMAGE_BEING_COPIED, "imageId", id, copy.jobId());
             });
 
-    // A share of all versions keeps none of them. Otherwise it would switch retention off.
+    // A share of all versions does not prevent the deletion, because it would switch retention off.
     boolean isVersionShared =
         image.status() == ImageStatus.AVAILABLE
             && state
@@ -149,7 +147,6 @@ public final class DeletionRules {
         .toList();
   }
 
-  /** Returns the snapshot to delete, or to cancel the creation of. */
   public static Snapshot snapshot(ClusterState state, AccountId account, String id) {
     AccountResources own = new AccountResources(state, account);
     Snapshot snapshot = own.requireSnapshot(id);

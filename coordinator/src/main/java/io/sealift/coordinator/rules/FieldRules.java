@@ -217,7 +217,6 @@ public final class FieldRules {
     return priority;
   }
 
-  /** Checks a rate in bytes per second. */
   public static Optional<Long> rate(Optional<Long> value) {
     if (value.isPresent() && value.get() < LEAST_RATE) {
       throw RefusedException.invalid(

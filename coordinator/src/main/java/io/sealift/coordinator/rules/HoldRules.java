@@ -22,12 +22,12 @@ public final class HoldRules {
 
   private HoldRules() {}
 
-  /** Refuses a further hold if it is malformed or exceeds a limit. */
   public static void requireAllowed(
       ClusterState state, Image image, CatalogCommand.AddHold request) {
     requireText("host", request.host(), MAX_HOST_CHARACTERS);
     requireText("path", request.path(), MAX_PATH_CHARACTERS);
-    // The first hold of a failed copy would open its source again.
+    // A failed copy without holds gets no new one, because a hold would let the caller read its
+    // source again.
     boolean readsSource =
         image.source().isPresent()
             && (image.isBeingMade() || !Hold.on(state, image.imageId()).isEmpty());

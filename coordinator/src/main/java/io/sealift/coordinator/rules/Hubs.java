@@ -33,7 +33,10 @@ public final class Hubs {
         .filter(hub -> !hub.equals(source) && !source.equals(target));
   }
 
-  /** Returns the way of a job's new target. A repair has chosen its source already. */
+  /**
+   * Returns the hub of a job's new target. A repair has none, because it has chosen its source
+   * already.
+   */
   public static Optional<Hop> hop(ClusterState state, CopyJob job, RegionId target) {
     return job.sourceRegion()
         .filter(source -> job.kind() != JobKind.REPAIR)
@@ -117,7 +120,6 @@ public final class Hubs {
     }
   }
 
-  /** The regions that have this hub. */
   public static List<RegionId> behind(ClusterState state, RegionId hub) {
     return state.regions().stream()
         .filter(region -> RegionSettings.of(state, region).via().equals(Optional.of(hub)))

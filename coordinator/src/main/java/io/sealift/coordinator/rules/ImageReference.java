@@ -64,7 +64,6 @@ public record ImageReference(
         .map(family -> new ImageReference(family, number, Optional.empty()));
   }
 
-  /** Like {@link #find}, but refuses an unknown name. */
   public static ImageReference require(ClusterState state, AccountId caller, String text) {
     return find(state, caller, text).orElseThrow(() -> AccountResources.noImage(text));
   }
@@ -84,7 +83,10 @@ public record ImageReference(
     return parts.matches() && parts.group(3) != null;
   }
 
-  /** Such a text is never read as a name: a script that names a deleted image must get no other. */
+  /**
+   * A text that looks like an id is never read as a name. Otherwise a script that names a deleted
+   * image could get another one.
+   */
   private static boolean looksLikeId(String text) {
     return ID.matcher(text).matches();
   }
@@ -214,8 +216,8 @@ public record ImageReference(
   }
 
   /**
-   * Returns a line if a bare name gave an older version than the latest or than one on its way, or
-   * a number gave a withdrawn one.
+   * Returns a warning if a name without a number resolved to an older version than the latest or
+   * than one that is being copied, or if the named version is withdrawn.
    */
   public Optional<String> notice(Image found) {
     if (Version.of(family.state(), found.version()).has(Version.Status.WITHDRAWN)) {
@@ -245,8 +247,8 @@ public record ImageReference(
   }
 
   /**
-   * A version that will be released by itself. Its refusal then says that it is unfinished or has
-   * failed.
+   * Finds a version that is not released yet, so that the refusal can say that it is unfinished or
+   * has failed.
    */
   private Optional<Version> unfinished(Predicate<Version> fits) {
     return family

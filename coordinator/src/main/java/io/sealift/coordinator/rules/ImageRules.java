@@ -26,7 +26,6 @@ import java.util.Optional;
 
 /** The rules for changing the attributes of images, and for sharing them. */
 public final class ImageRules {
-  /** The maximum number of accounts that one request may add, and that it may remove. */
   public static final int ACCOUNTS_PER_CALL = 10;
 
   private static final List<String> SUPPORT = List.of("supported", "unsupported");
@@ -89,7 +88,8 @@ public final class ImageRules {
       return image.version();
     }
     DeletionRules.requireNotKept(state, image);
-    // The image would leave these shares, but their tickets would still work.
+    // Refused, because the shares would no longer cover the image while their tickets would still
+    // work.
     if (state.shares().covering(image.version()).findAny().isPresent()) {
       throw new RefusedException(Reason.IMAGE_SHARED, "name", image.imageId());
     }
@@ -160,7 +160,8 @@ public final class ImageRules {
       return CatalogChange.of(image.imageId().value());
     }
     ImageProfile profile = ImageProfile.of(state, image.imageId());
-    // Sharing can end in any state. Otherwise a lost image could never be deleted.
+    // Only new shares need an available image. If shares of a lost image could not be removed, it
+    // could never be deleted.
     if (!request.add().isEmpty()) {
       if (!image.isBeingMade()) {
         UsableImages.require(state, image);
@@ -212,7 +213,6 @@ public final class ImageRules {
     }
   }
 
-  /** Refuses more shares than one image may have. */
   public static void requireFewShares(CatalogPolicy policy, List<Share> shares) {
     if (shares.size() > policy.maxShares()) {
       throw new RefusedException(Reason.TOO_MANY_SHARES, "addAccounts", policy.maxShares());

@@ -76,7 +76,10 @@ public final class ImportRules {
         request.importedFrom());
   }
 
-  /** The setting for imports may be stricter than the one for the rule's links. */
+  /**
+   * Returns the transfer mode of the family's rule, unless the setting for imports forbids it. That
+   * setting may be stricter than the one for the rule's links.
+   */
   private static Optional<Transfer> ruleTransfer(
       ClusterState state, CatalogPolicy policy, FamilyId family, RegionId region) {
     Transfer setting = policy.transfer(family.account(), region, region);
@@ -97,7 +100,10 @@ public final class ImportRules {
     return traits;
   }
 
-  /** Two clients may import the same file at once. The second must compare it with the first. */
+  /**
+   * Refuses the import if a newer version exists than the client has seen. Two clients may import
+   * the same file at once, and the second must then compare it with the first.
+   */
   private static VersionId version(ClusterState state, AccountId account, ImportRequest request) {
     FamilyId id = new FamilyId(account, request.name());
     int newest = state.families().numbers(id).findFirst().orElse(0);

@@ -25,7 +25,6 @@ public final class JoinRules {
 
   private JoinRules() {}
 
-  /** Returns the region's tokens with a new one. */
   public static JoinTokens created(
       ClusterState state, AccountId caller, JoinTokenCommand.CreateJoinToken create, Instant now) {
     new AccountResources(state, caller).requireAdministrator();
@@ -85,7 +84,6 @@ public final class JoinRules {
             .toList());
   }
 
-  /** The refusal of a token that the cluster does not have. */
   public static RefusedException unknown() {
     return refused("is unknown to this cluster", "NAME");
   }

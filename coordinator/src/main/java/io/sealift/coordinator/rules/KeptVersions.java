@@ -36,7 +36,9 @@ public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired) {
     return of(family, rule, family::isReleased);
   }
 
-  /** Does the same as if exactly these versions were released. */
+  /**
+   * Like {@link #of(FamilyVersions, ReplicationRule)}, as if exactly these versions were released.
+   */
   public static KeptVersions of(
       FamilyVersions family, ReplicationRule rule, Predicate<Version> isReleased) {
     int latest = family.newestFirst().filter(isReleased).findFirst().map(Version::number).orElse(0);
@@ -69,7 +71,7 @@ public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired) {
     if (isNewestOfRegion(family, image)) {
       return Optional.of("it is the newest released version in this region");
     }
-    // A repair of the held image needs the other copies.
+    // All copies of a held version stay, because a repair of the held image needs them.
     if (Hold.keeps(family, image.version())) {
       return Optional.of("linked disks hold it");
     }
@@ -79,7 +81,8 @@ public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired) {
           .state()
           .references()
           .copiesOf(image.imageId())
-          // Otherwise a receiver could keep every version forever.
+          // Paused copies do not count. Otherwise an account with a share could keep every version
+          // forever.
           .filter(copy -> !(copy.state() instanceof TargetState.Paused))
           .findFirst()
           .map(copy -> "account %s copies it".formatted(copy.account()));

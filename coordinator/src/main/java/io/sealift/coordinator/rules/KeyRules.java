@@ -114,7 +114,7 @@ public final class KeyRules {
     if (key.state() == KeyState.PENDING_DELETION) {
       throw new RefusedException(Reason.KEY_PENDING_DELETION, "keyId");
     }
-    // The running change may schedule the deletion.
+    // Another change must not be running, because it may schedule the key's deletion.
     requireUnchanging(state, key.keyId());
     KeyProfile old = KeyProfile.of(state, key.keyId());
     return CatalogChange.of(

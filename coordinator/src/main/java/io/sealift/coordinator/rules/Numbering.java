@@ -26,15 +26,18 @@ public final class Numbering {
   private Numbering() {}
 
   /**
-   * Returns the version of new content. A store that the journal does not know yet may hold higher
-   * numbers, so some are left out then.
+   * Returns the version for new content. After a restore, numbers are skipped, because a store that
+   * was not compared yet may hold higher ones.
    */
   public static VersionId next(ClusterState state, FamilyId id) {
     return id.version(
         Math.max(new FamilyVersions(state, id).highestNumber(), highestUnknown(state)) + 1);
   }
 
-  /** Uses no time of day, because the clocks before and after a restore may differ. */
+  /**
+   * Estimates the highest number that an unknown store may hold. It does not use the time of day,
+   * because the clocks before and after a restore may differ.
+   */
   private static int highestUnknown(ClusterState state) {
     return Restore.of(state)
         .filter(restore -> !hasReadAll(state, restore))
@@ -46,7 +49,7 @@ public final class Numbering {
                 : FinishedRestore.highestVersion(state) + VersionNumbers.RESTORE_GAP);
   }
 
-  /** A confirmed restore keeps its record only while a region is not compared. */
+  /** Never true for a confirmed restore: its record stays only while a region is not compared. */
   private static boolean hasReadAll(ClusterState state, Restore restore) {
     return !restore.confirmed()
         && restore.compared().containsAll(state.images().regions())

@@ -55,7 +55,10 @@ public final class ReadSource {
     return source;
   }
 
-  /** The hub's image with the same disks. A site behind a hub may not reach the job's source. */
+  /**
+   * Returns the hub's image with the same disks, because a region behind a hub may not reach the
+   * job's source.
+   */
   private static Optional<Image> atHub(ClusterState state, Image image) {
     return state
         .target(new TargetId(image.jobId(), image.region()))
@@ -68,7 +71,10 @@ public final class ReadSource {
                     .findFirst());
   }
 
-  /** {@link Unusable} would skip the key of an unfinished image, and name an outage first. */
+  /**
+   * Checks the key directly, because {@code Unusable} ignores the key of an unfinished image, and
+   * reports an outage before a disabled key.
+   */
   private static void requireEnabledKey(ClusterState state, Image image) {
     Unusable.ofKey(state, image).ifPresent(cause -> UsableImages.refuse(image, cause));
   }

@@ -27,7 +27,6 @@ public final class RegionRules {
     }
   }
 
-  /** Returns the region's settings after the change. */
   public static RegionSettings changed(ClusterState state, RegionId region, RegionChange change) {
     RegionSettings old = RegionSettings.of(state, region);
     Optional<RegionId> via =

@@ -113,7 +113,10 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
     }
   }
 
-  /** A hub gets each version by the rule, or because the versions are imported there. */
+  /**
+   * Refuses a rule unless the region's hub gets each version too: by the rule, or because the
+   * versions are imported there.
+   */
   private void requireHub(FamilyVersions family, RegionId region, Predicate<RegionId> isCovered) {
     Optional<RegionId> lacking =
         RegionSettings.of(state, region)
@@ -143,7 +146,7 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
       RegionId region =
           FieldRules.region(field + ".region", wanted.get(i).region(), state.regions());
       KeyReference before = old.keyIn(region);
-      // The rule's own key may stay while it is disabled.
+      // A key that the rule already has is accepted even while it is disabled.
       KeyReference key =
           wanted
               .get(i)

@@ -116,7 +116,8 @@ public record RuleCopies(
             .flatMap(image -> Unusable.of(state(), image))
             .or(() -> Unusable.ofRegion(state(), region));
     if (unusable.isPresent()) {
-      // Damage is repaired, and a store comes back with its agent.
+      // These two need no user: damage is repaired automatically, and a store returns with its
+      // agent.
       ImageStatus status = unusable.get().status();
       return new Blocked(
           unusable.get().reason(),
@@ -168,7 +169,10 @@ public record RuleCopies(
         .toList();
   }
 
-  /** Those among them that the region may read. Closed links count only if there is no other. */
+  /**
+   * Returns the sources that the region may read. A source with a closed link is returned only if
+   * there is no other.
+   */
   public List<Image> sources(VersionId version, RegionId region) {
     List<Image> allowed =
         sources(version).stream()
@@ -201,7 +205,7 @@ public record RuleCopies(
                     && ImageStatuses.of(state(), image) == ImageStatus.AVAILABLE);
   }
 
-  /** Each try takes another source. */
+  /** Each try uses the next source, so that one bad source cannot block the copy. */
   private Step start(VersionId version, RegionId region, int tries) {
     List<Image> sources = sources(version, region);
     Optional<RegionId> hub = RegionSettings.of(state(), region).via();

@@ -81,7 +81,6 @@ public final class StackRules {
     return new RefusedException(Reason.INVALID_STACK, field, text);
   }
 
-  /** Returns the id of a job's stack. It is derived from the job's id. */
   public static String idOf(CopyJobId jobId) {
     return UUID.nameUUIDFromBytes((Stack.KIND + jobId).getBytes(UTF_8)).toString();
   }

@@ -15,7 +15,6 @@ public record TransferRule(Optional<AccountId> account, Optional<Link> link, Tra
   /** The source's region and the target's region. For an import or export, both are the same. */
   public record Link(RegionId from, RegionId to) {}
 
-  /** The type of {@code copy.transfer}'s entries. */
   public static final ConfigType<TransferRule> TYPE =
       new ConfigType<>("MODE, ACCOUNT=MODE or REGION>REGION=MODE", TransferRule::parse);
 
@@ -54,7 +53,6 @@ public record TransferRule(Optional<AccountId> account, Optional<Link> link, Tra
         && link.filter(named -> !named.equals(new Link(from, to))).isEmpty();
   }
 
-  /** The regions that the rule names. */
   public Stream<RegionId> regions() {
     return link.stream().flatMap(named -> Stream.of(named.from(), named.to()));
   }

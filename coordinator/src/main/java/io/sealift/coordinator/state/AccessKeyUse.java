@@ -5,8 +5,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * When an access key was last used. It is apart from its account, so that a use writes a small
- * record.
+ * When an access key was last used. This is a separate record, so that a use does not write the
+ * whole account again.
  */
 public record AccessKeyUse(String accessKeyId, Instant at) implements Entity {
   public static final String KIND = "access-key-use/";
@@ -19,8 +19,8 @@ public record AccessKeyUse(String accessKeyId, Instant at) implements Entity {
   }
 
   /**
-   * Whether the journal should get this use. A time from a clock that was far ahead is replaced,
-   * too.
+   * Whether the journal should record this use. It also does if the recorded time is far in the
+   * future, because that came from a wrong clock.
    */
   public static boolean isNews(ClusterState state, String accessKeyId, Instant at) {
     return state.accessKeys().ownerOf(accessKeyId).isPresent()

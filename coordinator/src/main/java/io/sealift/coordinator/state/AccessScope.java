@@ -27,7 +27,7 @@ public record AccessScope(KeyPermission allow, List<RegionId> regions, List<Stri
     return regions.isEmpty() || regions.contains(region);
   }
 
-  /** A bare name never means the image of another account. */
+  /** A name without an account matches only the key holder's own images. */
   public boolean covers(AccountId holder, FamilyId family) {
     return images.isEmpty()
         || images.contains(family.account() + "/" + family.name())

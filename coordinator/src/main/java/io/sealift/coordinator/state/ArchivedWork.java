@@ -18,7 +18,6 @@ public record ArchivedWork(List<Entity> entities, List<Image> images) {
     images = List.copyOf(images);
   }
 
-  /** Collects a job with its targets and their histories. */
   public static ArchivedWork of(ClusterState state, CopyJob job) {
     List<Entity> entities = new ArrayList<>(List.of(job));
     List<Image> images = new ArrayList<>();
@@ -35,7 +34,6 @@ public record ArchivedWork(List<Entity> entities, List<Image> images) {
     return new ArchivedWork(List.of(operation), List.of());
   }
 
-  /** Returns the record's key. */
   public String key() {
     if (entities.get(0) instanceof CopyJob job) {
       return key(CopyJob.KIND, job.account(), job.jobId());
@@ -53,7 +51,7 @@ public record ArchivedWork(List<Entity> entities, List<Image> images) {
     return kind + account + "/" + id;
   }
 
-  /** Returns a state that contains only this work, to show it. */
+  /** Returns a state that contains only this work, so that the ordinary views can show it. */
   public ClusterState shown() {
     ClusterState state = new ClusterState();
     images.forEach(image -> state.apply(image.key(), image));

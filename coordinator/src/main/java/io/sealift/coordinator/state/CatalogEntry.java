@@ -36,7 +36,7 @@ public record CatalogEntry(
     Instant createdAt,
     Optional<SnapshotProfile> profile,
     Optional<OfImage> image) {
-  // A newer release may have written the manifest.
+  // Unknown fields are ignored, because a newer release may have written the manifest.
   private static final JsonMessageCodec<CatalogEntry> CODEC =
       JsonMessageCodec.lenient(CatalogEntry.class);
 

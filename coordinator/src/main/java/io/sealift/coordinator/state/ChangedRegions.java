@@ -29,7 +29,7 @@ public final class ChangedRegions {
     } else if (entity instanceof Garbage garbage) {
       regions.add(garbage.region());
     } else if (entity instanceof CopyJob job && job.state() == JobState.RUNNING) {
-      // Its rate limit may allow more tasks now.
+      // The job's rate limit may have changed, so its regions may have room for more tasks.
       regions.addAll(job.targets());
     }
   }

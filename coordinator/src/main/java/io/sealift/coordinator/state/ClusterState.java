@@ -158,7 +158,6 @@ public final class ClusterState {
     return entities.copy();
   }
 
-  /** Returns the number of entities. */
   public int size() {
     return entities.size();
   }

@@ -63,8 +63,8 @@ public record CopyTask(
   }
 
   /**
-   * Whether an outage blocks the task. A task that an agent handed back says nothing about the
-   * target's other tasks.
+   * Whether an outage blocks the task. A task that an agent has only handed back does not count,
+   * because the target's other tasks may still succeed.
    */
   @JsonIgnore
   public boolean isBlocked() {
@@ -86,7 +86,6 @@ public record CopyTask(
     return with().phase(Phase.DISPATCHED).dispatch(dispatch + 1).phaseSince(time).build();
   }
 
-  /** Returns the task, not to be published again before the given time. */
   public CopyTask parked(Instant notBefore) {
     return with().phase(Phase.PARKED).phaseSince(notBefore).outage(Optional.empty()).build();
   }

@@ -80,7 +80,8 @@ public final class ExpiryIndex {
     return end(job.key(), job);
   }
 
-  // Takes the record's key: job.key() creates another string, which would stay in memory.
+  // The key is a parameter because job.key() would create a second string, which would stay in
+  // memory.
   private static Optional<Timed<String>> end(String key, @Nullable Entity entity) {
     if (entity instanceof CopyJob job) {
       return job.finishedAt().map(at -> new Timed<>(at, key));
@@ -107,7 +108,7 @@ public final class ExpiryIndex {
    * Returns the keys of the request tokens that are older than this time, except of running jobs.
    */
   public Stream<String> requestsBefore(Instant time) {
-    // A few jobs have a second token, which is not among the held ones.
+    // heldRequests has one token for each running job, but a few jobs have a second one.
     return before(requests, time)
         .filter(key -> state.find(AcceptedRequest.class, key).flatMap(this::runningJob).isEmpty());
   }

@@ -14,7 +14,6 @@ public record Family(FamilyId id, int deletedUpTo, Optional<ReplicationRule> rul
 
   public static final String KIND = "family/";
 
-  /** Returns the family's record, or an empty one if there is none. */
   public static Family of(ClusterState state, FamilyId id) {
     return state.find(Family.class, KIND + id).orElseGet(() -> new Family(id, 0, Optional.empty()));
   }

@@ -4,8 +4,8 @@ import io.sealift.copy.AccountId;
 import java.util.Comparator;
 
 /**
- * Names the versions of one image: an account's name for it. Names of different accounts never
- * meet.
+ * Identifies the versions of one image by account and name. Two accounts can use the same name for
+ * different images.
  */
 public record FamilyId(AccountId account, String name) implements Comparable<FamilyId> {
 

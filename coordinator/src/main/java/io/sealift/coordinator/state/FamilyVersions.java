@@ -18,14 +18,16 @@ import java.util.stream.Stream;
  */
 public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) {
 
-  /** After a restore, a region can have two images of a version. */
+  /**
+   * Orders the images of one version in one region, the best last. After a restore, a region can
+   * have two of them.
+   */
   private static final Comparator<Image> MOST_USEFUL =
       Comparator.<Image, Boolean>comparing(image -> image.status() == ImageStatus.AVAILABLE)
           .thenComparing(image -> !isVacant(image))
           .thenComparing(Image::createdAt)
           .thenComparing(Image::imageId);
 
-  /** Reads a family as its owner sees it. */
   public FamilyVersions(ClusterState state, FamilyId id) {
     this(state, id, id.account());
   }
@@ -65,7 +67,10 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
     return image.status() == ImageStatus.CREATE_FAILED || image.status() == ImageStatus.LOST;
   }
 
-  /** Returns the copy that took the place of a vacant image. A {@link Hold} keeps both. */
+  /**
+   * Returns the copy that replaced a failed or lost image. The old image still exists if it has a
+   * hold.
+   */
   public Optional<Image> replacement(Image image) {
     return isVacant(image)
         ? in(image.version(), image.region()).filter(other -> !isVacant(other))
@@ -77,7 +82,10 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
     return images(version.id()).anyMatch(Image::isFinished);
   }
 
-  /** Whether a bare name can mean the version. */
+  /**
+   * Whether the version is released and finished, so that a name without a number can resolve to
+   * it.
+   */
   public boolean isReleased(Version version) {
     return version.has(Status.RELEASED) && isFinished(version);
   }
@@ -98,14 +106,17 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
         .findFirst();
   }
 
-  /** Returns those of the regions that cannot give the version to a user now. */
+  /** Returns those of the regions that have no usable image of the version. */
   public List<RegionId> lacking(VersionId version, List<RegionId> regions) {
     return regions.stream()
         .filter(region -> in(version, region).filter(this::isUsable).isEmpty())
         .toList();
   }
 
-  /** Whether each of the regions can give the version to a user, and at least one region at all. */
+  /**
+   * Whether each required region has a usable image of the version, and at least one region has
+   * one.
+   */
   public boolean isComplete(VersionId version, List<RegionId> required) {
     return lacking(version, required).isEmpty() && images(version).anyMatch(this::isUsable);
   }

@@ -5,7 +5,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The last restore that is compared and confirmed. It leads to the reports of its comparisons.
+ * The last restore that was compared and confirmed. It is kept so that users can still find the
+ * reports of its comparisons.
  *
  * @param at the time of the restore
  * @param highestVersion as in {@link Restore}

@@ -62,7 +62,6 @@ public final class GarbageIndex {
         waiting.getOrDefault(region, Collections.emptyNavigableSet()));
   }
 
-  /** Counts the snapshots of a region that still have to be deleted. */
   public int count(RegionId region) {
     return counts.getOrDefault(region, 0);
   }

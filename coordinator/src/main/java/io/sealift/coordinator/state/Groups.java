@@ -40,7 +40,10 @@ final class Groups {
     }
   }
 
-  /** Undoes {@link #add}, which makes groups of one value immutable. */
+  /**
+   * Removes a value that {@link #add} has added. A group with one value is immutable, so {@link
+   * #remove} cannot change it.
+   */
   static <K, V> void removeAdded(Map<K, Set<V>> groups, K key, V value) {
     @Nullable Set<V> known = groups.get(key);
     if (known != null && known.size() > 1) {
@@ -50,7 +53,6 @@ final class Groups {
     }
   }
 
-  /** Removes a value from its collection, and the collection if it is empty then. */
   static <K, V, C extends Collection<V>> void remove(Map<K, C> groups, K key, V value) {
     groups.computeIfPresent(
         key,

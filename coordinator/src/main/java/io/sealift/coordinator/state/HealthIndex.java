@@ -41,7 +41,10 @@ public final class HealthIndex {
   private final Map<RegionId, SortedChunks<Snapshot>> scrubbed = new HashMap<>();
   private final Map<RegionId, NavigableSet<SnapshotId>> damaged = new HashMap<>();
 
-  /** The origin itself is left out: its id finds it. */
+  /**
+   * The copies of each origin. The origin itself is not stored here, because it can be looked up by
+   * its id.
+   */
   private final Map<Origin, Set<SnapshotId>> copies = new HashMap<>();
 
   HealthIndex(ClusterState state) {
@@ -80,7 +83,6 @@ public final class HealthIndex {
     }
   }
 
-  /** Returns the region's oldest available or damaged snapshot. */
   public Optional<Snapshot> oldest(RegionId region) {
     return first(region, snapshot -> true);
   }

@@ -5,9 +5,9 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * A family that got images back when their key became usable. Manifests do not know which versions
- * were pinned or withdrawn, so its rule waits for a confirmation. Any user can enable a key, so
- * nothing else waits.
+ * A family whose images came back when their key became usable again. Its rule waits for a
+ * confirmation, because manifests do not record which versions were pinned or withdrawn. Only this
+ * family waits, because any user can enable a key and must not be able to stop other rules.
  *
  * @param since when the rebuild began that brought the first image back
  */

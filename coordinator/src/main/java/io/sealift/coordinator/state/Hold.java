@@ -34,7 +34,6 @@ public record Hold(
     return KIND + imageId + "/" + holdId;
   }
 
-  /** Returns the holds that name this image, ordered by id. */
   public static List<Hold> on(ClusterState state, ImageId imageId) {
     return List.copyOf(state.all(Hold.class, key(imageId, "")));
   }

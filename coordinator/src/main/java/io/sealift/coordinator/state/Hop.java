@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The way of a target through a hub.
+ * The hub through which a target gets its image.
  *
  * @param copy what the target reads there; empty while it waits for the hub
  */

@@ -36,7 +36,7 @@ public record Image(
     CopyJobId jobId,
     Optional<Source> source,
     Instant createdAt,
-    // Every record has a field "version" for its format.
+    // Renamed in JSON, because the field "version" of every record is the version of its format.
     @JsonProperty("imageVersion") VersionId version)
     implements Entity, ImageBuilder.With {
   public static final String KIND = "image/";

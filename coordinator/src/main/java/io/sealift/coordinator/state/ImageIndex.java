@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * name and by snapshot. With it, a query or decision does not visit all images.
  */
 public final class ImageIndex {
-  /** The order of lists: newest first, then by id. */
   public static final Comparator<Image> NEWEST_FIRST =
       Comparator.comparing(Image::createdAt).reversed().thenComparing(Image::imageId);
 
@@ -43,7 +42,8 @@ public final class ImageIndex {
     SHARED
   }
 
-  // Does not depend on the region's store or key ring, so that their loss does not move all images.
+  // The status here ignores the region's store and key ring. Otherwise their loss would move every
+  // image of the region to another shelf.
   private record Shelf(AccountId viewer, Relation relation, ImageStatus status) {}
 
   /** The statuses of the images that need the region's store and key ring. */
@@ -90,7 +90,7 @@ public final class ImageIndex {
     } else if (before instanceof FamilyShare || after instanceof FamilyShare) {
       shareChanged((FamilyShare) before, (FamilyShare) after);
     } else if (after instanceof Snapshot snapshot && Unusable.lacksKey(state, snapshot)) {
-      // A replay may read the image before its snapshot.
+      // A replay may read an image before its snapshot, so the image's status may change now.
       reshelve(madeOf(snapshot.snapshotId()));
     } else if (isWithdrawn(before) != isWithdrawn(after)) {
       VersionId id = ((Version) Objects.requireNonNullElse(after, before)).id();
@@ -124,7 +124,7 @@ public final class ImageIndex {
     covered.forEach(image -> add(image, ImageProfile.of(state, image.imageId())));
   }
 
-  /** A share of an unfinished image gives nothing yet. */
+  /** A share takes effect only when the image is finished. */
   private List<ImageProfile.Share> sharesInEffect(Image image, ImageProfile profile) {
     return image.isFinished() ? state.shares().of(image, profile) : List.of();
   }
@@ -254,7 +254,6 @@ public final class ImageIndex {
     return stored;
   }
 
-  /** Returns why the account sees an image, or empty if it does not. */
   public Optional<Relation> relation(AccountId viewer, Image image) {
     if (image.account().equals(viewer)) {
       return Optional.of(Relation.OWN);

@@ -28,12 +28,10 @@ public record ImageProfile(
     shares = List.copyOf(shares);
   }
 
-  /** Returns an empty profile. */
   public static ImageProfile of(ImageId imageId) {
     return new ImageProfile(imageId, Status.CURRENT, Traits.NONE, List.of());
   }
 
-  /** Returns the image's profile, or an empty one if there is none. */
   public static ImageProfile of(ClusterState state, ImageId imageId) {
     return state.find(ImageProfile.class, KIND + imageId).orElseGet(() -> ImageProfile.of(imageId));
   }
@@ -97,7 +95,6 @@ public record ImageProfile(
           .map(name -> "windows");
     }
 
-    /** The traits of an upload. */
     public static Traits ofImport(
         Optional<String> platform, Optional<String> architecture, Optional<String> bootMode) {
       return NONE.with()

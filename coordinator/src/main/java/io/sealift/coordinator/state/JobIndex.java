@@ -50,7 +50,7 @@ public final class JobIndex {
         NEWEST_FIRST);
   }
 
-  /** The same for the jobs of all accounts. */
+  /** Returns the jobs of all accounts in these states, newest first. */
   public List<CopyJob> newest(Collection<JobState> states) {
     return new MergedList<>(
         groups.entrySet().stream()

@@ -38,7 +38,6 @@ public record JoinTokens(RegionId region, String principal, List<Token> tokens) 
     tokens = List.copyOf(tokens);
   }
 
-  /** Returns the tokens of a region, or an empty record. */
   public static JoinTokens of(ClusterState state, Region region) {
     return state
         .find(JoinTokens.class, KIND + region.region())

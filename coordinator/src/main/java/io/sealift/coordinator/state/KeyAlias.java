@@ -15,7 +15,7 @@ public record KeyAlias(RegionId region, AccountId account, String name, KeyId ke
     implements Entity {
   public static final String KIND = "key-alias/";
 
-  /** Users of the command line and the console leave it out. */
+  /** The command line and the console show names without this prefix. */
   public static final String PREFIX = "alias/";
 
   /** The names of the keys that each region has for itself. */

@@ -27,7 +27,6 @@ public record KeyProfile(
     tags = Map.copyOf(tags);
   }
 
-  /** Returns the key's profile, or an empty one if there is none. */
   public static KeyProfile of(ClusterState state, KeyId keyId) {
     return state
         .find(KeyProfile.class, KIND + keyId)

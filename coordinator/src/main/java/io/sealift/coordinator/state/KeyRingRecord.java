@@ -40,7 +40,6 @@ public record KeyRingRecord(
     return KIND + region;
   }
 
-  /** Returns the region's record, or an empty one if there is none. */
   public static KeyRingRecord of(ClusterState state, RegionId region) {
     return state
         .find(KeyRingRecord.class, KIND + region)

@@ -44,7 +44,7 @@ public final class ProtectionIndex {
   private void count(Snapshot snapshot, long more) {
     if (needsVault(snapshot)) {
       snapshotsUnderVault.merge(snapshot.region(), snapshot.isLost() ? 0 : more, Long::sum);
-      // A replay may read an image before its snapshots.
+      // A replay may read an image before its snapshots, so the images are checked again here.
       for (ImageId id : state.images().madeOf(snapshot.snapshotId())) {
         state
             .image(id)
@@ -78,7 +78,6 @@ public final class ProtectionIndex {
     return image.isFinished() && image.status() != ImageStatus.LOST;
   }
 
-  /** Whether only Vault opens this disk. */
   public static boolean needsVault(Snapshot snapshot) {
     return snapshot.prepared().filter(prepared -> prepared.wrappedKey().needsVault()).isPresent();
   }
@@ -88,7 +87,6 @@ public final class ProtectionIndex {
     return counts.computeIfAbsent(region, any -> new HashMap<>());
   }
 
-  /** Whether the region has disks that only Vault opens. */
   public boolean dependsOnVault(RegionId region) {
     return snapshotsUnderVault.getOrDefault(region, 0L) > 0;
   }

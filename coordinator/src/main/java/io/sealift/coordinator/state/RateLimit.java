@@ -10,7 +10,6 @@ public record RateLimit(long bytesPerSecond) {
   /** The lowest rate that users can set. */
   public static final RateLimit LOWEST = new RateLimit(64 << 10);
 
-  /** At this rate, in bytes per second, a segment of 64 MiB takes about a minute. */
   private static final long ENOUGH_FOR_A_SEGMENT = 1 << 20;
 
   public int segmentsAtOnce() {

@@ -41,7 +41,6 @@ public record RebuildTally(
     lines = List.copyOf(lines);
   }
 
-  /** Whether the snapshot has not been counted yet. */
   public boolean isNew(SnapshotId snapshot) {
     return after.isEmpty() || snapshot.compareTo(after.get()) > 0;
   }

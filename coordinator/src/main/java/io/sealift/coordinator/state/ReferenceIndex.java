@@ -153,7 +153,10 @@ public final class ReferenceIndex {
     }
   }
 
-  /** A snapshot refers to its key only while it is copied. A replay may read its job first. */
+  /**
+   * Records the keys of a job's source snapshots, which matter only while the job runs. A replay
+   * may read the job before its snapshots.
+   */
   private void updateSources(@Nullable Entity entity) {
     if (entity instanceof CopyJob job && job.state() == JobState.RUNNING) {
       job.sourceSnapshots().forEach(id -> state.snapshot(id).ifPresent(this::updateSource));
@@ -205,7 +208,6 @@ public final class ReferenceIndex {
     return referring(TargetCopy.class, new Awaited(hub));
   }
 
-  /** Returns the account's open targets. */
   public Stream<TargetCopy> targetsOf(AccountId account) {
     return referring(TargetCopy.class, account);
   }
@@ -223,7 +225,6 @@ public final class ReferenceIndex {
         .distinct();
   }
 
-  /** Returns the account's running operations. */
   public Stream<Operation> operationsOf(AccountId account) {
     return referring(Operation.class, account);
   }
@@ -253,7 +254,6 @@ public final class ReferenceIndex {
     return referrers.getOrDefault(new Stacks(account), Set.of()).size();
   }
 
-  /** Returns the number of keys that belong to the region itself. */
   public int ownKeys(RegionId region) {
     return referrers.getOrDefault(new OwnKeys(region), Set.of()).size();
   }

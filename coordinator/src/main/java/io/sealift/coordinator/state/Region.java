@@ -16,7 +16,7 @@ public record Region(RegionId region, int generation, @JsonProperty("standing") 
     implements Entity {
   public static final String KIND = "region/";
 
-  /** How the region came, or that it has gone. */
+  /** How the region was added, or that it was removed. */
   public enum Status {
     /** By the setting {@code regions}. */
     CONFIGURED,
@@ -29,7 +29,7 @@ public record Region(RegionId region, int generation, @JsonProperty("standing") 
     return new Region(region, 1, Status.CONFIGURED);
   }
 
-  /** Also returns a removed region. */
+  /** Returns the region's record, even if the region was removed. */
   public static Optional<Region> of(ClusterState state, RegionId region) {
     return state.find(Region.class, KIND + region);
   }
@@ -38,7 +38,6 @@ public record Region(RegionId region, int generation, @JsonProperty("standing") 
     return of(state, region).filter(found -> !found.isRemoved());
   }
 
-  /** Returns the region as it is after {@code region add}. */
   public static Region added(ClusterState state, RegionId region, int lowestGeneration) {
     return active(state, region)
         .orElseGet(

@@ -32,12 +32,14 @@ public record RegionKey(
     lostVersions = List.copyOf(lostVersions);
   }
 
-  /** Creates a key with all its versions. */
   public RegionKey(KeyDescription description) {
     this(description, List.of(), List.of());
   }
 
-  /** Returns the key as its ring describes it. A ring that lacks versions cannot add others. */
+  /**
+   * Returns the key with the description that its ring has reported. If the ring lacks versions, it
+   * cannot have created new ones, so the known versions stay.
+   */
   public RegionKey described(KeyDescription reported) {
     return new RegionKey(
         missingVersions.isEmpty()

@@ -49,8 +49,8 @@ public record RegionRate(RegionId region, Optional<Long> bytesPerSecond, int age
   }
 
   /**
-   * Whether another segment may be published. Those with their own limit may leave most of the rate
-   * unused.
+   * Whether another segment may be published. Segments of jobs with their own rate limit may leave
+   * most of the region's rate unused.
    *
    * @param places how many slow segments the agents can run, and still take other tasks
    */

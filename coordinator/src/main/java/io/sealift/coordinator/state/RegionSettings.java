@@ -13,7 +13,6 @@ public record RegionSettings(RegionId region, Optional<RegionId> via, BandwidthC
     implements Entity {
   public static final String KIND = "region-settings/";
 
-  /** Returns the region's record, or one without a hub and a limit. */
   public static RegionSettings of(ClusterState state, RegionId region) {
     return state
         .find(RegionSettings.class, KIND + region)

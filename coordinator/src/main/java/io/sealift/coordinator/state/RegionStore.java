@@ -45,7 +45,6 @@ public record RegionStore(
     return missing.isPresent();
   }
 
-  /** Whether a region's images are unavailable because its agents cannot find the store. */
   public static boolean isMissing(ClusterState state, RegionId region) {
     return missing(state, region).isPresent();
   }

@@ -74,7 +74,6 @@ public record ReplicationRule(
         .orElse(KeyReference.DEFAULT);
   }
 
-  /** Returns the rule after the removal of a region. */
   public ReplicationRule without(RegionId region) {
     List<Target> others =
         targets.stream().filter(target -> !target.region().equals(region)).toList();

@@ -51,7 +51,6 @@ public record Scrub(
   /** A pass that has ended. */
   public record Ended(Instant startedAt, Instant endedAt, long unchecked) {}
 
-  /** Returns the region's record, or one with the default settings. */
   public static Scrub of(ClusterState state, RegionId region) {
     return state
         .find(Scrub.class, KIND + region)
@@ -84,7 +83,6 @@ public record Scrub(
         .map(since -> since.plusSeconds(everySeconds));
   }
 
-  /** Whether a task of the scrub has not ended. */
   public boolean hasStep(ClusterState state) {
     return !state.work().tasksOf(new TargetId(SnapshotCheck.SCRUB, region)).isEmpty();
   }

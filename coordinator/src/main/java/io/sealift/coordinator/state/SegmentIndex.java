@@ -70,7 +70,6 @@ public final class SegmentIndex {
         : Collections.unmodifiableNavigableMap(sealed.receipts);
   }
 
-  /** Sums the plain bytes of the finished segments of all these snapshots. */
   public long plainBytes(Collection<SnapshotId> ids) {
     return ids.stream().mapToLong(this::plainBytes).sum();
   }
@@ -81,14 +80,13 @@ public final class SegmentIndex {
         .orElseGet(() -> sealed(snapshotId).plainBytes);
   }
 
-  /** Sums the sizes of the snapshot's files in the store, in bytes. */
   public long storedBytes(SnapshotId snapshotId) {
     return committed(snapshotId)
         .map(CommittedSnapshot::storedBytes)
         .orElseGet(() -> sealed(snapshotId).storedBytes);
   }
 
-  /** The same for a record that may have left the state. */
+  /** Like {@link #storedBytes}, but works for a snapshot that was removed from the state. */
   long storedBytesOf(Snapshot snapshot) {
     return snapshot
         .committed()
@@ -118,7 +116,10 @@ public final class SegmentIndex {
     return snapshots.getOrDefault(snapshotId, Sealed.NONE);
   }
 
-  /** The committed record counts as soon as it exists. Readers may still see some segments. */
+  /**
+   * The manifest's sizes count as soon as it exists, although a reader may still see segment
+   * records that are about to be removed.
+   */
   private Optional<CommittedSnapshot> committed(SnapshotId snapshotId) {
     return state.snapshot(snapshotId).flatMap(Snapshot::committed);
   }

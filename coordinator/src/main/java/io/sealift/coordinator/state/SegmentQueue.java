@@ -27,13 +27,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SegmentQueue {
   /**
-   * When an outage blocks this many segments of a target, no others are handed out. The outage then
-   * uses only one slot. Fewer blocked segments may themselves be the problem, and must not stop the
-   * others.
+   * When an outage blocks this many segments of a target, no further ones are handed out, so the
+   * outage occupies only one slot. With fewer, the fault may be in these segments alone, so the
+   * others continue.
    */
   private static final int SEVERAL = 3;
 
-  /** A target's rank among the targets of its account. */
   private record Candidate(int priority, int tasks, Instant createdAt, TargetId id)
       implements Comparable<Candidate> {
     private static final Comparator<Candidate> ORDER =
@@ -239,7 +238,6 @@ public final class SegmentQueue {
     return Optional.empty();
   }
 
-  /** Returns how many tasks the region's targets with a rate limit have. */
   public int limitedTasks(RegionId region) {
     lookAgain();
     @Nullable Region queue = regions.get(region);

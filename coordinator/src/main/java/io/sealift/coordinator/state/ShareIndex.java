@@ -54,7 +54,7 @@ public final class ShareIndex {
     return of(image, ImageProfile.of(state, image.imageId()));
   }
 
-  /** Does the same as if the image had this profile. */
+  /** Like {@link #of(Image)}, as if the image had this profile. */
   public List<ImageProfile.Share> of(Image image, ImageProfile profile) {
     if (shares.isEmpty()) {
       return profile.shares();

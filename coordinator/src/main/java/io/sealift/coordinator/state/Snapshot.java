@@ -66,7 +66,6 @@ public record Snapshot(
     return new SourceSnapshot(region, snapshotId, prepared.orElseThrow().sealId());
   }
 
-  /** Returns the snapshot with the data key that was created for it. */
   public Snapshot prepared(PreparedSnapshot settled) {
     return withPrepared(Optional.of(settled));
   }

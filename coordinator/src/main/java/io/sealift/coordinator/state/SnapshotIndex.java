@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * taken of each disk.
  */
 public final class SnapshotIndex {
-  /** The order of lists: newest first, then by id. */
   public static final Comparator<Snapshot> NEWEST_FIRST =
       Comparator.comparing(Snapshot::createdAt).reversed().thenComparing(Snapshot::snapshotId);
 
@@ -100,12 +99,10 @@ public final class SnapshotIndex {
         .map(source -> source.snapshotId());
   }
 
-  /** Whether the journal knows no snapshot at all. */
   public boolean isEmpty() {
     return regions.isEmpty();
   }
 
-  /** Whether the journal knows no snapshot of the region. */
   public boolean isEmpty(RegionId region) {
     return !regions.containsKey(region);
   }

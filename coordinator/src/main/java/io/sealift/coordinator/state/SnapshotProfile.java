@@ -24,7 +24,6 @@ public record SnapshotProfile(
     tags = Map.copyOf(tags);
   }
 
-  /** Returns the snapshot's profile, or an empty one if there is none. */
   public static SnapshotProfile of(ClusterState state, SnapshotId snapshotId) {
     return state
         .find(SnapshotProfile.class, KIND + snapshotId)

@@ -21,7 +21,6 @@ import java.util.stream.Stream;
  * {@link #add} and {@link #remove} change it. Not thread-safe.
  */
 final class SortedChunks<T> extends AbstractCollection<T> {
-  /** A longer chunk is split. */
   static final int MOST_IN_CHUNK = 512;
 
   private final Comparator<T> order;

@@ -69,7 +69,10 @@ public record TargetCopy(
     return KIND + id();
   }
 
-  /** The hub that does not have the image yet. Meanwhile the target is in no queue. */
+  /**
+   * Returns the hub that the target waits for. Until the hub has the image, the target is in no
+   * queue.
+   */
   public Optional<RegionId> awaitedHub() {
     return hop.filter(way -> way.copy().isEmpty() && state instanceof TargetState.Waiting)
         .map(Hop::via);

@@ -22,7 +22,6 @@ public record TargetHistory(CopyJobId jobId, RegionId region, List<TargetState> 
     states = List.copyOf(states);
   }
 
-  /** Returns the history of a target, or an empty one if there is none. */
   public static TargetHistory of(ClusterState state, TargetId id) {
     return state
         .find(TargetHistory.class, KIND + id)

@@ -100,13 +100,11 @@ public final class TaskIndex {
         .toList();
   }
 
-  /** Counts the tasks of a target that an outage blocks. */
   public int blocked(TargetId id) {
     @Nullable Outage outage = outages.get(id);
     return outage == null ? 0 : outage.size();
   }
 
-  /** Returns the parked tasks of a target that an outage blocks. */
   public List<CopyTask> parkedByOutage(TargetId id) {
     List<CopyTask> tasks = new ArrayList<>();
     @Nullable Outage outage = outages.get(id);

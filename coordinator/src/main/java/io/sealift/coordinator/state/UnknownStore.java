@@ -10,7 +10,6 @@ import io.sealift.copy.RegionId;
 public record UnknownStore(RegionId region) implements Entity {
   public static final String KIND = "unknown-store/";
 
-  /** Whether the region waits for a restore or a rebuild. */
   public static boolean isIn(ClusterState state, RegionId region) {
     return state.find(UnknownStore.class, KIND + region).isPresent();
   }

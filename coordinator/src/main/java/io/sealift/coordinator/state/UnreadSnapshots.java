@@ -22,7 +22,6 @@ public record UnreadSnapshots(RegionId region, List<KeyId> keys, boolean due) im
     keys = keys.stream().distinct().limit(MAX_KEYS).toList();
   }
 
-  /** Returns the region's record, or one without keys. */
   public static UnreadSnapshots of(ClusterState state, RegionId region) {
     return state
         .find(UnreadSnapshots.class, KIND + region)
@@ -34,7 +33,6 @@ public record UnreadSnapshots(RegionId region, List<KeyId> keys, boolean due) im
     return KIND + region;
   }
 
-  /** Whether some of the snapshots are under this key. */
   public boolean need(KeyReference key) {
     return keys.stream().map(KeyReference::of).anyMatch(key::equals);
   }

@@ -43,7 +43,10 @@ public record Unusable(ImageStatus status, String reason) {
         .or(() -> ofKey(state, snapshot.keyReference(), Stream.of(snapshot)));
   }
 
-  /** A repair after a restored backup leaves a manifest that only the usable key can assign. */
+  /**
+   * After a restore, a repaired copy of the snapshot may be in the store. Its manifest can be read
+   * only when the key is usable again.
+   */
   private static Unusable lost(ClusterState state, RegionId region, KeyReference key) {
     return new Unusable(
         ImageStatus.LOST,
@@ -58,7 +61,6 @@ public record Unusable(ImageStatus status, String reason) {
         ImageStatus.DAMAGED, damage.map(Snapshot.Damage::reason).orElse("a disk is damaged"));
   }
 
-  /** Returns the cause that affects all images of a region. */
   public static Optional<Unusable> ofRegion(ClusterState state, RegionId region) {
     if (RegionStore.isMissing(state, region)) {
       return Optional.of(
@@ -72,7 +74,6 @@ public record Unusable(ImageStatus status, String reason) {
         : Optional.empty();
   }
 
-  /** Returns the cause in the image's customer key. */
   public static Optional<Unusable> ofKey(ClusterState state, Image image) {
     return ofKey(state, image.keyReference(), image.disks(state));
   }

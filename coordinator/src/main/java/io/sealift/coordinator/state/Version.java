@@ -59,7 +59,6 @@ public record Version(
     SKIPPED,
     WITHDRAWN;
 
-    /** Whether the rule may still release the version. */
     public boolean isOpen() {
       return this == WAITING || this == CANDIDATE || this == READY;
     }

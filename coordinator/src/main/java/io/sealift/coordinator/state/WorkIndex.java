@@ -246,7 +246,6 @@ public final class WorkIndex {
     return Optional.ofNullable(tasksBySegment.get(ref));
   }
 
-  /** Returns the region's running rebuild. */
   public Optional<Operation> rebuild(RegionId region) {
     return rebuilds.getOrDefault(region, Set.of()).stream()
         .flatMap(id -> state.operation(id.jobId()).stream())
@@ -265,12 +264,10 @@ public final class WorkIndex {
         .toList();
   }
 
-  /** Whether agents are changing the key. */
   public boolean isChanging(KeyId id) {
     return keyChanges.containsKey(id);
   }
 
-  /** Counts the segment tasks that are published in a region. */
   public int dispatchedSegments(RegionId region) {
     return dispatchedSegments.getOrDefault(region, 0);
   }

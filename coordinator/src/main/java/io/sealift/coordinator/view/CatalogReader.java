@@ -56,7 +56,6 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
     return query.page().of(wanted, image -> json(state, account, image, now));
   }
 
-  /** Returns an image that the account owns or that is shared with it. */
   public Optional<ImageJson> image(ClusterState state, AccountId account, ImageId id, Instant now) {
     return state
         .image(id)
@@ -97,7 +96,6 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         .toList();
   }
 
-  /** Returns a key of the account or one of the regions' own keys. */
   public Optional<KeyJson> key(ClusterState state, AccountId account, KeyId id) {
     return state
         .key(id)
@@ -185,7 +183,10 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
             .map(holds -> holds.stream().map(CatalogViews::hold).toList()));
   }
 
-  /** The journal does not know this. So work with such an image is accepted, and waits. */
+  /**
+   * Only the view knows that a region has no agent; the journal does not. So work with such an
+   * image is accepted, and waits.
+   */
   private Optional<Unusable> withoutAgent(Image image, Instant now) {
     return image.status() == ImageStatus.AVAILABLE && agents.isAway(image.region(), now)
         ? Optional.of(new Unusable(ImageStatus.UNREACHABLE, WaitingReasons.noAgent(image.region())))
@@ -206,7 +207,8 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
     if (image.source().isPresent()) {
       return ImageJson.Origin.COPY;
     }
-    // An image that a user makes of snapshots is younger than they are.
+    // An imported image is as old as its snapshots. One that a user creates from snapshots is
+    // younger.
     return image
         .disks(state)
         .filter(snapshot -> snapshot.source().isEmpty())

@@ -21,7 +21,7 @@ public final class ClusterView {
 
   private volatile boolean isOutdated;
 
-  /** Says whether the view may contain entities that were deleted long ago. */
+  /** Marks the view as outdated while it may contain entities that were deleted long ago. */
   public void outdated(boolean is) {
     isOutdated = is;
   }

@@ -310,7 +310,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
                     .sum())
             .filter(bytes -> image.isFinished());
     long sent = disks.stream().mapToLong(Snapshot::transferredBytes).sum();
-    // A rebuild knows neither the job nor how much it sent.
+    // For an image that a rebuild has found, neither the job nor the transferred bytes are known.
     boolean isKnown =
         sent > 0
             || disks.stream().anyMatch(disk -> disk.base().isPresent())

@@ -84,7 +84,6 @@ public final class JobReader {
     return find(state, account, id).map(job -> json(state, job, now));
   }
 
-  /** Returns a job of the account as the journal stores it. */
   public static Optional<CopyJob> find(ClusterState state, AccountId account, CopyJobId id) {
     return state.job(id).filter(job -> job.account().equals(account));
   }
@@ -123,7 +122,8 @@ public final class JobReader {
       ClusterState state, CopyJob job, Stream<ImageId> images) {
     return images
         .flatMap(id -> state.image(id).stream())
-        // Another account may have stopped sharing its image.
+        // Only the account's own images, because another account may have stopped sharing its
+        // image.
         .filter(image -> image.account().equals(job.account()))
         .filter(image -> !image.attributes().name().isEmpty())
         .map(Image::version)

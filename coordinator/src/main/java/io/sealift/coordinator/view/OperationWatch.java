@@ -43,7 +43,7 @@ public final class OperationWatch {
         waiting.computeIfAbsent(
             id,
             unseen -> new CompletableFuture<Entity>().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS));
-    // The lookup follows the registration. So an end in between is not missed.
+    // Looks up the job after the registration, so that an end between the two steps is not missed.
     view.read(state -> state.find(kind + id)).ifPresent(this::seen);
     return end.whenComplete((entity, problem) -> waiting.remove(id, end));
   }

@@ -102,7 +102,7 @@ public final class PastCopies {
    * there is no earlier copy.
    */
   public Optional<Long> secondsFor(long bytes) {
-    // Another kind of copy says only how fast the link is.
+    // Without similar copies, the others still show how fast the link is.
     return similar.isEmpty()
         ? secondsToTransfer(bytes)
         : seconds(bytes, fastest(similar, TargetCopy::bytesTotal));

@@ -29,7 +29,6 @@ public final class Bench implements Callable<Integer> {
 
   private Bench() {}
 
-  /** Runs the benchmark and ends the process with its exit code. */
   public static void main(String[] arguments) {
     // Other programs must not go on writing after an interrupted run.
     Runtime.getRuntime()

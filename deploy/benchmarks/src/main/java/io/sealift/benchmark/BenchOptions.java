@@ -95,32 +95,26 @@ final class BenchOptions {
               + " running copy. Default: all but scale.")
   List<String> only = List.of();
 
-  /** Whether to measure imports and exports of a Debian disk. */
   boolean wantsDebian() {
     return only.isEmpty() ? !quick : only.contains(DEBIAN);
   }
 
-  /** Whether to measure new versions of a disk. */
   boolean wantsVersions() {
     return only.isEmpty() ? !quick : only.contains(VERSIONS);
   }
 
-  /** Whether to measure reads from {@code image serve}. */
   boolean wantsServe() {
     return only.isEmpty() ? !quick : only.contains(SERVE);
   }
 
-  /** Whether to measure a boot beside a running copy. */
   boolean wantsBoot() {
     return only.isEmpty() ? !quick : only.contains(BOOT);
   }
 
-  /** Whether to measure the limits of a large cluster. */
   boolean wantsScale() {
     return only.contains(SCALE);
   }
 
-  /** Whether to measure copies of whole images. */
   boolean wantsImages() {
     return only.isEmpty() || !List.of(VERSIONS, DEBIAN, SERVE, BOOT, SCALE).containsAll(only);
   }
@@ -155,12 +149,10 @@ final class BenchOptions {
         .toList();
   }
 
-  /** Returns the cases to run. */
   List<Case> chosen(List<Case> cases) {
     return cases.stream().filter(each -> wantsCase(each.name())).toList();
   }
 
-  /** Whether to run the case with this name. */
   boolean wantsCase(String name) {
     return only.isEmpty()
         || only.stream()

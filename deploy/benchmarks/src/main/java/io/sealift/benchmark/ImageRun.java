@@ -45,7 +45,6 @@ record ImageRun(
   private static final long GIB = 1L << 30;
   private static final List<CopyMode> MODES = List.of(CopyMode.VERBATIM, CopyMode.RESEALED);
 
-  /** Measures copies of this image, and then deletes the image's file. */
   void measure(ImageKind kind, TestImage image, Consumer<Group> done)
       throws IOException, InterruptedException, TimeoutException {
     String title =
@@ -57,7 +56,8 @@ record ImageRun(
     try (SourceImage source = SourceImage.importInto(cluster, image)) {
       cluster.stop();
       List<Outcome> copies = agents(image, source);
-      // After the agents, because the limits would distort the JIT compiler's profiles of copies.
+      // Measured after the agents, because these cases would distort the JIT compiler's profiles of
+      // copies.
       List<Outcome> limits = isRandom ? limits(image) : List.of();
       withFloors(limits).report(title + "limits", done);
       agentRatios(new Ratios(copies, limits), hasGoals).report(title + "agents", done);

@@ -16,11 +16,6 @@ final class Ratios {
   private final List<Outcome> limits;
   private final List<Requirement> requirements = new ArrayList<>();
 
-  /**
-   * Starts with the measured cases.
-   *
-   * @param limits the parts of the floors; without them, there is no ratio to a floor
-   */
   Ratios(List<Outcome> outcomes, List<Outcome> limits) {
     this.outcomes = new ArrayList<>(outcomes);
     this.limits = limits;
@@ -31,7 +26,10 @@ final class Ratios {
     toFloor(name, series(name).map(Series::cpuSecondsPerGib), floor, most);
   }
 
-  /** Does the same, less the processor time of a case that has only the fixed costs. */
+  /**
+   * Like the other {@code toFloor}, but first subtracts the processor time of a case that has only
+   * the fixed costs.
+   */
   void toFloor(String name, String fixed, Floor floor, Optional<Double> most) {
     Optional<Double> cpu =
         series(name)
@@ -57,7 +55,6 @@ final class Ratios {
         .ifPresent(ratio -> add(name + " / " + other, ratio, "x the time", most));
   }
 
-  /** Adds a value that may have an upper limit. */
   void add(String name, double value, String unit, Optional<Double> most) {
     outcomes.add(new Outcome.Value(name, value, unit));
     most.ifPresent(limit -> requirements.add(new Requirement.Limit(name, true, limit)));

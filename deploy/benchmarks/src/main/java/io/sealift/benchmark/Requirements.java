@@ -44,7 +44,10 @@ final class Requirements {
 
   static final double BOOT_MIB = 100;
 
-  /** Progress is a whole number, so this means less than half. */
+  /**
+   * The guest must be up before the copy has more progress than this. Progress is a whole number,
+   * so this means less than half.
+   */
   static final double BOOT_COPY_PERCENT = 49;
 
   private Requirements() {}

@@ -37,7 +37,6 @@ record VersionRun(BenchOptions options, Rounds rounds, Consumer<String> progress
   private static final long LINK = 12_500_000;
   private static final long NEEDED_SPACE = 10L << 30;
 
-  /** Measures all versions, with all files in a new folder of this directory. */
   void measure(Path parent, boolean inMemory, Consumer<Group> done)
       throws IOException, InterruptedException, TimeoutException {
     try (WorkDirectory directory = new WorkDirectory(parent)) {
@@ -134,7 +133,7 @@ record VersionRun(BenchOptions options, Rounds rounds, Consumer<String> progress
     return outcomes;
   }
 
-  /** The patch of zstd is the floor of every version. */
+  /** Always includes zstd's patch, because it is the lower bound for every version. */
   private static List<OtherProgram> comparedWith(DebianVersion version) {
     return version == DebianVersion.ADDED || version == DebianVersion.REBUILT
         ? List.of(OtherProgram.values())

@@ -86,7 +86,6 @@ public final class AgentCalls {
         .handle((response, problem) -> answered(agent.region(), response, problem));
   }
 
-  /** Returns the body of a request to an agent. */
   static byte[] json(Object request) {
     try {
       return StrictJson.mapper().writeValueAsBytes(request);

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
  */
 public record AgentKeyTrials(AgentCalls calls)
     implements AgentCall<KeyUse.Try, Optional<FailureCode>> {
-  // A user waits for the plan that needs the answer.
+  // The timeout is short, because a user waits for the plan that needs the answer.
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   @Override

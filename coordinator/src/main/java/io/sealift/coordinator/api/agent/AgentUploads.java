@@ -73,7 +73,6 @@ public final class AgentUploads {
    */
   public record Segment(AgentName agent, String path) {}
 
-  /** Announces an upload at the agent's control port. */
   public CompletionStage<SegmentTransfer.Ready> announce(
       AccountId account,
       TraceParent trace,
@@ -110,7 +109,7 @@ public final class AgentUploads {
     if (!places.take(account)) {
       throw RefusedException.unavailable("server", "has too many uploads, try again later");
     }
-    // If a step throws, the place is free again.
+    // Runs inside the stage, so that the slot is released even if a step throws.
     return CompletableFuture.completedFuture(agent)
         .thenCompose(work)
         .whenComplete((answer, problem) -> places.free(account));
@@ -160,21 +159,26 @@ public final class AgentUploads {
     // Without this handler, the library logs every connection that breaks.
     request.exceptionHandler(gone -> {});
     if (exchange.request().response().closed()) {
-      // The body would never end.
+      // Resets the request, because the agent would otherwise wait forever for the rest of the
+      // body.
       request.reset();
       return Future.failedFuture("the page closed its connection");
     }
     // Only a closed connection makes the agent stop waiting for the rest of the body.
     exchange.request().response().closeHandler(gone -> request.reset());
     exchange.request().pipe().endOnFailure(false).to(request);
-    // Each transfer uses a new connection. After a refusal, its body may still be on its way.
+    // Each transfer uses a new connection, because after a refusal the old body may still be on its
+    // way.
     return request
         .response()
         .compose(AgentUploads::frames)
         .andThen(ended -> request.connection().close());
   }
 
-  /** The block port has no TLS, so any other answer may be forged. Its text is never shown. */
+  /**
+   * Accepts only sealed frames. The block port has no TLS, so any other answer may be forged, and
+   * its text is never shown.
+   */
   private static Future<Buffer> frames(HttpClientResponse response) {
     if (response.statusCode() != OK) {
       return Future.failedFuture("the answer has no frames");

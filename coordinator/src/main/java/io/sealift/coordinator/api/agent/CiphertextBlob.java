@@ -21,7 +21,6 @@ public final class CiphertextBlob {
 
   private CiphertextBlob() {}
 
-  /** Returns the ciphertext that a caller gets. */
   public static String of(KeyUse.Done done) {
     String text = PREFIX + done.keyId() + "." + done.keyVersion() + "." + done.blob().orElseThrow();
     return Base64.getEncoder().encodeToString(text.getBytes(US_ASCII));

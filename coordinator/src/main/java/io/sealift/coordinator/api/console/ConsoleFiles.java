@@ -17,7 +17,6 @@ import java.util.stream.Stream;
 final class ConsoleFiles {
   static final String PAGE = "index.html";
 
-  /** The console's files, without its libraries. */
   static final List<String> OWN =
       List.of(
           PAGE,

@@ -80,7 +80,6 @@ public record Call(
     }
   }
 
-  /** Returns a header that must be given once. */
   public String header(String name) {
     String value = exchange.headers().getOrDefault(name, "");
     if (value.isEmpty()) {

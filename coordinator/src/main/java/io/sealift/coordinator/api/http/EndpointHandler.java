@@ -63,7 +63,8 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
         exchange,
         spec.action(),
         (workers, audit) -> {
-          // An agent records the use of the key for each segment that is uploaded.
+          // Uploads are not audited here, because the agent records the use of the key for each
+          // segment.
           if (!head.isLook() && !spec.forAgent()) {
             audit.changes();
           }
@@ -117,7 +118,6 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
     return pipeline.body(request.exchange(), length -> {});
   }
 
-  /** The sender of a request, and the complete body. */
   private record Admitted(Caller caller, Buffer body) {}
 
   private CompletionStage<Admitted> admitted(Request request, Caller sender, Buffer body) {
@@ -143,7 +143,7 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
         .thenApply(authentication -> new Admitted(sender, body));
   }
 
-  // The endpoint reports a malformed body.
+  // A malformed body has no fields here. The endpoint itself refuses it later.
   private static JsonNode fields(byte[] body) {
     try {
       return StrictJson.mapper().readTree(body);
@@ -181,7 +181,6 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
         .runOnContext(ignored -> exchange.request().response().putHeader("set-cookie", cookie));
   }
 
-  /** Refuses a request that no endpoint handles. */
   void refuse(HttpServerRequest request, Refusal refusal) {
     HttpExchange exchange = pipeline.begin(request, ids.next());
     pipeline.write(exchange, response(exchange, refusal));

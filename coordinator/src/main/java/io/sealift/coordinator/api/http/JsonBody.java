@@ -14,7 +14,7 @@ import java.util.Map;
 final class JsonBody {
   private static final String BODY = "body";
 
-  // Parameters are texts, also those that are numbers.
+  // Converts texts to numbers, because every query parameter arrives as a text.
   private static final JsonMapper PARAMETERS =
       StrictJson.mapper()
           .rebuild()

@@ -25,7 +25,6 @@ public record QueryString(List<Map.Entry<String, String>> pairs) {
     }
   }
 
-  /** Parses the text after the question mark, or a form. */
   public static QueryString parse(@Nullable String raw) {
     List<Map.Entry<String, String>> pairs = new ArrayList<>();
     for (String pair : raw == null ? new String[0] : raw.split("&", -1)) {

@@ -35,7 +35,6 @@ public record RequestHead(SignedRequest signed, QueryString query) {
     }
   }
 
-  /** Parses the head. Throws {@link RefusedException} to refuse the request. */
   public static RequestHead of(HttpExchange exchange, BodyFormat format, int maxBodyBytes) {
     HttpServerRequest request = exchange.request();
     MultiMap headers = request.headers();

@@ -82,7 +82,6 @@ public final class RequestPipeline {
     CompletionStage<Response> run(Executor scoped, RequestAudit audit);
   }
 
-  /** Starts to handle a request. Its body is not read yet. Must run on its event loop. */
   public HttpExchange begin(HttpServerRequest request, String requestId) {
     request.pause();
     guard.awaitBody(request.connection());

@@ -42,32 +42,26 @@ public sealed interface Response {
     LAST
   }
 
-  /** Status 200 with this body. */
   static Response ok(Object body) {
     return new Json(200, body);
   }
 
-  /** Status 202 with this body. */
   static Response accepted(Object body) {
     return new Json(202, body);
   }
 
-  /** Status 200 with an empty object. */
   static Response empty() {
     return new Json(200, Map.of());
   }
 
-  /** Status 200 with a text. */
   static Response text(String mediaType, String body) {
     return new Raw(200, mediaType, Buffer.buffer(body), Map.of());
   }
 
-  /** Status 200 with bytes. */
   static Response bytes(Buffer body) {
     return new Raw(200, "application/octet-stream", body, Map.of());
   }
 
-  /** Returns the same response with a serialized body. */
   default Response serialized() {
     if (!(this instanceof Json json)) {
       return this;

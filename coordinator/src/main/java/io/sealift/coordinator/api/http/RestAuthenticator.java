@@ -102,7 +102,10 @@ record RestAuthenticator(
     return new Caller(Optional.of(authentication), Optional.empty(), authorization);
   }
 
-  /** A signature covers the host, so a proxy that changes it makes a right key look wrong. */
+  /**
+   * A signature covers the host. So if a proxy changes the host, a correct key is refused as a
+   * wrong one.
+   */
   private Authentication ofSignature(RequestHead head, Instant now) {
     try {
       return authenticator.authenticate(head.signed(), Set.of(), now);
@@ -133,7 +136,6 @@ record RestAuthenticator(
     return new Caller(Optional.of(authentication), Optional.of(token), "");
   }
 
-  /** Refuses a path that names an object outside the caller's scope. */
   void requireInScope(Caller caller, Map<String, String> path, RequestAudit audit) {
     try {
       authenticator.authorize(caller.identity(), path);

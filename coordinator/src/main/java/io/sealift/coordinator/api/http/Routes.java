@@ -97,12 +97,10 @@ public final class Routes {
     return names;
   }
 
-  /** Adds a signed POST with a JSON body. */
   public Routes post(ApiRoute<?, ?> route, RouteHandler endpoint) {
     return post(route, MAX_BODY_BYTES, endpoint);
   }
 
-  /** Adds a signed POST with a JSON body of at most this length. */
   public Routes post(ApiRoute<?, ?> route, int maxBodyBytes, RouteHandler endpoint) {
     return add(route, Access.SIGNED, maxBodyBytes, Set.of(), endpoint);
   }
@@ -154,7 +152,6 @@ public final class Routes {
     return add(route, Access.OPEN, MAX_SIGN_IN_BYTES, Set.of(), endpoint);
   }
 
-  /** Adds a GET that needs no authentication. */
   public Routes open(ApiRoute<?, ?> route, Function<Call, Response> endpoint) {
     return add(route, Access.OPEN, 0, Set.of(), atOnce(endpoint));
   }
@@ -193,7 +190,6 @@ public final class Routes {
     return copy;
   }
 
-  /** Serves all endpoints and refuses every other request. */
   public Handler<HttpServerRequest> handler() {
     router.route().order(-1).handler(this::onlyPlainPaths);
     methods.forEach(

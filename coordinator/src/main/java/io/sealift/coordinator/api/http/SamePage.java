@@ -18,7 +18,6 @@ final class SamePage {
 
   private SamePage() {}
 
-  /** Refuses a request from the page of another site. */
   static void require(SignedRequest head) {
     Map<String, String> headers = head.headers();
     if (!headers.containsKey(HEADER)) {

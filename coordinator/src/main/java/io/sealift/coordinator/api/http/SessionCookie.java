@@ -50,13 +50,11 @@ public enum SessionCookie {
     return false;
   }
 
-  /** Returns a {@code Set-Cookie} header that stores the token until it expires. */
   public String set(SessionToken token, Instant now) {
     long seconds = Math.max(0, Duration.between(now, token.expires()).toSeconds());
     return "%s=%s; Max-Age=%d%s%s".formatted(cookie, token.text(), seconds, RULES, secure);
   }
 
-  /** Returns a {@code Set-Cookie} header that deletes the cookie. */
   public String cleared() {
     return "%s=; Max-Age=0%s%s".formatted(cookie, RULES, secure);
   }

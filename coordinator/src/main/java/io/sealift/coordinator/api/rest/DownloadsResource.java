@@ -105,7 +105,10 @@ public record DownloadsResource(ClusterView view, TransferOffers offers, Instant
     return image.isFinished() ? Optional.empty() : Optional.of(text.formatted(source.region()));
   }
 
-  /** Linked disks still name a failed or lost copy after another one has replaced it. */
+  /**
+   * Returns the image's replacement if it has one, because linked disks still name the failed or
+   * lost copy.
+   */
   private static Image current(ClusterState state, Call call, ImageId id) {
     Image image = visible(state, call, id);
     return new FamilyVersions(state, image.version().family())

@@ -123,7 +123,10 @@ public record FamiliesResource(
         });
   }
 
-  /** A stored rule may already have released or deleted some of the versions from before it. */
+  /**
+   * Also takes the versions from before the change, because a stored rule may already have released
+   * or deleted some.
+   */
   private ReplicationPlan plan(ClusterState state, Family wanted, List<Version> before) {
     FamilyVersions family = new FamilyVersions(state, wanted.id());
     List<PlannedCopy> copies = new ArrayList<>();
@@ -186,7 +189,8 @@ public record FamiliesResource(
           call,
           new FamilyCommand.ChangeVersion(body.image(), action, body.force().orElse(false)),
           version -> {
-            // The latest may have moved before the engine decided.
+            // Audits the version that the engine has chosen, because the latest may have moved
+            // meanwhile.
             audit(view, call, version, FamiliesResource::named);
             return Response.ok(family(call, version.substring(0, version.lastIndexOf(':'))));
           });
@@ -222,7 +226,9 @@ public record FamiliesResource(
     call.audit().concerns(images);
   }
 
-  /** The images of the newest version identify a name. */
+  /**
+   * The audit log must not contain names, so it identifies one by the images of its newest version.
+   */
   private static Stream<Version> newest(ImageReference reference) {
     return reference.family().newestFirst().limit(1);
   }

@@ -54,7 +54,7 @@ public record KeyTrials(AgentCall<KeyUse.Try, Optional<FailureCode>> agents) {
       return target.with(KeyCheck.WORKS, Optional.empty());
     }
     if (refusal.get() == FailureCode.NO_AGENT) {
-      // This is no problem for a copy, because it waits until an agent runs.
+      // Not a problem for the target, because a copy waits until an agent runs.
       return target.with(KeyCheck.UNANSWERED, Optional.empty());
     }
     return target.with(

@@ -84,7 +84,6 @@ public record OperationsResource(
         .flatMap(work -> catalog.operation(work.shown(), account, id, clock.instant()));
   }
 
-  /** The answer to a command whose outcome is the id of an operation. */
   static Response accepted(String operationId) {
     return Response.accepted(new OperationAccepted(new CopyJobId(operationId), Optional.empty()));
   }

@@ -38,7 +38,8 @@ public record RegionsResource(
             maxTargets));
   }
 
-  // Only administrators see how much other accounts copy. Damaged images may be outside a scope.
+  // Only administrators count the copies of other accounts. A key with a scope counts none, because
+  // damaged images may be outside its scope.
   private static Predicate<AccountId> counted(Identity identity) {
     if (identity.scope().isPresent()) {
       return account -> false;

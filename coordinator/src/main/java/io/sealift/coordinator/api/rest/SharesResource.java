@@ -72,7 +72,7 @@ public record SharesResource(ClusterView view, Commands commands) {
   }
 
   private void audit(Call call, String text) {
-    // The audit log finds an id by itself.
+    // Only a name must be resolved. The audit log records an id by itself.
     FamiliesResource.audit(
         view,
         call,

@@ -143,7 +143,6 @@ public record TransferOffers(
         offered);
   }
 
-  /** Refuses a region without a running agent. */
   AgentRegistered agentOf(RegionId region, Instant now) {
     return agents
         .pickForTransfer(region, now)

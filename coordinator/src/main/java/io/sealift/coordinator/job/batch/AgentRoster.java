@@ -111,7 +111,6 @@ public final class AgentRoster {
         .map(Contact::since);
   }
 
-  /** Replaces a region's closed links. */
   public void probed(AgentMessage.LinksProbed report) {
     closed.put(
         report.region(),

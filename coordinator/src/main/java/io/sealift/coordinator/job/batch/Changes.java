@@ -34,12 +34,10 @@ public final class Changes {
       return entity.map(Entity::rights).orElse(Set.of());
     }
 
-    /** Returns the rights that the change takes away. */
     Stream<Right> withdrawn() {
       return rights(before).stream().filter(right -> !rights(after).contains(right));
     }
 
-    /** Returns the rights that an existing entity gains. */
     Stream<Right> restored() {
       return before.isEmpty()
           ? Stream.empty()
@@ -322,12 +320,10 @@ public final class Changes {
     return Collections.unmodifiableList(moves);
   }
 
-  /** Returns the records for the archive. */
   public List<ArchivedWork> archived() {
     return Collections.unmodifiableList(archived);
   }
 
-  /** Returns the number of results that were ignored because their attempts no longer count. */
   public int fencedResults() {
     return fenced;
   }

@@ -62,11 +62,6 @@ public record JobEvents(IdSource ids, Instant now) {
     return event("job." + word(job.state()), job.jobId().value(), jobData(job));
   }
 
-  /**
-   * Builds the event of a target's new state.
-   *
-   * @param plainBytes size of the blocks with data that the target has now
-   */
   public JobEventMessage target(TargetCopy target, long plainBytes) {
     Map<String, Object> data = new LinkedHashMap<>();
     data.put("jobId", target.jobId().value());
@@ -101,7 +96,6 @@ public record JobEvents(IdSource ids, Instant now) {
     return event("snapshot." + change, snapshot.snapshotId().value(), data);
   }
 
-  /** Builds the event of a region that was compared with its store after a restore. */
   public JobEventMessage compared(Operation comparison) {
     RebuildTally tally = ((Operation.Rebuild) comparison.kind()).tally();
     String region = comparison.region().value();

@@ -23,7 +23,6 @@ public record Policy(
     Duration archiveAfter,
     CatalogPolicy catalog,
     List<Region> knownRegions) {
-  /** The upper limit for the {@code maxTargets} setting. */
   public static final int MAX_TARGETS_LIMIT = 64;
 
   /** The minimum validity of the tickets in a task. */
@@ -58,7 +57,10 @@ public record Policy(
    */
   public static final Duration REQUEST_RETENTION = Duration.ofDays(7);
 
-  /** So that the first decisions after a long pause are not late. */
+  /**
+   * The most jobs and operations in one turn, so that the first decisions after a long pause are
+   * not late.
+   */
   public static final int ARCHIVED_AT_ONCE = 100;
 
   /** The most outcomes and request tokens that one decision removes. */

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * new owner of the engine starts without this data. Confined to the engine's thread.
  */
 public final class TaskLiveness {
-  /** How many imports are checked at once. */
   public static final int UPLOADS_AT_ONCE = 1_000;
 
   /** The last report about a task. */
@@ -77,10 +76,9 @@ public final class TaskLiveness {
     return regions.computeIfAbsent(id, key -> new Region());
   }
 
-  /** Records a report about a task. */
   public void heard(CopyTask task, int dispatch, Instant time) {
     Region region = of(task.region());
-    // The phase of a parked task begins in the future.
+    // Parked tasks are skipped, because their phaseSince is in the future.
     if (task.phase() == CopyTask.Phase.DISPATCHED
         && task.dispatch() == dispatch
         && task.phaseSince().isAfter(region.newestStarted)) {

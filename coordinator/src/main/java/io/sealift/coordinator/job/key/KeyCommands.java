@@ -90,7 +90,10 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
         new KeyChange(change.action(), key.keyId(), "", change.deletionDays(), Optional.empty()));
   }
 
-  /** A scheduled deletion keeps its time. So only a repeated request is accepted. */
+  /**
+   * A scheduled deletion cannot be moved. So a second request is accepted only if it repeats the
+   * first.
+   */
   private void requireSameDay(Instant deletion, int days) {
     if (Duration.between(deletion, now.plus(Duration.ofDays(days))).abs().toHours() >= 12) {
       throw RefusedException.conflict(
@@ -148,7 +151,10 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
     return key.description();
   }
 
-  /** New keys and versions would make two rings of which neither opens all images. */
+  /**
+   * Refuses while the ring is missing or outdated. New keys or versions would create two rings, and
+   * neither would open all images.
+   */
   private void requireRing(RegionId region) {
     KeyRingCondition condition = KeyRingRecord.of(state, region).condition();
     if (condition != KeyRingCondition.IN_ORDER) {

@@ -10,7 +10,6 @@ import java.util.Optional;
 
 /** Compares the keys of a region's key ring with the keys in the journal, during a rebuild. */
 public record KeyComparison(Changes changes) {
-  /** Compares the keys of one page, and returns the rebuild's tally with the differences. */
   public RebuildTally page(RebuildTally before, ManifestPage page) {
     RebuildTally tally = before;
     for (KeyDescription key : page.keys()) {
@@ -39,12 +38,14 @@ public record KeyComparison(Changes changes) {
     String line =
         "key %s of account %s was added; it is %s"
             .formatted(key.keyId(), key.owner().get(), key.state().words());
-    // Another attempt reports all keys again, and a dry run has not kept them.
+    // Counts the key only once, although another attempt reports all keys again and a dry run has
+    // not kept them.
     return tally.has(line) ? tally : tally.countKey().withLine(line);
   }
 
   /**
-   * Takes the newer versions and changes of a known key. The ring follows the journal by itself.
+   * Takes the newer versions and changes of a known key from the ring. In the other direction,
+   * agents update the ring from the journal.
    */
   private RebuildTally known(RebuildTally tally, RegionKey known, KeyDescription key) {
     RegionKey joined = KeyReports.joined(changes.state(), known, key);
@@ -67,7 +68,8 @@ public record KeyComparison(Changes changes) {
                       key.state().words()));
     }
     if (!joined.isDestroyed() && after.deletionAt().isPresent()) {
-      // A backup of both may hold a deletion that was cancelled later.
+      // The journal and the ring may both come from backups, and show a deletion that was cancelled
+      // later. So the report warns.
       told =
           told.withLine(
               "%s will be destroyed from %s on, and after a restore not within %d days; to keep it, its owner runs: sealift key cancel-deletion %s"

@@ -31,7 +31,6 @@ import java.util.stream.Stream;
 public final class KeyDirectives {
   private KeyDirectives() {}
 
-  /** Returns the directives about all rings and keys. */
   public static List<DirectiveMessage> all(ClusterState state) {
     return of(
         state,

@@ -27,11 +27,6 @@ public record KeyReports(DecisionContext context) implements Decider {
    */
   private static final int MOST_OWN_KEYS = 100;
 
-  /**
-   * Applies a report about a key.
-   *
-   * @param asked the running operation that the report answers, if there is one
-   */
   public void keyChanged(KeyChanged report, Optional<Operation> asked) {
     KeyDescription key = report.key();
     // A late report of a finished change would restore an older state. A report without any
@@ -92,7 +87,7 @@ public record KeyReports(DecisionContext context) implements Decider {
    */
   static RegionKey joined(ClusterState state, RegionKey known, KeyDescription key) {
     KeyDescription before = known.description();
-    // A running change has its own report, and may make the key usable.
+    // While a change runs, only its own report counts, because it may make the key usable again.
     boolean isNewer = key.revision() > before.revision() && !state.work().isChanging(key.keyId());
     if (known.isDestroyed()) {
       return isNewer

@@ -83,7 +83,7 @@ public record NeededKeys(Changes changes, RegionId region) {
     }
   }
 
-  /** Gives up all needed keys and versions. The numbers of the versions stay empty. */
+  /** Gives up all needed keys and versions. The numbers of these versions are never used again. */
   public void giveUp(Instant now) {
     for (StoreKeys.Needed needed : keys().needed()) {
       Optional<RegionKey> known = changes.state().key(needed.keyId());

@@ -53,7 +53,7 @@ public record HoldDecider(DecisionContext context) implements Decider {
                     RefusedException.notFound(
                         "holdId",
                         "image %s has no hold %s".formatted(image.imageId(), request.holdId()))));
-    // Only its holds kept the record of a failed copy beside the next one.
+    // A failed copy that was replaced has stayed only for its holds, so it goes with the last one.
     if (!image.isFinished()
         && Hold.on(state(), image.imageId()).isEmpty()
         && new FamilyVersions(state(), image.version().family()).replacement(image).isPresent()) {

@@ -49,7 +49,7 @@ public record JobControl(DecisionContext context) implements Decider {
       carryOut(job, target, control.action());
     }
     if (control.action() == Command.Action.RETRY && job.kind() != JobKind.REPAIR) {
-      // After the retries, because one of them may be the hub's.
+      // Checked after the retries, because one of them may be the copy to the hub.
       willing.forEach(
           target -> Hubs.requireAtHub(state(), "region", sources(job), target.region(), List.of()));
     }

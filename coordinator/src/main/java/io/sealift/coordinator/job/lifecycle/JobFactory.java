@@ -40,11 +40,6 @@ import java.util.Optional;
 
 /** Creates jobs from plans that passed the rules, and exactly one job for each request token. */
 public record JobFactory(DecisionContext context) implements Decider {
-  /**
-   * Creates the job of a copy.
-   *
-   * @param request the whole request; a repeated one must be equal
-   */
   public CopyJob copy(AccountId account, CopyPlan plan, Object request) {
     CopyJob job =
         new CopyJob(

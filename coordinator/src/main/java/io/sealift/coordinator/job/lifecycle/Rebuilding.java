@@ -26,7 +26,6 @@ import java.util.Optional;
  * the agent's look at the store and the decision must still be known as garbage.
  */
 public record Rebuilding(DecisionContext context) implements Decider {
-  /** Returns the region to rebuild, or refuses the command. */
   public static RegionId allowed(
       ClusterState state, AccountId caller, Command.RebuildRegion wanted) {
     new AccountResources(state, caller).requireAdministrator();

@@ -16,7 +16,7 @@ final class RequestFingerprint {
           StrictJson.mapper()
               .writer()
               .with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
-              // Any view without the hints.
+              // Any JSON view excludes the hints, because they belong to a view of their own.
               .withView(Object.class)
               .writeValueAsBytes(request);
       return Hashes.sha256Hex(json);

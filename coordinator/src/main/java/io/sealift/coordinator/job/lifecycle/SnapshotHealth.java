@@ -16,7 +16,6 @@ import java.util.Map;
  * uses the snapshot follows from its disks. All such changes are made here.
  */
 public record SnapshotHealth(DecisionContext context) implements Decider {
-  /** The snapshot's manifest is authentic, and no damage is known. */
   public void intact(Snapshot snapshot) {
     put(snapshot.available());
     if (snapshot.status() == Snapshot.Status.DAMAGED) {
@@ -57,7 +56,6 @@ public record SnapshotHealth(DecisionContext context) implements Decider {
     replace(broken.snapshotId(), id);
   }
 
-  /** The region's store does not have the snapshot. */
   public void lost(Snapshot snapshot) {
     put(snapshot.lost());
   }
@@ -79,7 +77,10 @@ public record SnapshotHealth(DecisionContext context) implements Decider {
     imagesOf(snapshot.snapshotId()).forEach(this::follow);
   }
 
-  /** A failed image still names its disks. It comes back only as a whole, from a manifest. */
+  /**
+   * Skips failed images, although they still name their disks. Such an image comes back only as a
+   * whole, from a manifest.
+   */
   private List<Image> imagesOf(SnapshotId id) {
     ClusterState state = state();
     return state.images().madeOf(id).stream()

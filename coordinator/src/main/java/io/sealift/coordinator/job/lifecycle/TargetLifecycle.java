@@ -110,7 +110,8 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     } else {
       restart(target);
     }
-    // Readers see one record after the other. Without this order, they would see progress fall.
+    // Segments are removed last. Readers see one record after the other, and would otherwise see
+    // the progress fall.
     manifests.forEach(manifest -> removeSegments(manifest.snapshotId()));
   }
 
@@ -141,7 +142,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
           "source snapshot %s was damaged, and is repaired now".formatted(broken.snapshotId()));
     }
     discard(broken.region(), broken.snapshotId());
-    // Also the files of a lost snapshot, if there are any: they are not needed now.
+    // discard keeps the files of a lost snapshot, but after the repair they are no longer needed.
     changes().ensure(new Garbage(broken.region(), broken.snapshotId(), false));
   }
 
@@ -167,7 +168,8 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
 
   public void cancel(TargetCopy target) {
     if (isHeld(target) && isPartlyCommitted(target)) {
-      // The comparison has passed this disk. It would not find the whole image any more.
+      // The comparison has already counted some of the disks. If they were deleted now, it could
+      // not find the whole image.
       throw RefusedException.conflict(
           "region",
           "region %s is being compared with its store after a restore; try again when this is done"
@@ -216,7 +218,6 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     changes().direct(target.jobId());
   }
 
-  /** Removes an image and its profile from the journal. */
   public void forget(ImageId imageId) {
     new ImageRemoval(context).forget(imageId);
   }

@@ -100,7 +100,8 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
       return Optional.of(
           new Loss(FailureCode.REGION_REMOVED, "region %s was removed".formatted(target.region())));
     }
-    // A repair only keeps what the account already has.
+    // A repair needs no rights of the account, because it only restores data that the account
+    // already has.
     boolean isRepair = job.kind() == JobKind.REPAIR;
     Stream<Optional<Loss>> losses =
         Stream.of(
@@ -176,7 +177,7 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
       return Optional.of(
           new Loss(FailureCode.SOURCE_GONE, "source snapshot %s no longer exists".formatted(id)));
     }
-    // A repair needs only the blocks that its own snapshot lacks.
+    // A damaged source can serve a repair, which needs only the blocks that its own snapshot lacks.
     if (source.get().status() == Snapshot.Status.DAMAGED && job.kind() != JobKind.REPAIR) {
       return Optional.of(
           new Loss(FailureCode.SOURCE_CORRUPT, "source snapshot %s is damaged".formatted(id)));

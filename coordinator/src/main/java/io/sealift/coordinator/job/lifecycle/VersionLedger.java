@@ -37,7 +37,10 @@ public record VersionLedger(DecisionContext context) implements Decider {
     }
   }
 
-  /** Another account's word about a file must not make an import skip its download. */
+  /**
+   * A copy inherits the imported file's checksum only within an account. Otherwise another account
+   * could make an import skip its download.
+   */
   void enteredAsCopy(Image image, Image source) {
     Version of = Version.of(state(), source.version());
     entered(
@@ -72,7 +75,8 @@ public record VersionLedger(DecisionContext context) implements Decider {
     if (!id.equals(VersionId.unnamed(image.account(), image.imageId()))) {
       boolean isEmpty = state().families().numbers(id.family()).findAny().isEmpty();
       Family record = Family.of(state(), id.family());
-      // No user could see or stop the rule of a family without images.
+      // The rule ends with the family's last image, because no user could see or stop it
+      // afterwards.
       Family next =
           new Family(
               id.family(),

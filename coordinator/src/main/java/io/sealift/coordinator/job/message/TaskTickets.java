@@ -47,7 +47,6 @@ public record TaskTickets(Function<TransferTicket, String> signer, Instant now, 
             expiry(task, takes)));
   }
 
-  /** Returns a ticket that lets the task's agent request the snapshot's data key. */
   String grant(CopyTask task, SourceSnapshot source) {
     return signer.apply(
         new TransferTicket.Grant(

@@ -143,7 +143,10 @@ record CatalogAdditions(DecisionContext context, RegionId region, Consumer<Strin
     }
   }
 
-  /** Two snapshots have the same place if one of them has repaired the other. */
+  /**
+   * Two snapshots claim the same disk of an image if one of them has repaired the other. The newer
+   * one wins.
+   */
   private void keepNewer(ImageId image, Snapshot current, Snapshot found) {
     if (current.isLost() || current.createdAt().isBefore(found.createdAt())) {
       health().replace(current.snapshotId(), found.snapshotId());
@@ -223,8 +226,8 @@ record CatalogAdditions(DecisionContext context, RegionId region, Consumer<Strin
   }
 
   /**
-   * A number can be taken if the region was away while the journal was lost. Other bytes must not
-   * share it.
+   * Returns the manifest's version, unless other bytes have its number now. That happens if the
+   * region was unreachable while the journal was lost.
    */
   private VersionId freeVersion(CatalogEntry.OfImage described) {
     FamilyVersions family = new FamilyVersions(state(), described.version().family());

@@ -89,7 +89,6 @@ public record KeyRingReplacement(DecisionContext context) implements Decider {
     return loss.report(account, region, new Operation.KeyRingReplacement(effect, lines), result);
   }
 
-  /** Describes the losses that the journal cannot count. */
   private String unlisted(KeyRingRecord ring) {
     return !ring.storeKeys().needed().isEmpty() || UnknownStore.isIn(state(), ring.region())
         ? ", besides those that only the store has"

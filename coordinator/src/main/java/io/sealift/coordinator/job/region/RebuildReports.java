@@ -66,7 +66,8 @@ public record RebuildReports(DecisionContext context) implements Decider {
     } else if (comparison.tally().added() > rebuild.tally().added()
         && !rebuild.automatic()
         && Restore.of(state()).isEmpty()) {
-      // Manifests do not know which versions were pinned or withdrawn.
+      // An administrator must confirm the rebuild like a restore, because manifests do not record
+      // which versions were pinned or withdrawn.
       changes()
           .put(
               new Restore(

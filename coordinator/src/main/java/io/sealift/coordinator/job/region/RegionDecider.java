@@ -44,7 +44,6 @@ import java.util.function.Predicate;
 
 /** Adds, changes and removes regions, and lets machines join them. */
 public record RegionDecider(DecisionContext context) implements Decider {
-  /** The records that have the region's name as their key. */
   private static final List<String> OF_REGION =
       List.of(
           RegionStore.KIND,

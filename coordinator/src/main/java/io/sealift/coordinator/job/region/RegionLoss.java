@@ -86,7 +86,6 @@ record RegionLoss(DecisionContext context) implements Decider {
         snapshots.size());
   }
 
-  /** Journals an operation that has ended with this result, and returns its id. */
   String report(AccountId account, RegionId region, Operation.Kind kind, String result) {
     Operation operation =
         Operation.begun(newJobId(), account, region, kind, now())

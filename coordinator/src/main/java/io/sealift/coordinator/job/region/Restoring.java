@@ -36,7 +36,6 @@ import java.util.stream.Stream;
  * key ring, by itself. An administrator confirms the access keys and shares.
  */
 public record Restoring(DecisionContext context) implements Decider {
-  /** The pause after a comparison that has failed. */
   private static final Duration RETRY = Duration.ofSeconds(30);
 
   /** Starts the region's comparison if it is due. The region must have an agent. */
@@ -46,7 +45,7 @@ public record Restoring(DecisionContext context) implements Decider {
     }
     CopyJobId id = Restore.of(state()).orElseThrow().comparisonOf(region);
     Optional<Operation> before = state().operation(id);
-    // A clock that was set back must not hold the region.
+    // Uses the absolute difference, so that a clock that was set back does not block the region.
     boolean due =
         before.isEmpty()
             || before

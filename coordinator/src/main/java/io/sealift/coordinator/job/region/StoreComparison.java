@@ -78,7 +78,6 @@ final class StoreComparison implements Decider {
         });
   }
 
-  /** The store has no further snapshots. */
   void end() {
     absent(uncompared());
     if (Restore.holds(state(), operation.region())) {
@@ -124,7 +123,7 @@ final class StoreComparison implements Decider {
             .filter(this::isHere)
             .map(Snapshot::snapshotId)
             .toList();
-    // The end of a target removes its other snapshots, too.
+    // Looks each one up again, because ending a target also removes its other snapshots.
     ids.forEach(id -> state().snapshot(id).ifPresent(this::absent));
   }
 
@@ -157,7 +156,8 @@ final class StoreComparison implements Decider {
     } else {
       tally = tally.countKnown();
       if (Restore.holds(state(), operation.region())) {
-        // Its image may have been deleted after the backup, without its snapshots.
+        // Agents may remember the deletion of its image, if the image was deleted after the backup
+        // and its snapshots were kept.
         state()
             .images()
             .madeOf(id)
@@ -242,8 +242,8 @@ final class StoreComparison implements Decider {
   }
 
   private void lose(Snapshot snapshot) {
-    // A damaged snapshot is repaired by itself, and a lost one is not. After a restore, its owner
-    // may have deleted it.
+    // A damaged snapshot stays damaged, because that is repaired automatically and a lost one is
+    // not. After a restore it becomes lost, because its owner may have deleted it.
     boolean awaitsRepair =
         snapshot.status() == Snapshot.Status.DAMAGED && !Restore.holds(state(), snapshot.region());
     if (snapshot.isLost() || awaitsRepair || isNewer(snapshot)) {
@@ -297,7 +297,10 @@ final class StoreComparison implements Decider {
     tally = tally.withLine("job %s failed: %s".formatted(target.jobId(), reason));
   }
 
-  /** Only a target that has all its segments in the journal can write the missing manifests. */
+  /**
+   * Fails the targets that have only some manifests, unless they are committing. Only then does the
+   * journal have all segments for the missing ones.
+   */
   private void endPartlyFinished() {
     for (TargetCopy target : state().references().targetsIn(operation.region()).toList()) {
       if (lifecycle().isPartlyCommitted(target)

@@ -18,7 +18,6 @@ import java.util.Optional;
  * store do not start.
  */
 public record StoreDecider(DecisionContext context) implements Decider {
-  /** Whether a running agent uses the store of its region. */
   public boolean accepts(AgentRegistered agent) {
     Optional<RegionStore> known = known(agent.region());
     if (known.isEmpty()) {

@@ -14,7 +14,8 @@ import io.sealift.protocol.ForeignText;
 /** Checks the exceptions of a repeated confirmation. A right that works must not seem withdrawn. */
 record WithdrawnRights(ClusterState state) {
   /**
-   * Refuses a right that works, and one of an unknown object. The name is a {@link Suspended#name}.
+   * Refuses a right that still works, and a right to an unknown object. The name is that of {@code
+   * Suspended}.
    */
   void require(String name) {
     if (!isWithdrawn(name.split(":", -1))) {

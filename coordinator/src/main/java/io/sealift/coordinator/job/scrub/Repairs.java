@@ -42,7 +42,6 @@ public record Repairs(DecisionContext context) implements Decider {
   /** How many copies are compared, so that a decision takes no longer with more. */
   private static final int MAX_CANDIDATES = 200;
 
-  /** Starts the repairs of these damaged snapshots that are possible now. */
   public void startDue(List<Snapshot> damaged) {
     for (Snapshot broken : damaged) {
       if (Repair.running(state(), broken).isEmpty() && keyLoss(broken).isEmpty()) {

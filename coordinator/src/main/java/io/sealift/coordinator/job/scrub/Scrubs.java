@@ -50,7 +50,6 @@ public record Scrubs(DecisionContext context) implements Decider {
                 scrub.region(), every, rate, scrub.pass().filter(pass -> every > 0), scrub.last()));
   }
 
-  /** Starts the region's next step if a pass runs or is due. */
   public void advance(RegionId region) {
     Scrub scrub = Scrub.of(state(), region);
     if (scrub.hasStep(state())) {
@@ -76,7 +75,9 @@ public record Scrubs(DecisionContext context) implements Decider {
                 changes().put(scrub.at(new Scrub.Pass(now(), Scrub.Position.of(oldest, 0), 0))));
   }
 
-  /** A pass that started in the future had a wrong clock. It must not delay the next one. */
+  /**
+   * A pass that started in the future was dated by a wrong clock, and must not delay the next one.
+   */
   private boolean isDue(Scrub scrub, Instant due) {
     return !due.isAfter(now())
         || scrub
@@ -109,7 +110,8 @@ public record Scrubs(DecisionContext context) implements Decider {
       if (!SnapshotChecks.isReadable(state(), snapshot)) {
         skipped++;
       } else if (snapshot.damage().isPresent()) {
-        // Its files may be in order again. Only one check of all of them shows that.
+        // A damaged snapshot is checked in one step, because only a check of all its files can
+        // clear the damage.
         checks.add(SnapshotCheck.of(snapshot.committed().orElseThrow()));
         bytes += snapshot.committed().orElseThrow().plainBytes();
       } else {

@@ -152,7 +152,8 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
   }
 
   /**
-   * Damage that was found after the start of a check may be in a block that the check had passed.
+   * Clears damage only if it was known before the check started. Later damage may be in a block
+   * that the check had already passed.
    */
   private void passed(SnapshotId id, Instant started) {
     finished(id)

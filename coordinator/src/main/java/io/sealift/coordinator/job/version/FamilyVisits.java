@@ -21,7 +21,6 @@ import java.util.stream.Stream;
  */
 public final class FamilyVisits {
 
-  /** The most families in one turn. */
   private static final int AT_ONCE = 100;
 
   private final Set<FamilyId> changed = new LinkedHashSet<>();
@@ -29,7 +28,6 @@ public final class FamilyVisits {
   private final NavigableSet<Timed<FamilyId>> byTime = new TreeSet<>();
   private boolean knowsAll;
 
-  /** Has all families looked at again. */
   public void forget() {
     knowsAll = false;
   }
@@ -67,7 +65,7 @@ public final class FamilyVisits {
             .toList();
     for (FamilyId family : next) {
       changed.remove(family);
-      // It stays if the decision fails or is skipped.
+      // Keeps a later visit, in case the decision fails or is skipped.
       visitAt(family, Optional.of(time.plus(Replicator.PAUSE)));
     }
     return next;

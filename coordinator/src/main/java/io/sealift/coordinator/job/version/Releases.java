@@ -37,7 +37,8 @@ public record Releases(DecisionContext context, FamilyVersions family) implement
     if (required().stream().anyMatch(region -> Restore.holds(state(), region))) {
       return false;
     }
-    // The version that took its turn was deleted.
+    // If the newest version is skipped, the one that replaced it was deleted. So it gets its turn
+    // back.
     family
         .newestFirst()
         .findFirst()
@@ -72,8 +73,9 @@ public record Releases(DecisionContext context, FamilyVersions family) implement
   }
 
   /**
-   * A candidate keeps its turn, however many versions follow. Otherwise slow links would never
-   * complete one. It gives way if it needs a user, or if only the newest version has a source.
+   * A candidate stays the candidate, however many versions follow, because otherwise slow links
+   * would never complete one. It is replaced only if it needs a user, or if only the newest version
+   * has a source.
    */
   private void chooseCandidate(List<Version> open, int passed, RuleCopies copies) {
     List<Version> able =
@@ -142,7 +144,8 @@ public record Releases(DecisionContext context, FamilyVersions family) implement
                   .formatted(version.id()))
           .remedy("to go back one version", "image rollback", family.latest().orElseThrow().id());
     }
-    // A newer one is not released yet, for example after a restore. It must stay so.
+    // A version above the latest is not released yet, for example after a restore. Withdrawing it
+    // does not move the latest.
     if (version.number() == latest()) {
       stepBack(version, force);
     }

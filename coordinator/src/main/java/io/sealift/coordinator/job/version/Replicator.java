@@ -48,7 +48,7 @@ public record Replicator(DecisionContext context) implements Decider {
    */
   public static final Duration PAUSE = Duration.ofSeconds(3);
 
-  /** Grace periods follow the time of day, which may jump. */
+  /** Grace periods use the time of day, which may jump. So they are checked at least this often. */
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(10);
 
   private static final int DELETED_AT_ONCE = 50;
@@ -135,8 +135,8 @@ public record Replicator(DecisionContext context) implements Decider {
   }
 
   /**
-   * A copy that has stored nothing loses nothing if it makes way for another version or another
-   * source.
+   * Whether a copy should be cancelled in favour of another version or source. Only a copy that has
+   * stored nothing is, so no work is lost.
    */
   private boolean isStuck(
       RuleCopies copies, Image image, TargetCopy target, Optional<VersionId> next) {
@@ -195,7 +195,10 @@ public record Replicator(DecisionContext context) implements Decider {
             .orElse(job.jobId()));
   }
 
-  /** After a restore, pins may be lost. So each grace period starts again with the confirmation. */
+  /**
+   * Deletes expired versions after their grace period. A restore may have lost pins, so each grace
+   * period starts again with its confirmation.
+   */
   private Optional<Duration> retain(
       FamilyVersions family, ReplicationRule rule, Set<VersionId> expired) {
     boolean isHeld = HeldFamily.isHeld(state(), family.id());

@@ -29,7 +29,6 @@ import java.util.Optional;
 public record VersionDecider(DecisionContext context, AccountId account) implements Decider {
   private static final String FIELD = "imageId";
 
-  /** Carries out a command and returns its outcome. */
   public String decide(FamilyCommand command) {
     if (command instanceof FamilyCommand.Replicate replicate) {
       return replicate(replicate.change());
@@ -160,7 +159,10 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
     return Integer.toString(images.size());
   }
 
-  /** A repeated command must not delete the next version, so a bare name needs a single one. */
+  /**
+   * A name without a number must have a single version. Otherwise a repeated command would delete
+   * the next one.
+   */
   private static List<Version> chosen(ImageReference reference, boolean all) {
     if (reference.number().isPresent()) {
       if (all) {
@@ -168,7 +170,8 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
       }
       return List.of(reference.version());
     }
-    // The oldest go first, so that the latest never moves to one that is about to go.
+    // The oldest are deleted first, so that the latest never moves to a version that is about to be
+    // deleted.
     List<Version> versions =
         reference.family().newestFirst().sorted(Comparator.comparing(Version::number)).toList();
     if (versions.size() > 1 && !all) {
@@ -180,7 +183,6 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
     return versions;
   }
 
-  /** Cancels the copies that the rule has started. */
   private void cancelCopies(Version version) {
     version.copies().stream()
         .flatMap(copy -> state().target(new TargetId(copy.jobId(), copy.region())).stream())

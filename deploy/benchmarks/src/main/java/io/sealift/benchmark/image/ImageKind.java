@@ -8,7 +8,6 @@ public enum ImageKind {
   ZEROS,
   EXT4;
 
-  /** Creates an image of this kind. */
   public TestImage make(ImageMaker maker, long sizeBytes) throws IOException, InterruptedException {
     return switch (this) {
       case RANDOM -> maker.random(sizeBytes);

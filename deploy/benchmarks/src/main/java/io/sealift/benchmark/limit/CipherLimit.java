@@ -12,7 +12,6 @@ final class CipherLimit {
 
   private CipherLimit() {}
 
-  /** Seals or opens this number of bytes. */
   static Sample run(boolean seals, long bytes) {
     byte[] plain = new byte[BLOCK];
     byte[] sealed = new byte[BLOCK];

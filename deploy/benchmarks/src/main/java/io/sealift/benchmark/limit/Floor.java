@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The least processor time of a way: its kernel work and its cipher passes. Each part is measured
- * alone, while no cluster runs.
+ * The least processor time that a kind of transfer can need: its kernel work and its cipher passes.
+ * Each part is measured alone, while no cluster runs.
  */
 public enum Floor {
   /** The target opens each block to check it, and stores the received bytes. */

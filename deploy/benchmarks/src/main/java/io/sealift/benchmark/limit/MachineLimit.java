@@ -22,7 +22,6 @@ public enum MachineLimit {
   /** Without the page cache. */
   DIRECT_WRITE("file write, direct and sync");
 
-  /** The name in the table. */
   final String label;
 
   MachineLimit(String label) {

@@ -12,7 +12,6 @@ public final class MemoryCopyLimit implements Case {
   private final ByteBuffer to = ByteBuffer.allocateDirect(BUFFER);
   private final long bytes;
 
-  /** Copies this number of bytes. */
   public MemoryCopyLimit(long bytes) {
     this.bytes = bytes;
     // Touches every page, so that the first run is not slower.

@@ -6,7 +6,6 @@ import java.util.concurrent.TimeoutException;
 
 /** Work that can be measured repeatedly. */
 public interface Case extends AutoCloseable {
-  /** The name in the table. */
   String name();
 
   /**

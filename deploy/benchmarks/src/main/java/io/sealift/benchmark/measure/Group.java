@@ -14,7 +14,6 @@ public record Group(String title, List<Outcome> outcomes, List<Requirement> requ
     requirements = List.copyOf(requirements);
   }
 
-  /** Returns the result of each requirement that could be checked. */
   public List<Requirement.Judgement> judgements() {
     return requirements.stream()
         .map(requirement -> requirement.judge(outcomes))
@@ -22,7 +21,6 @@ public record Group(String title, List<Outcome> outcomes, List<Requirement> requ
         .toList();
   }
 
-  /** Whether none of these requirements was missed. */
   public boolean isMet() {
     return judgements().stream().allMatch(Requirement.Judgement::met);
   }

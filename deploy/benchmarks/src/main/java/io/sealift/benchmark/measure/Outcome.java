@@ -2,7 +2,6 @@ package io.sealift.benchmark.measure;
 
 /** The result of one case. */
 public sealed interface Outcome permits Series, Outcome.Value, Outcome.NotMeasured {
-  /** The name in the table. */
   String name();
 
   /** A single number, such as a size, a time or a ratio. */

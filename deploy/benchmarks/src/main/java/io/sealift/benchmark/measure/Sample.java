@@ -8,7 +8,6 @@ package io.sealift.benchmark.measure;
  * @param sentBytes bytes that crossed the network; 0 if they were not counted
  */
 public record Sample(double seconds, double cpuSeconds, long sentBytes) {
-  /** A run without a count of the bytes on the network. */
   public Sample(double seconds, double cpuSeconds) {
     this(seconds, cpuSeconds, 0);
   }

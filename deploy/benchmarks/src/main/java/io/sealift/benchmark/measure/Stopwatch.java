@@ -9,7 +9,8 @@ import java.nio.file.Path;
 /** Measures elapsed time and processor time. */
 public final class Stopwatch {
   private static final Path STAT = Path.of("/proc/self/stat");
-  // Counted after the program's name, which may contain spaces.
+  // The position in /proc/self/stat, counted after the program's name, because that may contain
+  // spaces.
   private static final int CHILDREN_USER = 13;
   private static final double TICKS_PER_SECOND = 100;
 
@@ -22,7 +23,6 @@ public final class Stopwatch {
     return new Stopwatch();
   }
 
-  /** Returns the times since the start. */
   public Sample stop() {
     double seconds = (System.nanoTime() - startNanos) / 1e9;
     return new Sample(seconds, cpuSeconds() - startCpu);

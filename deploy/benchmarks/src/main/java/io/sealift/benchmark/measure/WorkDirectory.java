@@ -17,7 +17,6 @@ public final class WorkDirectory implements AutoCloseable {
   private final Path path;
   private final Process cleaner;
 
-  /** Creates a new directory in the parent. */
   public WorkDirectory(Path parent) throws IOException {
     path = Files.createTempDirectory(parent, "sealift-bench").toAbsolutePath();
     // In its own session, the shell survives signals for the process group.

@@ -47,7 +47,6 @@ public enum Peer {
     };
   }
 
-  /** The name in the table. */
   public String label() {
     return label;
   }
@@ -62,7 +61,6 @@ public enum Peer {
         .findFirst();
   }
 
-  /** The version that the program prints. */
   public String version() {
     return Programs.version(main, versionArgument);
   }

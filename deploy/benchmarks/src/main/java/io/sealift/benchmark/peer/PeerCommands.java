@@ -42,7 +42,6 @@ record PeerCommands(Path image, Path directory) {
     }
   }
 
-  /** Copies the image to {@link #output}. */
   void copy(Peer peer) throws IOException, InterruptedException {
     String source = image.toString();
     switch (peer) {
@@ -88,7 +87,6 @@ record PeerCommands(Path image, Path directory) {
     return List.of("socat", "-b", BUFFER, "-u", from, to);
   }
 
-  /** {@code qemu-img} copies to an encrypted disk. */
   private void luks(String from) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("qemu-img", "convert"));
     // Writing out of order with the most coroutines is the fastest mode of qemu-img. The hash is
@@ -114,7 +112,6 @@ record PeerCommands(Path image, Path directory) {
     }
   }
 
-  /** {@code rclone} copies from a WebDAV server to its encrypted remote. */
   private void rclone() throws IOException, InterruptedException {
     int port = FreePort.any();
     String address = "127.0.0.1:" + port;
@@ -156,7 +153,6 @@ record PeerCommands(Path image, Path directory) {
     Programs.run(directory, command, environment, TIMEOUT);
   }
 
-  /** {@code rsync} copies from its daemon. */
   private void rsync() throws IOException, InterruptedException {
     int port = FreePort.any();
     Path configuration = directory.resolve("rsyncd.conf");

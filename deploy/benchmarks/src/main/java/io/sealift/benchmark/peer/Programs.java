@@ -48,13 +48,11 @@ public final class Programs {
     run(directory, command, timeout);
   }
 
-  /** Runs a program until it ends. */
   public static void run(Path directory, List<String> command, Duration timeout)
       throws IOException, InterruptedException {
     run(directory, command, Map.of(), timeout);
   }
 
-  /** Runs a program with additional environment variables. */
   public static void run(
       Path directory, List<String> command, Map<String, String> environment, Duration timeout)
       throws IOException, InterruptedException {
@@ -140,7 +138,6 @@ public final class Programs {
       }
     }
 
-    /** The first program. */
     public ProcessHandle handle() {
       return processes.get(0).toHandle();
     }

@@ -50,7 +50,6 @@ public record AgentCopy(SourceImage source, TaskTopic topic, CopyMode mode) impl
     return nameOf(mode);
   }
 
-  /** Returns the name of a copy in this mode, for the table. */
   public static String nameOf(CopyMode mode) {
     return "Sealift %s, agents".formatted(mode == CopyMode.VERBATIM ? "verbatim" : "resealed");
   }

@@ -40,7 +40,6 @@ public final class AgentPair implements AutoCloseable {
     }
   }
 
-  /** Starts the two agents. */
   public static AgentPair start(BenchCluster cluster, Path directory)
       throws IOException, InterruptedException, TimeoutException {
     return new AgentPair(cluster, directory);

@@ -64,7 +64,6 @@ public final class ApiCopy implements Case {
     run(small.orElse(source));
   }
 
-  /** Returns the name of a copy in this mode, for the table. */
   public static String nameOf(CopyMode mode) {
     return "Sealift %s, whole job".formatted(mode == CopyMode.VERBATIM ? "verbatim" : "resealed");
   }

@@ -22,10 +22,8 @@ import java.util.concurrent.TimeoutException;
  * @param directory takes the files of the commands
  */
 public record NewProcesses(BenchCluster cluster, Path directory) {
-  /** The name in the table. */
   public static final String STATUS = "sealift status";
 
-  /** The name in the table. */
   public static final String QCOW2_EXPORT = "sealift image export, qcow2";
 
   /** The system property with the path of {@code ./sealift}, which sets it. */
@@ -33,7 +31,7 @@ public record NewProcesses(BenchCluster cluster, Path directory) {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
-  /** They warm up the cluster. The command line is never warm. */
+  /** These runs warm up only the cluster. The command line is a new process each time. */
   private static final int WARM_UPS = 20;
 
   private static final long TINY_BYTES = 1 << 20;

@@ -16,7 +16,6 @@ import java.util.concurrent.TimeoutException;
  * the copy, so it has its full default rate.
  */
 public record ScrubbedCopy(SourceImage source, ApiCopy copy, boolean scrubs) implements Case {
-  /** Returns the name in the table. */
   public static String nameOf(boolean scrubs) {
     return "Sealift resealed, scrub " + (scrubs ? "running" : "off");
   }

@@ -114,7 +114,6 @@ public final class SourceImage implements AutoCloseable {
     return ended.targets().get(0);
   }
 
-  /** Deletes the image. */
   @Override
   public void close() throws IOException {
     try {

@@ -16,7 +16,6 @@ public record Machine(Map<String, String> facts, Map<String, String> versions) {
     versions = Map.copyOf(versions);
   }
 
-  /** Describes this machine and the installed programs. */
   public static Machine here() {
     Map<String, String> facts = new LinkedHashMap<>();
     facts.put("processor", field("/proc/cpuinfo", "model name"));
@@ -37,7 +36,6 @@ public record Machine(Map<String, String> facts, Map<String, String> versions) {
     return new Machine(facts, versions);
   }
 
-  /** Returns the facts in one line. */
   public String line() {
     return "%s, %s cores, %s, %s with %s, Java %s, %s"
         .formatted(

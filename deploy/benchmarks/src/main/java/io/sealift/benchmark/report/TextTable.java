@@ -68,7 +68,7 @@ public final class TextTable {
   }
 
   private static String row(Series series) {
-    // For less than a large image, the fixed costs hide the rates.
+    // Rates are shown only for a large image, because fixed costs dominate a small one.
     boolean hasRate = series.bytes() > SMALL_BYTES;
     return line(
         "%-34s %9s %9.3f %21s %7.2f %9s %s",

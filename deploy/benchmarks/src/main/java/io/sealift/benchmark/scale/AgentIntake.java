@@ -71,7 +71,8 @@ final class AgentIntake {
     group.configure(kafka);
     publish(kafka, TASKS_PER_AGENT * agents);
     Waits waits = join(kafka, group, agents);
-    // The consumers would need a minute to leave the group one after the other.
+    // Ends without closing the consumers, because they would need a minute to leave the group one
+    // after the other.
     ChildProcess.finish(waits);
   }
 

@@ -58,7 +58,6 @@ final class Decisions {
   private final Deque<TaskMessage> published = new ArrayDeque<>();
   private final DecidingEngine engine;
 
-  /** How large the cluster is. */
   record Size(int agents, int waitingTargets) {}
 
   /**

@@ -60,7 +60,10 @@ final class JournalTemplate {
   /** Each copy replaces this many characters after an id's prefix. */
   private static final int DIGITS = 2 * Integer.BYTES;
 
-  /** Odd, so all copies differ. Real ids are random, and ids in order would be faster to index. */
+  /**
+   * An odd multiplier, so that all copies get different ids. Real ids are random, and ids in order
+   * would be faster to index.
+   */
   private static final int SHUFFLE = 0x9E3779B1;
 
   private final List<ConsumerRecord<String, byte[]>> records;

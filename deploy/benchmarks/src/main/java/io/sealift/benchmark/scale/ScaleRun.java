@@ -57,7 +57,6 @@ public record ScaleRun(boolean quick, Consumer<String> progress) {
     return quick ? full / 10 : full;
   }
 
-  /** Measures everything, with all files in a new folder of this directory. */
   public Group measure(Path parent) throws IOException, InterruptedException, TimeoutException {
     List<Outcome> outcomes = new ArrayList<>();
     try (WorkDirectory work = new WorkDirectory(parent)) {

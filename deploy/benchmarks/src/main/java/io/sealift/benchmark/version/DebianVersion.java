@@ -47,7 +47,6 @@ public enum DebianVersion {
     Programs.script(DebianVersion.class, "create-disks.sh", directory, List.of(), TIMEOUT);
   }
 
-  /** Returns this version's disk, which was created in the directory. */
   public TestImage in(Path directory) {
     Path file = directory.resolve(name().toLowerCase(Locale.ROOT) + ".raw");
     return new TestImage("Debian", file, file.toFile().length());

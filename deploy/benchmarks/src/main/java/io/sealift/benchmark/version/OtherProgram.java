@@ -32,7 +32,6 @@ public enum OtherProgram {
     this.label = label;
   }
 
-  /** The name in the table. */
   public String label() {
     return label;
   }
