@@ -103,7 +103,6 @@ public final class ApiServer implements AutoCloseable {
   private final Map<String, List<String>> methods;
   private boolean hasLoopback;
 
-  /** Creates a server that does not listen yet. */
   public ApiServer(Vertx vertx, ApiSettings settings, ApiServices services) {
     this.settings = settings;
     this.workers = workers(settings);
@@ -293,7 +292,8 @@ public final class ApiServer implements AutoCloseable {
     }
   }
 
-  // Each connection and each event stream has at most one task at a time.
+  // The queue cannot overflow, because each connection and each event stream has at most one task
+  // at a time.
   private static ThreadPoolExecutor workers(ApiSettings settings) {
     AtomicInteger number = new AtomicInteger();
     return new ThreadPoolExecutor(

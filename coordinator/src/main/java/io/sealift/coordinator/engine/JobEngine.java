@@ -293,8 +293,7 @@ public final class JobEngine implements AutoCloseable {
         }
       } finally {
         stepDown();
-        // Leaves the group explicitly. Otherwise the other coordinators would wait for the session
-        // timeout.
+        // Leaves the group, so that the others need not wait for the session timeout.
         consumer.close(
             CloseOptions.groupMembershipOperation(GroupMembershipOperation.LEAVE_GROUP)
                 .withTimeout(FAREWELL));
@@ -314,8 +313,7 @@ public final class JobEngine implements AutoCloseable {
               clock);
       ownership = held;
       Generation generation = held.claim(member.coordinatorId());
-      // The offsets are read after the claim, because until then an earlier owner can still commit
-      // some.
+      // Read after the claim, because until then an earlier owner can still commit offsets.
       held.readFrom(
           new InputPositions(settings).settle(consumer),
           consumer.endOffsets(consumer.assignment()));

@@ -331,7 +331,7 @@ final class TestFamily {
     }
     CommandOutcome outcome = cluster.command(Account.FIRST_ADMINISTRATOR, command);
     work();
-    return outcome.refusal().map(Refusal::text).orElse("");
+    return outcome.refusal().map(Refusal::message).orElse("");
   }
 
   /** Returns why a target waits, or an empty text. */

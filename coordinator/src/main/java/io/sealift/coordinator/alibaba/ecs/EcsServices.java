@@ -31,7 +31,6 @@ public record EcsServices(
       "ImportImage and ExportImage are not supported, because Sealift has no OSS. Use the commands"
           + " \"sealift image import\" and \"sealift image export\".";
 
-  /** Adds all actions of the ECS interface. */
   public void addTo(RpcActions all) {
     ProductActions actions = new ProductActions(all, Product.ECS);
     new RegionActions(this).addTo(actions);
@@ -64,7 +63,6 @@ public record EcsServices(
     return given.text("ClientToken").orElseGet(() -> "rpc-" + ids.next());
   }
 
-  /** Returns the only target of a copy. */
   TargetCopy target(String jobId) {
     return view.read(state -> state.targets(state.job(jobId).orElseThrow()).get(0));
   }

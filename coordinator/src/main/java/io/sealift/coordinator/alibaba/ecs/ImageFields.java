@@ -96,7 +96,7 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
             .map(target -> progress.of(state, target, now));
   }
 
-  // Only images that can be used show 100 percent.
+  // At most 99, because only a usable image may show 100 percent.
   private static int percent(Image image, Optional<TargetProgress> making) {
     return image.status() == ImageStatus.AVAILABLE
         ? 100

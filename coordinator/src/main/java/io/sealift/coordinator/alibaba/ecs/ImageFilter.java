@@ -75,7 +75,10 @@ final class ImageFilter {
     return tests.select(state, candidates);
   }
 
-  /** Anybody can share an image, so it must not answer a search for a name of the viewer. */
+  /**
+   * Skips shared images if the viewer has an image of this name. Anybody can share an image, and
+   * could otherwise slip it into the result.
+   */
   private Set<Relation> searched(ClusterState state) {
     return bareName
             .filter(

@@ -38,7 +38,7 @@ record TagActions(EcsServices services) {
 
   /** One tag of one resource. */
   private record Tagged(String resourceId, String key, String value) {
-    // Tags are sorted by resource, so all of them have the same time.
+    // Tags are sorted by resource only, so every position gets the same time.
     PageToken place() {
       return new PageToken(Instant.EPOCH, resourceId + "/" + key);
     }
@@ -315,8 +315,8 @@ record TagActions(EcsServices services) {
             given.required("ResourceGroupId")));
   }
 
-  // The action has no error code for an unknown region. So it reports that the region has no
-  // resource groups.
+  // Reports an unknown region as one without resource groups, because the action has no error code
+  // for it.
   private static RpcException noGroups() {
     return new RpcException(
         403,

@@ -21,7 +21,6 @@ record TagFilter(String key, List<String> values) {
     values = List.copyOf(values);
   }
 
-  /** Returns the filters of a request. A resource must match all of them. */
   static List<TagFilter> of(RpcParameters given) {
     List<TagFilter> filters = new ArrayList<>();
     for (RpcParameters each : given.objects("TagFilter")) {

@@ -60,7 +60,6 @@ final class KeyFields {
     return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString();
   }
 
-  /** Returns the creation time of a key version. */
   static Instant madeAt(KeyDescription key, int version) {
     return version == 1
         ? key.createdAt()

@@ -26,7 +26,6 @@ record KeyFilter(Map<String, Set<String>> wanted) {
       @JsonProperty("Key") Optional<String> key,
       @JsonProperty("Values") Optional<List<String>> values) {}
 
-  /** Parses the parameter {@code Filters}, a JSON array of properties with their values. */
   static KeyFilter of(RpcParameters given) {
     Map<String, Set<String>> wanted = new TreeMap<>();
     for (Pair pair : pairs(given.text(NAME).orElse("[]"))) {

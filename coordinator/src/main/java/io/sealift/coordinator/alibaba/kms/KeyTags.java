@@ -56,7 +56,6 @@ record KeyTags(KmsServices services) {
     return keys;
   }
 
-  /** Parses tags from a JSON array of objects. */
   static Map<String, String> parse(RpcParameters given, String name) {
     Optional<String> text = given.text(name);
     Map<String, String> tags = new LinkedHashMap<>();
@@ -80,7 +79,7 @@ record KeyTags(KmsServices services) {
         throw RpcException.invalid(name);
       }
     }
-    // A new key gets its tags after it was created, so they are checked before.
+    // Checked now, because the tags are set only after the key was created.
     FieldRules.newTags("Tags", tags);
     return tags;
   }

@@ -39,7 +39,6 @@ public record KmsServices(
     OperationWatch operations,
     AgentCall<KeyUse, KeyUse.Done> keyUses,
     Optional<RegionId> defaultRegion) {
-  /** Adds all actions of the KMS interface. */
   public void addTo(RpcActions all) {
     ProductActions actions = new ProductActions(all, Product.KMS);
 
@@ -81,7 +80,10 @@ public record KmsServices(
     return region;
   }
 
-  /** A host name can start with {@code kms.} without containing a region. */
+  /**
+   * Returns empty unless the host name contains a region. It can start with {@code kms.} without
+   * one.
+   */
   private Optional<RegionId> regionOfHost(String host) {
     return host.startsWith(HOST_PREFIX)
         ? region(host.substring(HOST_PREFIX.length()).split("[.:]", 2)[0])
@@ -135,7 +137,6 @@ public record KmsServices(
     return new RpcException(404, "Forbidden.KeyNotFound", "The specified Key is not found.");
   }
 
-  /** Refuses a key that is disabled or scheduled for deletion. */
   static void requireEnabled(KeyDescription key) {
     if (key.state() == KeyState.DISABLED) {
       throw rejected("Rejected.Disabled", key.state());

@@ -44,7 +44,10 @@ final class RotationInterval {
     return Optional.of(seconds);
   }
 
-  /** Returns an interval as its client wrote it. Terraform takes any other text for a change. */
+  /**
+   * Returns an interval as its client wrote it, because Terraform would report any other spelling
+   * as a change.
+   */
   static String text(long seconds, KeyProfile profile) {
     return profile.intervalText().filter(text -> seconds(text) == seconds).orElse(seconds + "s");
   }

@@ -79,7 +79,10 @@ final class CopyImagesTemplate {
         given.text("TemplateBody"));
   }
 
-  /** The queues of the regions decide when copies start. A stack cannot make them wait. */
+  /**
+   * Refuses parameters that run the copies in batches, because only the regions' queues decide when
+   * copies start.
+   */
   private static void requireNoTurns(RpcParameters given, int copies) {
     int most = given.number("Parallelism", 0, Integer.MAX_VALUE).orElse(0);
     if (most != 0 && most < copies) {

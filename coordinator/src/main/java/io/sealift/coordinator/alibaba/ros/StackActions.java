@@ -88,7 +88,7 @@ public record StackActions(EcsServices services) {
         .unsupported("RetainResources.N", "RamRoleName", "DeleteOptions.N");
   }
 
-  /** Adds what Terraform needs in addition. */
+  /** Adds the further actions that Terraform calls. */
   private void addUpdates(ProductActions actions) {
     actions
         .change("UpdateStack", this::update)

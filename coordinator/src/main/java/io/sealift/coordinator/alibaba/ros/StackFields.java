@@ -93,7 +93,6 @@ record StackFields(ClusterState state) {
     return TIME.format(instant);
   }
 
-  /** Returns the fields of a stack in a list. */
   Fields line(Stack stack) {
     Fields fields =
         new Fields()
@@ -111,7 +110,6 @@ record StackFields(ClusterState state) {
     return fields;
   }
 
-  /** Returns the fields of a single stack, with its parameters. */
   Fields whole(Stack stack) {
     Map<String, String> parameters = new TreeMap<>(stack.parameters());
     parameters.put("ALIYUN::Region", stack.region().value());
@@ -143,7 +141,6 @@ record StackFields(ClusterState state) {
             .array("OutputValue", copies));
   }
 
-  /** Returns the copies of the stack as its resources. */
   Fields resources(Stack stack) {
     List<TargetCopy> targets = targets(stack);
     return new Fields()

@@ -25,7 +25,6 @@ public final class ActionSpec {
   /** The note on parameters that Alibaba Cloud does not have. */
   static final String ADDED = "added";
 
-  /** The body limit of most actions, in bytes. */
   static final int BODY_BYTES = 64 << 10;
 
   private static final String TOKEN = "ClientToken";
@@ -54,7 +53,6 @@ public final class ActionSpec {
               + " RAM.");
   private int maxBodyBytes = BODY_BYTES;
 
-  /** Declares an action that accepts only the common parameters. */
   ActionSpec(Product product, String name, Access access) {
     this.product = product;
     this.name = name;
@@ -153,7 +151,6 @@ public final class ActionSpec {
     return this;
   }
 
-  /** Refuses a request with missing, refused or undeclared parameters. */
   public void check(RpcParameters parameters) {
 
     for (String given : parameters.names()) {

@@ -25,7 +25,6 @@ final class BodyLimits {
     this.actions = actions;
   }
 
-  /** Returns the limit for the body of this request. */
   Allowance of(HttpServerRequest request) {
     return new Allowance(request, actions.maxBodyBytes(action(request)));
   }

@@ -18,7 +18,6 @@ public final class DocumentedErrors {
   private static final String OTHERS = "*";
   private static final int COLUMNS = 5;
 
-  /** An error without its details. Without a text, the text of the refusal is used. */
   private record Template(int status, String code, String text) {
     RpcException fill(Refusal refusal) {
       String message =
@@ -35,7 +34,8 @@ public final class DocumentedErrors {
 
   public static RpcException of(Product product, String action, Refusal refusal) {
     if (refusal.field().endsWith(".baseId")) {
-      // The documented errors about an image or a snapshot would blame the source.
+      // Not the documented errors about an image or a snapshot, because those would blame the
+      // source.
       String parameter = action.equals("CopySnapshot") ? "BaseSnapshotId" : "BaseImageId";
       String text =
           refusal.reason() == Reason.INVALID
@@ -51,7 +51,6 @@ public final class DocumentedErrors {
         .fill(refusal);
   }
 
-  /** Returns the error for a reason that no action documents. */
   private static Template general(Refusal refusal) {
     @Nullable Template general = TABLE.get(OTHERS + "/" + refusal.code());
     return general == null ? new Template(400, "InvalidParameter", "") : general;

@@ -5,11 +5,8 @@ import java.util.Optional;
 
 /** The supported interfaces. A request selects one of them by its version. */
 public enum Product {
-  /** Images, snapshots, tags and tasks. */
   ECS("Ecs", "2014-05-26"),
-  /** Keys. */
   KMS("Kms", "2016-01-20"),
-  /** Stacks. */
   ROS("ROS", "2019-09-10");
 
   private final String title;
@@ -20,7 +17,6 @@ public enum Product {
     this.version = version;
   }
 
-  /** The name that clients use. */
   public String title() {
     return title;
   }

@@ -67,7 +67,6 @@ public record ResourceTags(
     return call.send(new ChangeTags(resource, Optional.empty(), ids, tags, removed, keys));
   }
 
-  /** Returns the tags of the resources in the request, by id. */
   private Map<String, Map<String, String>> resources(RpcCall call) {
     if (!call.required("ResourceType").equals(type)) {
       throw RpcException.invalid("ResourceType");

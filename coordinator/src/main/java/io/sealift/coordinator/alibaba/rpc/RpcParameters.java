@@ -53,12 +53,10 @@ public final class RpcParameters {
     return safe.length() > 64 ? safe.substring(0, 64) : safe;
   }
 
-  /** Returns the names of all parameters, including those with an empty value. */
   public Set<String> names() {
     return Collections.unmodifiableSet(values.keySet());
   }
 
-  /** Returns a text, or empty if the parameter is missing or empty. */
   public Optional<String> text(String name) {
     return Optional.ofNullable(values.get(name)).filter(value -> !value.isEmpty());
   }
@@ -68,7 +66,6 @@ public final class RpcParameters {
     return text(name).orElseThrow(() -> RpcException.missing(name));
   }
 
-  /** Parses {@code true} or {@code false}. */
   public Optional<Boolean> flag(String name) {
     return text(name)
         .map(

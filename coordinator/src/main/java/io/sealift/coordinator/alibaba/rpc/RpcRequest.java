@@ -37,7 +37,7 @@ record RpcRequest(
 
   static RpcRequest of(HttpExchange exchange, RequestHead head, Buffer body) {
     if (body.length() > 0) {
-      // The length of a body in chunks is known only now.
+      // A chunked body announces no length, so its format can be checked only now.
       RequestHead.requireFormat(exchange, BodyFormat.FORM);
     }
     String host = head.signed().headers().getOrDefault("host", "");
@@ -48,7 +48,6 @@ record RpcRequest(
         body);
   }
 
-  /** Returns the parameters of the query and the form. */
   List<Map.Entry<String, String>> pairs() {
     List<Map.Entry<String, String>> all = new ArrayList<>(head.query());
     all.addAll(form);
@@ -68,7 +67,6 @@ record RpcRequest(
         .findFirst();
   }
 
-  /** Returns whether the signature is in the headers, and not in the parameters. */
   boolean isHeaderSigned() {
     return !header("authorization").isEmpty();
   }
@@ -78,7 +76,6 @@ record RpcRequest(
     return isHeaderSigned() ? header("x-acs-action") : parameter("Action").orElse("");
   }
 
-  /** Returns the access key id that the request claims, or an empty text. */
   String claimedKey() {
     return isHeaderSigned()
         ? Authenticator.claimedKey(header("authorization"))

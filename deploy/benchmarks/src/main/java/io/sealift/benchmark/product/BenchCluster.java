@@ -44,10 +44,8 @@ public final class BenchCluster implements AutoCloseable {
   /** The name of the measured images. Each one is the older version of the next. */
   public static final String IMAGE_NAME = "bench-image";
 
-  /** The region for imports. */
   public static final RegionId SOURCE = new RegionId("north");
 
-  /** The region for copies. */
   public static final RegionId TARGET = new RegionId("south");
 
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
@@ -257,12 +255,10 @@ public final class BenchCluster implements AutoCloseable {
     await("deletion", () -> folders.stream().noneMatch(Files::exists));
   }
 
-  /** A condition to wait for. */
   interface Condition {
     boolean holds() throws IOException, InterruptedException;
   }
 
-  /** Waits until the condition holds. */
   void await(String what, Condition condition)
       throws IOException, InterruptedException, TimeoutException {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
