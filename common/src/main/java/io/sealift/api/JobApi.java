@@ -8,6 +8,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.CopyRequest;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 
@@ -114,6 +115,7 @@ public final class JobApi {
    *     calendar
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  @RecordBuilder
   public record PlannedTarget(
       RegionId region,
       boolean present,
@@ -130,7 +132,8 @@ public final class JobApi {
       Optional<Open<KeyCheck>> keyCheck,
       Optional<TargetProblem> problem,
       List<RegionId> route,
-      Optional<String> waitingReason) {
+      Optional<String> waitingReason)
+      implements JobApiPlannedTargetBuilder.With {
     /** Returns the plan for a region that needs no copy. */
     public static PlannedTarget present(RegionId region, String keyName) {
       return new PlannedTarget(
@@ -152,24 +155,8 @@ public final class JobApi {
           Optional.empty());
     }
 
-    public PlannedTarget with(KeyCheck check, Optional<TargetProblem> found) {
-      return new PlannedTarget(
-          region,
-          present,
-          bytes,
-          queuePlace,
-          mode,
-          keyId,
-          keyName,
-          baseId,
-          estimatedTransferBytes,
-          estimatedSeconds,
-          estimatedFullSeconds,
-          storeFreeBytes,
-          Optional.of(Open.of(check)),
-          found,
-          route,
-          waitingReason);
+    public PlannedTarget checked(KeyCheck check, Optional<TargetProblem> found) {
+      return withKeyCheck(Optional.of(Open.of(check))).withProblem(found);
     }
   }
 

@@ -6,6 +6,7 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import java.util.Optional;
  * @param lines the report of a rebuild or of the replacement of a store or key ring
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
+@RecordBuilder
 public record OperationJson(
     CopyJobId operationId,
     AccountId account,
@@ -35,7 +37,8 @@ public record OperationJson(
     Optional<String> waitingReason,
     Optional<String> failure,
     Optional<String> result,
-    Optional<List<String>> lines) {
+    Optional<List<String>> lines)
+    implements OperationJsonBuilder.With {
   /** The work of the operation. */
   public enum Kind {
     KEY_CREATE,
@@ -55,20 +58,6 @@ public record OperationJson(
   }
 
   public OperationJson waitingFor(String reason) {
-    return new OperationJson(
-        operationId,
-        account,
-        kind,
-        state,
-        region,
-        createdAt,
-        cancellable,
-        subject,
-        keyId,
-        imageId,
-        Optional.of(reason),
-        failure,
-        result,
-        lines);
+    return withWaitingReason(Optional.of(reason));
   }
 }

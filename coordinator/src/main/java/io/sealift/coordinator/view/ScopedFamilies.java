@@ -44,6 +44,7 @@ public record ScopedFamilies(AccessScope scope) {
         versions);
   }
 
+  // Lists every component on purpose: a new one must not reach a key with a scope unnoticed.
   private VersionJson part(VersionJson whole) {
     return new VersionJson(
         whole.version(),

@@ -51,13 +51,13 @@ public record KeyTrials(AgentCall<KeyUse.Try, Optional<FailureCode>> agents) {
   private static PlannedTarget judged(
       PlannedTarget target, String field, Optional<FailureCode> refusal) {
     if (refusal.isEmpty()) {
-      return target.with(KeyCheck.WORKS, Optional.empty());
+      return target.checked(KeyCheck.WORKS, Optional.empty());
     }
     if (refusal.get() == FailureCode.NO_AGENT) {
       // Not a problem for the target, because a copy waits until an agent runs.
-      return target.with(KeyCheck.UNANSWERED, Optional.empty());
+      return target.checked(KeyCheck.UNANSWERED, Optional.empty());
     }
-    return target.with(
+    return target.checked(
         KeyCheck.REFUSED,
         Optional.of(
             new TargetProblem(
