@@ -34,8 +34,8 @@ class ImageListTest extends WithCoordinator {
             "web   1 (latest, pinned)  3 h ago  1.0 MiB  ok     key disabled  ok",
             "",
             "web goes to south=prod, west; keeps all versions",
-            "web:2 in south: key prod is disabled; enable it with sealift key enable, or give the"
-                + " rule another key",
+            "web:2 in south: key prod is disabled; give the rule another key, or enable this one:"
+                + " sealift key enable prod --region south",
             "web:1 in south: its key is disabled");
   }
 

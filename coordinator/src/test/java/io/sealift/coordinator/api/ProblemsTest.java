@@ -13,6 +13,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.AccountRole;
 import io.sealift.api.ImageStatus;
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
 import io.sealift.api.KeyPermission;
 import io.sealift.api.KeyRingCondition;
 import io.sealift.coordinator.TestAgents;
@@ -28,9 +30,11 @@ import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.StoreKeys;
+import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.ClusterId;
+import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.KeyRingId;
 import io.sealift.copy.RegionId;
@@ -40,6 +44,7 @@ import io.sealift.signature.AccessKey;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -125,6 +130,26 @@ final class ProblemsTest {
   private void backup(RegionId region, Optional<Instant> lastAt) {
     ring(region, empty());
     api.cluster.put(new KeyRingBackup(region, RING, new BackupCoverage(lastAt, 2)));
+  }
+
+  @Test
+  void theReferenceExplainsEveryCode() throws Exception {
+    String page = Files.readString(Path.of("../docs/operations/problems.md"));
+
+    assertThat(ProblemCode.values())
+        .allSatisfy(code -> assertThat(page).contains("| `%s` |".formatted(code)));
+  }
+
+  @Test
+  void aFailedCopyIsNoProblemButProposesItsRetry() throws Exception {
+    TargetState failed = new TargetState.CreateFailed(NOW, FailureCode.NO_SPACE, "it is full", 0);
+    api.cluster.job("j-full", ALICE, JobKind.COPY, JobState.FAILED, failed);
+
+    JsonNode remedy = api.get("/v1/jobs/j-full").json().at("/targets/0/failure/remedy");
+
+    assertThat(remedy.path("command").asText()).isEqualTo("job retry");
+    assertThat(remedy.path("arguments")).hasToString("[\"j-full\",\"--region\",\"east\"]");
+    assertThat(listed(ALICE_KEY)).isEmpty();
   }
 
   @Test
