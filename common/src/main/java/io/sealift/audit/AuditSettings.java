@@ -36,11 +36,6 @@ public record AuditSettings(Optional<Path> file, ByteSize size, int kept) {
   public static final AuditSettings IN_LOG =
       new AuditSettings(Optional.empty(), ByteSize.parse("64MiB"), 16);
 
-  /** Uses the default limits. */
-  public static AuditSettings into(Path file) {
-    return new AuditSettings(Optional.of(file), IN_LOG.size(), IN_LOG.kept());
-  }
-
   /**
    * Returns the files of an audit log, for example {@code audit.jsonl} with accepted actions,
    * {@code audit-other.jsonl} with refused ones, and {@code audit-more.jsonl} with accepted ones

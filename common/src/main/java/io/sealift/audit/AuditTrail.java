@@ -48,8 +48,12 @@ public final class AuditTrail implements AutoCloseable {
    *
    * @param surplus for accepted actions above the limit of an account
    */
-  record Destinations(
-      AuditDestination accepted, AuditDestination refused, AuditDestination surplus) {}
+  public record Destinations(
+      AuditDestination accepted, AuditDestination refused, AuditDestination surplus) {
+    public Destinations(AuditDestination all) {
+      this(all, all, all);
+    }
+  }
 
   private final Destinations destinations;
   private final String recordedBy;
@@ -59,21 +63,8 @@ public final class AuditTrail implements AutoCloseable {
   private final RecordBudget budget = new RecordBudget();
   private final Schedule timer = new Schedule("audit");
 
-  /**
-   * Writes all records to one destination.
-   *
-   * @param recordedBy the coordinator or agent that writes the records
-   */
+  /** {@code recordedBy} is the coordinator or agent that writes the records. */
   public AuditTrail(
-      AuditDestination destination,
-      String recordedBy,
-      MeterRegistry meters,
-      IdSource ids,
-      InstantSource clock) {
-    this(new Destinations(destination, destination, destination), recordedBy, meters, ids, clock);
-  }
-
-  AuditTrail(
       Destinations destinations,
       String recordedBy,
       MeterRegistry meters,
@@ -105,9 +96,8 @@ public final class AuditTrail implements AutoCloseable {
 
   private static Destinations destinations(AuditSettings settings) throws IOException {
     if (settings.file().isEmpty()) {
-      AuditDestination log =
-          line -> RECORDS.atInfo().addKeyValue("audit", line).log("audit record");
-      return new Destinations(log, log, log);
+      return new Destinations(
+          line -> RECORDS.atInfo().addKeyValue("audit", line).log("audit record"));
     }
     List<Path> files = AuditSettings.files(settings.file().get());
     List<AuditDestination> opened = new ArrayList<>();

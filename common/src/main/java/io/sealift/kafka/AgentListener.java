@@ -6,20 +6,17 @@ import io.sealift.protocol.AgentRegistry;
 import io.sealift.protocol.MessageFormatException;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps the registry of agents up to date from the agents' registrations. */
-public final class AgentListener implements RecordHandler {
+public final class AgentListener extends AgeAwareHandler {
   private static final Logger LOGGER = LoggerFactory.getLogger(AgentListener.class);
   private final RegionCodec<AgentMessage> codec = RegionCodec.of(AgentMessage.class);
   private final AgentRegistry agents;
   private final InstantSource steady;
-  private final RecordAge age;
   private BiConsumer<AgentMessage, Instant> observer = (message, at) -> {};
 
   /**
@@ -29,9 +26,9 @@ public final class AgentListener implements RecordHandler {
    * @param clock this machine's clock, to compare with the times of old records
    */
   public AgentListener(AgentRegistry agents, InstantSource steady, InstantSource clock) {
+    super(clock);
     this.agents = agents;
     this.steady = steady;
-    this.age = new RecordAge(clock);
   }
 
   /**
@@ -43,16 +40,6 @@ public final class AgentListener implements RecordHandler {
   }
 
   @Override
-  public void readingFrom(Map<TopicPartition, Long> ends) {
-    age.readingFrom(ends);
-  }
-
-  @Override
-  public void recordsLost(String topic) {
-    age.recreated(topic);
-  }
-
-  @Override
   public void handle(ConsumerRecord<String, byte[]> record) {
     try {
       if (record.value() == null) {
@@ -60,7 +47,7 @@ public final class AgentListener implements RecordHandler {
         return;
       }
       AgentMessage message = codec.decode(record);
-      Instant at = steady.instant().minus(age.of(record));
+      Instant at = steady.instant().minus(ageOf(record));
       if (message instanceof AgentRegistered agent) {
         agents.heard(agent, at);
       }

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class BrokerDisks implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(BrokerDisks.class);
   private static final Duration INTERVAL = Duration.ofSeconds(5);
-  private static final int TIMEOUT_MILLIS = 5_000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final long MEBIBYTE = 1 << 20;
 
   private final SteadyClient<Admin> admin;
@@ -35,10 +34,7 @@ public final class BrokerDisks implements AutoCloseable {
   private volatile Map<Integer, Long> freeBytes = Map.of();
 
   private BrokerDisks(KafkaSettings settings, long reserveBytes) {
-    Map<String, Object> properties = settings.admin();
-    properties.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
-    properties.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
-    this.admin = SteadyClient.admin(properties);
+    this.admin = SteadyClient.admin(settings.admin(TIMEOUT));
     this.reserveBytes = reserveBytes;
   }
 

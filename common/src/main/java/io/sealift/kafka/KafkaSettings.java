@@ -6,6 +6,7 @@ import io.sealift.config.ConfigType;
 import io.sealift.config.Loopback;
 import io.sealift.config.OpenKeys;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -248,6 +249,17 @@ public final class KafkaSettings {
 
   public Map<String, Object> admin() {
     return with(Map.of());
+  }
+
+  /** Properties of an admin client that gives up each call after this time. */
+  public Map<String, Object> admin(Duration timeout) {
+    int millis = Math.toIntExact(timeout.toMillis());
+    return with(
+        Map.of(
+            CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG,
+            millis,
+            CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG,
+            millis));
   }
 
   /** Properties of a producer that waits for all replicas and never writes a record twice. */

@@ -12,7 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class TopicMonitor implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TopicMonitor.class);
   private static final Duration INTERVAL = Duration.ofSeconds(2);
-  private static final int TIMEOUT_MILLIS = 5_000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final KafkaHealth health;
   private final Supplier<Map<String, Set<AclOperation>>> wanted;
@@ -50,10 +49,7 @@ public final class TopicMonitor implements AutoCloseable {
     this.health = health;
     this.wanted = wanted;
     this.recreated = recreated;
-    Map<String, Object> properties = settings.admin();
-    properties.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
-    properties.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
-    this.admin = SteadyClient.admin(properties);
+    this.admin = SteadyClient.admin(settings.admin(TIMEOUT));
   }
 
   /**

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterShareGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.Config;
@@ -141,16 +142,12 @@ public final class TopicProvisioner {
     }
   }
 
-  private interface Request<T> {
-    KafkaFuture<T> send();
-  }
-
   // A broker may not know a topic yet that another broker has just created.
-  private static <T> T settled(Request<T> request) throws InterruptedException {
+  private static <T> T settled(Supplier<KafkaFuture<T>> request) throws InterruptedException {
     Retries retries = new Retries(Backoff.NEARBY, TIMEOUT);
     while (true) {
       try {
-        return AdminAnswers.value(request.send());
+        return AdminAnswers.value(request.get());
       } catch (RetriableException e) {
         if (retries.isOver()) {
           throw e;

@@ -31,8 +31,15 @@ public record CopyRequest(
     Optional<Integer> priority,
     Optional<Long> maxBytesPerSecond,
     Optional<Boolean> dryRun,
-    Optional<String> transfer) {
+    Optional<String> transfer)
+    implements CopyRequestBuilder.With {
   public CopyRequest {
     targets = List.copyOf(targets);
+  }
+
+  /** Starts a request. Fields that are not set keep their defaults. */
+  public static CopyRequestBuilder of(
+      String token, String region, List<CopyTargetRequest> targets) {
+    return CopyRequestBuilder.builder().requestToken(token).region(region).targets(targets);
   }
 }

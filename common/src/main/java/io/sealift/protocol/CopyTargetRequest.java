@@ -32,7 +32,8 @@ public record CopyTargetRequest(
     Optional<String> resourceGroup,
     Optional<Map<String, String>> tags,
     Optional<Integer> retentionDays,
-    @JsonView(Hint.class) Optional<String> baseId) {
+    @JsonView(Hint.class) Optional<String> baseId)
+    implements CopyTargetRequestBuilder.With {
   /**
    * Marks fields that change nothing in the result. A request that is repeated with the same token
    * may have other values there.
@@ -40,15 +41,6 @@ public record CopyTargetRequest(
   public interface Hint {}
 
   public static CopyTargetRequest to(RegionId region) {
-    return new CopyTargetRequest(
-        region.value(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+    return CopyTargetRequestBuilder.builder().region(region.value()).build();
   }
 }

@@ -1,7 +1,6 @@
 package io.sealift.protocol;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
@@ -27,17 +26,16 @@ public final class JsonMessageCodec<M> {
   private static final String VERSION_FIELD = "version";
   private static final byte[] ONLY_VERSION = "{\"version\":1".getBytes(StandardCharsets.UTF_8);
   private static final byte[] START = "{\"version\":1,".getBytes(StandardCharsets.UTF_8);
-  private final Class<M> family;
+
   private final ObjectReader reader;
 
-  private JsonMessageCodec(Class<M> family, ObjectReader reader) {
-    this.family = family;
+  private JsonMessageCodec(ObjectReader reader) {
     this.reader = reader;
   }
 
   /** Creates a codec that refuses unknown fields. */
   public static <M> JsonMessageCodec<M> of(Class<M> family) {
-    return new JsonMessageCodec<>(family, StrictJson.mapper().readerFor(family));
+    return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family));
   }
 
   /**
@@ -52,25 +50,21 @@ public final class JsonMessageCodec<M> {
             .rebuild()
             .disable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
-    return new JsonMessageCodec<>(family, StrictJson.mapper().readerFor(family).with(parsers));
+    return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family).with(parsers));
   }
 
   /** Creates a codec that reads like {@link StrictJson#lenient}. */
   public static <M> JsonMessageCodec<M> lenient(Class<M> family) {
-    return new JsonMessageCodec<>(family, StrictJson.lenient(family));
+    return new JsonMessageCodec<>(StrictJson.lenient(family));
   }
 
   public byte[] encode(M message) {
-    try {
-      byte[] fields = StrictJson.mapper().writeValueAsBytes(message);
-      boolean isEmpty = fields.length == "{}".length();
-      byte[] start = isEmpty ? ONLY_VERSION : START;
-      byte[] bytes = Arrays.copyOf(start, start.length + fields.length - 1);
-      System.arraycopy(fields, 1, bytes, start.length, fields.length - 1);
-      return bytes;
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("cannot encode a " + family.getSimpleName(), e);
-    }
+    byte[] fields = StrictJson.bytes(message);
+    boolean isEmpty = fields.length == "{}".length();
+    byte[] start = isEmpty ? ONLY_VERSION : START;
+    byte[] bytes = Arrays.copyOf(start, start.length + fields.length - 1);
+    System.arraycopy(fields, 1, bytes, start.length, fields.length - 1);
+    return bytes;
   }
 
   /**
@@ -95,7 +89,7 @@ public final class JsonMessageCodec<M> {
       }
       return reader.readValue(object);
     } catch (IOException e) {
-      throw new MessageFormatException(explain(e), e);
+      throw new MessageFormatException(JsonProblem.explain(e), e);
     }
   }
 
@@ -105,13 +99,5 @@ public final class JsonMessageCodec<M> {
     byte[] fields = Arrays.copyOfRange(bytes, START.length - 1, bytes.length);
     fields[0] = '{';
     return fields;
-  }
-
-  /**
-   * Returns one line for the author of the text. It names the field and the reason, but quotes
-   * nothing of the text.
-   */
-  public static String explain(IOException problem) {
-    return JsonProblem.explain(problem);
   }
 }

@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
  * The line contains no parser location, no names of Java types, and nothing of the text, which may
  * contain secrets.
  */
-final class JsonProblem {
+public final class JsonProblem {
   private static final int MAX_CHARACTERS = 300;
   private static final Pattern DUPLICATE =
       Pattern.compile("Duplicate (?:field|Object property) [\"'](.{1,200}?)[\"'].*");
 
   private JsonProblem() {}
 
-  static String explain(IOException problem) {
+  public static String explain(IOException problem) {
     String line =
         problem instanceof JsonMappingException mapping
             ? explainMapping(mapping)

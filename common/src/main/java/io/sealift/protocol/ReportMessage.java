@@ -17,14 +17,14 @@ import java.util.Optional;
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 public sealed interface ReportMessage extends RegionMessage {
+  AgentId agentId();
+
   /** A report about one attempt at a task. */
   sealed interface AttemptReport extends ReportMessage {
     /** The task as it was published. */
     TaskHead head();
 
     AttemptId attempt();
-
-    AgentId agentId();
 
     @Override
     default RegionId region() {

@@ -2,14 +2,12 @@ package io.sealift.tls;
 
 import io.sealift.signature.Hashes;
 import java.net.Socket;
-import java.security.GeneralSecurityException;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Accepts or refuses the other side by its own certificate. Ignores names and authorities. */
@@ -40,13 +38,7 @@ public final class CertificateTrust extends X509ExtendedTrustManager {
                     "certificate is not the one that the agent registered");
               }
             });
-    try {
-      SSLContext context = SSLContext.getInstance("TLSv1.3");
-      context.init(own, new TrustManager[] {trust}, null);
-      return context;
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JDK has no TLS 1.3", e);
-    }
+    return TrustedAuthorities.context("TLSv1.3", own, trust);
   }
 
   /** SHA-256 of a certificate, in 64 hexadecimal digits. */

@@ -2,14 +2,12 @@ package io.sealift.tls;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
 
 /**
  * Reads the certificate that a server presents, even if it has expired or is not trusted. Sends no
@@ -38,16 +36,8 @@ public final class ShownCertificate {
 
   /** Returns a context that accepts every certificate. Its user must send no secret. */
   public static SSLContext trustingAll(Optional<TlsCertificate> own) {
-    try {
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(
-          own.map(certificate -> certificate.keyManagers().getKeyManagers())
-              .orElse(new KeyManager[0]),
-          new TrustManager[] {new CertificateTrust(any -> {})},
-          null);
-      return context;
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JDK has no TLS", e);
-    }
+    KeyManager[] keys =
+        own.map(shown -> shown.keyManagers().getKeyManagers()).orElse(new KeyManager[0]);
+    return TrustedAuthorities.context("TLS", keys, new CertificateTrust(any -> {}));
   }
 }

@@ -35,6 +35,11 @@ public record TlsCertificate(List<X509Certificate> chain, PrivateKey key) {
     return Expiry.of(certificate());
   }
 
+  /** SHA-256 of the own certificate, in 64 hexadecimal digits. */
+  public String sha256() {
+    return CertificateTrust.sha256(certificate());
+  }
+
   public KeyManagerFactory keyManagers() {
     try {
       char[] inMemory = "memory".toCharArray();

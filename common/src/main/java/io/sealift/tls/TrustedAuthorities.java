@@ -6,6 +6,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -28,12 +29,16 @@ public final class TrustedAuthorities {
   }
 
   public static SSLContext context(TrustManager... trust) {
+    return context("TLS", new KeyManager[0], trust);
+  }
+
+  static SSLContext context(String protocol, KeyManager[] own, TrustManager... trust) {
     try {
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust, null);
+      SSLContext context = SSLContext.getInstance(protocol);
+      context.init(own, trust, null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JDK has no TLS", e);
+      throw new IllegalStateException("this JDK has no " + protocol, e);
     }
   }
 

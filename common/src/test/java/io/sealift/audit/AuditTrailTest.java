@@ -36,7 +36,8 @@ class AuditTrailTest {
   private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
 
   private AuditTrail trail(AuditDestination destination) {
-    return new AuditTrail(destination, "coordinator-1", meters, () -> "id-1", () -> NOW);
+    return new AuditTrail(
+        new AuditTrail.Destinations(destination), "coordinator-1", meters, () -> "id-1", () -> NOW);
   }
 
   private static AuditEntry entry(String resource) {
@@ -119,7 +120,13 @@ class AuditTrailTest {
   void recordsGoIntoTheFileOfTheSettings(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("audit.jsonl");
     try (AuditTrail trail =
-        AuditTrail.open(AuditSettings.into(file), "agent-1", meters, () -> "id", () -> NOW)) {
+        AuditTrail.open(
+            new AuditSettings(
+                Optional.of(file), AuditSettings.IN_LOG.size(), AuditSettings.IN_LOG.kept()),
+            "agent-1",
+            meters,
+            () -> "id",
+            () -> NOW)) {
       trail.record(entry("m-1"));
     }
 

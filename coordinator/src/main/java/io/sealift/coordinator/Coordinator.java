@@ -355,7 +355,8 @@ public final class Coordinator implements AutoCloseable {
     }
     CertificateFiles files = settings.certificate().get();
     TlsCertificate shown = files.load(clock.instant());
-    ApiServer server = opened(new ApiServer(vertx, api.with(shown), services));
+    ApiServer server =
+        opened(new ApiServer(vertx, api.withCertificate(Optional.of(shown)), services));
     listen(server);
     CertificateMonitor watch = opened(CertificateMonitor.start(files, shown, clock, server::show));
     CertificateGauges.register(telemetry.registry(), "api", clock, watch::expiresAt);

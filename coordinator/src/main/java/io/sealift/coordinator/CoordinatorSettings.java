@@ -278,7 +278,9 @@ public record CoordinatorSettings(
   }
 
   ApiSettings api() {
-    return ApiSettings.listeningOn(bindHost, port).with(oldSignature, kmsRegion);
+    return ApiSettings.listeningOn(bindHost, port)
+        .withOldSignature(oldSignature)
+        .withKmsRegion(kmsRegion);
   }
 
   /**

@@ -2,11 +2,11 @@ package io.sealift.agent;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.sealift.agent.certificate.ServerCertificate;
 import io.sealift.agent.envelope.SealSelfTest;
 import io.sealift.agent.store.StoreSpace;
 import io.sealift.telemetry.CertificateGauges;
 import io.sealift.telemetry.MetricNames;
+import io.sealift.tls.TlsCertificate;
 import java.time.Clock;
 import java.util.function.Supplier;
 
@@ -17,7 +17,7 @@ final class AgentGauges {
   static void register(
       MeterRegistry registry,
       Supplier<StoreSpace> space,
-      ServerCertificate certificate,
+      TlsCertificate certificate,
       SealSelfTest selfTest,
       Clock clock) {
     Gauge.builder(MetricNames.STORE_FREE, () -> space.get().freeBytes())

@@ -6,7 +6,7 @@ import io.sealift.agent.attempt.Reporter;
 import io.sealift.agent.attempt.RunningAttempts;
 import io.sealift.agent.attempt.TargetDirectives;
 import io.sealift.agent.attempt.TransferMemory;
-import io.sealift.agent.certificate.ServerCertificate;
+import io.sealift.agent.certificate.ClientCertificates;
 import io.sealift.agent.envelope.SealSelfTest;
 import io.sealift.agent.grant.GrantKeyPair;
 import io.sealift.agent.grant.GrantedKeys;
@@ -66,6 +66,7 @@ import io.sealift.protocol.StoreStatus;
 import io.sealift.schedule.SteadyClock;
 import io.sealift.telemetry.Telemetry;
 import io.sealift.ticket.TicketVerifier;
+import io.sealift.tls.TlsCertificate;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -100,7 +101,7 @@ final class AgentServices implements AutoCloseable {
   private final TargetDirectives directives;
   private final AgentSigner signer;
   private final GrantKeyPair grantKeys = GrantKeyPair.generate();
-  private final ServerCertificate certificate;
+  private final TlsCertificate certificate;
   private final SealSelfTest selfTest = SealSelfTest.run();
   private final BlockClient blockClient;
   private final Links links;
@@ -138,7 +139,7 @@ final class AgentServices implements AutoCloseable {
     this.store = opened.store();
     this.directives = new TargetDirectives(settings.region());
     this.signer = new AgentSigner(settings.agentId(), tickets);
-    this.certificate = ServerCertificate.create(settings.agentId(), clock);
+    this.certificate = ClientCertificates.create(settings.agentId(), clock);
     this.blockClient =
         new BlockClient(signer, BlockConnection.Timeouts.DEFAULT, telemetry.registry());
     SourceClient client = new SourceClient(signer, grantKeys, certificate.keyManagers());

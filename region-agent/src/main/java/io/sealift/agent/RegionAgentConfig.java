@@ -189,6 +189,7 @@ public final class RegionAgentConfig {
 
   public static RegionAgentSettings of(ConfigValues values) {
     RegionAgentSettings.Limits defaults = RegionAgentSettings.Limits.DEFAULT;
+    int slots = values.get(SLOTS) == 0 ? defaults.slots() : values.get(SLOTS);
     return new RegionAgentSettings(
         values.get(ID),
         values.get(REGION),
@@ -204,13 +205,7 @@ public final class RegionAgentConfig {
             values.get(MANAGEMENT_PORT),
             values.find(ADVERTISED_BLOCK_PORT),
             values.find(ADVERTISED_CONTROL_PORT)),
-        new RegionAgentSettings.Limits(
-            values.get(SLOTS) == 0 ? defaults.slots() : values.get(SLOTS),
-            defaults.sweepPeriod(),
-            defaults.strayAge(),
-            defaults.stopGrace(),
-            values.get(STORE_RESERVE).bytes(),
-            defaults.stallTimeout()),
+        defaults.withSlots(slots).withStoreReserve(values.get(STORE_RESERVE).bytes()),
         new RegionAgentSettings.Management(
             values.find(MANAGEMENT_BIND).orElse(values.get(BIND)), MANAGEMENT_TLS.read(values)),
         AuditSettings.of(values));

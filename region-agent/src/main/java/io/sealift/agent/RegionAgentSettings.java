@@ -13,6 +13,7 @@ import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.tls.CertificateFiles;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -28,6 +29,7 @@ import java.util.Optional;
  * @param management where metrics and health are served
  * @param audit where the audit log is written
  */
+@RecordBuilder
 public record RegionAgentSettings(
     AgentId agentId,
     RegionId region,
@@ -40,30 +42,11 @@ public record RegionAgentSettings(
     Ports ports,
     Limits limits,
     Management management,
-    AuditSettings audit) {
+    AuditSettings audit)
+    implements RegionAgentSettingsBuilder.With {
 
   public RegionAgentSettings withoutStopGrace() {
-    Limits prompt =
-        new Limits(
-            limits.slots(),
-            limits.sweepPeriod(),
-            limits.strayAge(),
-            Duration.ZERO,
-            limits.storeReserve(),
-            limits.stallTimeout());
-    return new RegionAgentSettings(
-        agentId,
-        region,
-        kafka,
-        storeDirectory,
-        bucket,
-        keys,
-        bindHost,
-        advertisedHost,
-        ports,
-        prompt,
-        management,
-        audit);
+    return withLimits(limits.withStopGrace(Duration.ZERO));
   }
 
   /** Returns the place of the region's store, and counts its requests. The caller must close it. */
@@ -124,13 +107,15 @@ public record RegionAgentSettings(
    * @param storeReserve bytes that copies leave free on the store's disk
    * @param stallTimeout how long an attempt may hang before it is given up; whole seconds
    */
+  @RecordBuilder
   public record Limits(
       int slots,
       Duration sweepPeriod,
       Duration strayAge,
       Duration stopGrace,
       long storeReserve,
-      Duration stallTimeout) {
+      Duration stallTimeout)
+      implements RegionAgentSettingsLimitsBuilder.With {
     /** Kafka or other programs may use the same disk. */
     public static final long DEFAULT_STORE_RESERVE = 256 << 20;
 

@@ -3,7 +3,7 @@ package io.sealift.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.agent.certificate.ServerCertificate;
+import io.sealift.agent.certificate.ClientCertificates;
 import io.sealift.agent.grant.GrantKeyPair;
 import io.sealift.agent.grant.SourceClient;
 import io.sealift.agent.transfer.AgentSigner;
@@ -18,6 +18,7 @@ import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.StoreStatus;
 import io.sealift.ticket.TicketVerifier;
 import io.sealift.tls.CertificateTrust;
+import io.sealift.tls.TlsCertificate;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -45,7 +46,7 @@ class GrantCertificateTest {
 
   @TempDir Path directory;
   private final AgentSigner signer = new AgentSigner(CALLER, new TicketVerifier());
-  private final ServerCertificate registered = ServerCertificate.create(CALLER, Clock.systemUTC());
+  private final TlsCertificate registered = ClientCertificates.create(CALLER, Clock.systemUTC());
   private TestCluster cluster;
   private String ticket = "";
   private String pullTicket = "";
@@ -145,7 +146,7 @@ class GrantCertificateTest {
 
   @Test
   void aSignatureBesideAnotherCertificateIsRefused() throws Exception {
-    ServerCertificate other = ServerCertificate.create(CALLER, Clock.systemUTC());
+    TlsCertificate other = ClientCertificates.create(CALLER, Clock.systemUTC());
 
     assertRefused(ask(other.keyManagers().getKeyManagers()));
   }

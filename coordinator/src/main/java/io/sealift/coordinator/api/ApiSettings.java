@@ -4,6 +4,7 @@ import io.sealift.connection.ConnectionGuard;
 import io.sealift.coordinator.account.OldSignature;
 import io.sealift.copy.RegionId;
 import io.sealift.tls.TlsCertificate;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param kmsRegion the region of KMS requests that name none
  * @param certificate the certificate for HTTPS; empty for HTTP
  */
+@RecordBuilder
 public record ApiSettings(
     String bindHost,
     int port,
@@ -24,7 +26,8 @@ public record ApiSettings(
     int maxEventStreams,
     OldSignature oldSignature,
     Optional<RegionId> kmsRegion,
-    Optional<TlsCertificate> certificate) {
+    Optional<TlsCertificate> certificate)
+    implements ApiSettingsBuilder.With {
   private static final int MAX_PORT = 65_535;
 
   public ApiSettings {
@@ -58,16 +61,6 @@ public record ApiSettings(
         OldSignature.ACCEPTED,
         Optional.empty(),
         Optional.empty());
-  }
-
-  public ApiSettings with(OldSignature other, Optional<RegionId> otherRegion) {
-    return new ApiSettings(
-        bindHost, port, limits, maxEventStreams, other, otherRegion, certificate);
-  }
-
-  public ApiSettings with(TlsCertificate other) {
-    return new ApiSettings(
-        bindHost, port, limits, maxEventStreams, oldSignature, kmsRegion, Optional.of(other));
   }
 
   public static ApiSettings listeningOn(String bindHost, int port) {

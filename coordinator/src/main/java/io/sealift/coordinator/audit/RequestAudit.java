@@ -7,6 +7,7 @@ import io.sealift.audit.AuditEntry;
 import io.sealift.audit.AuditEntry.Outcome;
 import io.sealift.audit.AuditEntry.What;
 import io.sealift.audit.AuditEntry.Who;
+import io.sealift.audit.AuditTrail;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.StrictJson;
@@ -26,7 +27,7 @@ public final class RequestAudit {
   private static final int KEY_ID_CHARACTERS = 23;
   private static final int SHOWN_CHARACTERS = 8;
 
-  private final CoordinatorAudit audit;
+  private final AuditTrail trail;
   private final String requestId;
   private final Optional<String> address;
   private final NamedThings things;
@@ -41,12 +42,12 @@ public final class RequestAudit {
   private Optional<String> accessKeyId = Optional.empty();
 
   RequestAudit(
-      CoordinatorAudit audit,
+      AuditTrail trail,
       String action,
       String requestId,
       Optional<String> address,
       NamedThings things) {
-    this.audit = audit;
+    this.trail = trail;
     this.action = NamedThings.shortened(action);
     this.requestId = requestId;
     this.address = address;
@@ -132,7 +133,7 @@ public final class RequestAudit {
   /** Records that the request was accepted. Its job may still be running. */
   public void accepted() {
     if (changes || oversees) {
-      audit.write(entry(Outcome.ACCEPTED, Optional.empty()));
+      trail.record(entry(Outcome.ACCEPTED, Optional.empty()));
     }
   }
 
@@ -144,7 +145,7 @@ public final class RequestAudit {
   public void refused(Reason reason, String code) {
     denied |= reason.isDenial();
     if (denied || changes || oversees) {
-      audit.write(entry(denied ? Outcome.DENIED : Outcome.FAILED, Optional.of(code)));
+      trail.record(entry(denied ? Outcome.DENIED : Outcome.FAILED, Optional.of(code)));
     }
   }
 

@@ -19,12 +19,10 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
@@ -45,7 +43,7 @@ public record JournalTopic(KafkaSettings settings) {
   private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
   private static final Duration POLL = Duration.ofMillis(200);
   private static final long TIMEOUT_NANOS = Duration.ofMinutes(1).toNanos();
-  private static final int ADMIN_MILLIS = 30_000;
+  private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(30);
 
   // Half of the journal's min.compaction.lag.ms.
   private static final long FRESH_NANOS = Duration.ofSeconds(30).toNanos();
@@ -71,7 +69,7 @@ public record JournalTopic(KafkaSettings settings) {
    * @throws IOException if Kafka refuses or does not answer
    */
   public Optional<Extent> extent() throws IOException, InterruptedException {
-    try (Admin admin = admin();
+    try (Admin admin = Admin.create(settings.admin(ADMIN_TIMEOUT));
         LoneConsumer consumer = new LoneConsumer(settings.consumer())) {
       Uuid id =
           AdminAnswers.value(admin.describeTopics(List.of(Topics.JOURNAL)).allTopicNames())
@@ -132,7 +130,7 @@ public record JournalTopic(KafkaSettings settings) {
    */
   public boolean hasCoordinators() throws IOException, InterruptedException {
     Retries retries = new Retries(Backoff.POLL, STOP_TIME);
-    try (Admin admin = admin()) {
+    try (Admin admin = Admin.create(settings.admin(ADMIN_TIMEOUT))) {
       while (AdminAnswers.value(admin.describeConsumerGroups(List.of(Topics.ENGINE_GROUP)).all())
           .values()
           .stream()
@@ -171,13 +169,6 @@ public record JournalTopic(KafkaSettings settings) {
         throw e;
       }
     }
-  }
-
-  private Admin admin() {
-    Map<String, Object> properties = settings.admin();
-    properties.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, ADMIN_MILLIS);
-    properties.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, ADMIN_MILLIS);
-    return Admin.create(properties);
   }
 
   IOException failure(String verb, KafkaException cause) {

@@ -1,7 +1,6 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.kafka.RecordAge;
-import io.sealift.kafka.RecordHandler;
+import io.sealift.kafka.AgeAwareHandler;
 import io.sealift.protocol.DirectiveMessage.RightWithdrawn;
 import io.sealift.protocol.DirectiveMessage.TicketKey;
 import java.time.Duration;
@@ -11,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.TopicPartition;
 
 /**
  * Finds records of {@code sealift.directives} that can be removed: ticket keys that no coordinator
@@ -20,29 +18,18 @@ import org.apache.kafka.common.TopicPartition;
  * <p>The age of a key is counted in announcements of this coordinator, not in minutes, because no
  * coordinator can announce its key during a Kafka outage. Thread-safe.
  */
-final class DirectiveLeftovers implements RecordHandler {
+final class DirectiveLeftovers extends AgeAwareHandler {
   /** Longer than the validity of any ticket. */
   private static final Duration TICKETS_EXPIRED_AFTER = Duration.ofHours(1);
 
   private final String ownKey;
-  private final RecordAge age;
   private final Map<String, Long> keysHeardAt = new HashMap<>();
   private final Map<String, Long> withdrawnAtNanos = new HashMap<>();
   private long ownAnnouncements;
 
   DirectiveLeftovers(String ownKey, InstantSource clock) {
+    super(clock);
     this.ownKey = ownKey;
-    this.age = new RecordAge(clock);
-  }
-
-  @Override
-  public void readingFrom(Map<TopicPartition, Long> ends) {
-    age.readingFrom(ends);
-  }
-
-  @Override
-  public void recordsLost(String topic) {
-    age.recreated(topic);
   }
 
   @Override
@@ -56,7 +43,7 @@ final class DirectiveLeftovers implements RecordHandler {
     } else if (key.startsWith(TicketKey.KIND)) {
       keysHeardAt.put(key, ownAnnouncements);
     } else if (key.startsWith(RightWithdrawn.KIND)) {
-      withdrawnAtNanos.put(key, System.nanoTime() - age.of(record).toNanos());
+      withdrawnAtNanos.put(key, System.nanoTime() - ageOf(record).toNanos());
     }
   }
 

@@ -31,8 +31,6 @@ import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.ticket.TicketSigner;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -162,7 +160,9 @@ public final class EffectMessages {
         .forEach(messages::add);
     changes.rights().forEach((right, status) -> messages.add(told(right, status)));
     for (JobEventMessage event : changes.events()) {
-      messages.add(new ProducerRecord<>(Topics.JOB_EVENTS, event.subject(), json(event)));
+      // CloudEvents have their own version field, so the codec's version is left out.
+      byte[] value = StrictJson.bytes(event);
+      messages.add(new ProducerRecord<>(Topics.JOB_EVENTS, event.subject(), value));
     }
     for (ArchivedWork work : changes.archived()) {
       messages.add(new ProducerRecord<>(Topics.ARCHIVE, work.key(), archive.encode(work)));
@@ -214,14 +214,5 @@ public final class EffectMessages {
 
   private ProducerRecord<String, byte[]> control(DirectiveMessage message) {
     return new ProducerRecord<>(Topics.DIRECTIVES, message.key(), controls.encode(message));
-  }
-
-  /** CloudEvents have their own version field, so the codec's version is left out. */
-  private static byte[] json(JobEventMessage event) {
-    try {
-      return StrictJson.mapper().writeValueAsBytes(event);
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot encode an event", e);
-    }
   }
 }

@@ -4,10 +4,9 @@ import io.sealift.coordinator.progress.AgentQuota.Verdict;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.copy.AgentName;
 import io.sealift.copy.RegionId;
+import io.sealift.kafka.AgeAwareHandler;
 import io.sealift.kafka.KafkaHealth;
 import io.sealift.kafka.KafkaSettings;
-import io.sealift.kafka.RecordAge;
-import io.sealift.kafka.RecordHandler;
 import io.sealift.kafka.RegionCodec;
 import io.sealift.kafka.TopicReader;
 import io.sealift.kafka.Topics;
@@ -18,13 +17,11 @@ import io.sealift.protocol.ReportMessage.SegmentSealed;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Feeds a {@link ProgressAggregator} with the reports of all regions. The result is only displayed;
  * no decision depends on it. Confined to its reader's thread.
  */
-public final class ProgressFeed implements RecordHandler {
+public final class ProgressFeed extends AgeAwareHandler {
   private static final Logger LOGGER = LoggerFactory.getLogger(ProgressFeed.class);
   private static final Duration SWEEP_EVERY = Duration.ofSeconds(30);
   private static final int SWEEP_RECORDS = 10_000;
@@ -42,17 +39,16 @@ public final class ProgressFeed implements RecordHandler {
   private final ProgressAggregator aggregator;
   private final Consumer<Consumer<ClusterState>> state;
   private final InstantSource clock;
-  private final RecordAge age;
   private final AgentQuota quota = new AgentQuota();
   private Instant sweptAt;
   private int sinceSweep;
 
   public ProgressFeed(
       ProgressAggregator aggregator, Consumer<Consumer<ClusterState>> state, InstantSource clock) {
+    super(clock);
     this.aggregator = aggregator;
     this.state = state;
     this.clock = clock;
-    this.age = new RecordAge(clock);
     this.sweptAt = clock.instant();
   }
 
@@ -67,16 +63,6 @@ public final class ProgressFeed implements RecordHandler {
         this);
   }
 
-  @Override
-  public void readingFrom(Map<TopicPartition, Long> ends) {
-    age.readingFrom(ends);
-  }
-
-  @Override
-  public void recordsLost(String topic) {
-    age.recreated(topic);
-  }
-
   /** Applies one record. Unreadable records are logged and skipped. */
   @Override
   public void handle(ConsumerRecord<String, byte[]> record) {
@@ -84,7 +70,7 @@ public final class ProgressFeed implements RecordHandler {
       return;
     }
     try {
-      accept(codec.decode(record), clock.instant().minus(age.of(record)));
+      accept(codec.decode(record), clock.instant().minus(ageOf(record)));
     } catch (MessageFormatException e) {
       LOGGER
           .atWarn()

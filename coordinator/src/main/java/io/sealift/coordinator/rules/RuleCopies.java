@@ -229,16 +229,10 @@ public record RuleCopies(
     // A request without a key gets that of the rule.
     CopyTargetRequest target = CopyTargetRequest.to(region);
     CopyRequest request =
-        new CopyRequest(
-            "rule",
-            source.region().value(),
-            Optional.of(source.imageId().value()),
-            Optional.empty(),
-            List.of(target),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            rule.transfer().map(Transfer::word));
+        CopyRequest.of("rule", source.region().value(), List.of(target))
+            .imageId(Optional.of(source.imageId().value()))
+            .transfer(rule.transfer().map(Transfer::word))
+            .build();
     try {
       return new Start(
           new CopyRules(state(), policy, 1, family.id().account())

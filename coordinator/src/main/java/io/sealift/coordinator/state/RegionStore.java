@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.sealift.copy.ClusterId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.StoreId;
@@ -40,11 +39,7 @@ public record RegionStore(
     return withMissing(Optional.empty());
   }
 
-  @JsonIgnore
-  public boolean isMissing() {
-    return missing.isPresent();
-  }
-
+  /** Whether a region's images are unavailable because its agents cannot find the store. */
   public static boolean isMissing(ClusterState state, RegionId region) {
     return missing(state, region).isPresent();
   }

@@ -160,7 +160,11 @@ final class ApiFixture implements AutoCloseable {
                 ends,
                 telemetry,
                 audits.audits(),
-                AuditReader.of(AuditSettings.into(auditFile(directory))),
+                AuditReader.of(
+                    new AuditSettings(
+                        Optional.of(auditFile(directory)),
+                        AuditSettings.IN_LOG.size(),
+                        AuditSettings.IN_LOG.kept())),
                 () -> whyNotReady,
                 new NoRegionTopics(),
                 new ClusterCertificates(

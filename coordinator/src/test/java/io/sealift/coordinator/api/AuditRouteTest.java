@@ -44,7 +44,10 @@ final class AuditRouteTest {
     AtomicInteger number = new AtomicInteger();
     try (AuditTrail trail =
         AuditTrail.open(
-            AuditSettings.into(ApiFixture.auditFile(directory)),
+            new AuditSettings(
+                Optional.of(ApiFixture.auditFile(directory)),
+                AuditSettings.IN_LOG.size(),
+                AuditSettings.IN_LOG.kept()),
             "coordinator-1",
             new SimpleMeterRegistry(),
             () -> "r-" + number.incrementAndGet(),

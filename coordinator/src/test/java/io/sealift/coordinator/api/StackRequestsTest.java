@@ -246,7 +246,9 @@ final class StackRequestsTest {
     try (ApiFixture strict =
         new ApiFixture(
             directory,
-            ApiSettings.listeningOn("127.0.0.1", 0).with(OldSignature.REFUSED, Optional.empty()))) {
+            ApiSettings.listeningOn("127.0.0.1", 0)
+                .withOldSignature(OldSignature.REFUSED)
+                .withKmsRegion(Optional.empty()))) {
       RpcClient client = new RpcClient(strict);
 
       RpcClient.assertRefused(client.getSigned("DescribeRegions"), 400, "IncompleteSignature");

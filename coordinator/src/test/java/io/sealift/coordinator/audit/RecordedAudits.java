@@ -22,7 +22,7 @@ public final class RecordedAudits {
     this.audits =
         new CoordinatorAudit(
             new AuditTrail(
-                lines::add,
+                new AuditTrail.Destinations(lines::add),
                 "coordinator-1",
                 new SimpleMeterRegistry(),
                 new RandomIdSource(),

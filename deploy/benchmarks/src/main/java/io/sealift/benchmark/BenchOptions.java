@@ -13,10 +13,11 @@ import picocli.CommandLine.Option;
 
 /** The options of the command line. */
 final class BenchOptions {
-  private static final String VERSIONS = "versions";
-  private static final String DEBIAN = "debian";
-  private static final String SERVE = "serve";
-  private static final String BOOT = "boot";
+  static final String VERSIONS = "versions";
+  static final String DEBIAN = "debian";
+  static final String SERVE = "serve";
+  static final String BOOT = "boot";
+  static final String SCRUB = "scrub";
   private static final String SCALE = "scale";
   private static final Set<Peer> QUICK_PEERS = Set.of(Peer.SOCAT, Peer.OPENSSL);
 
@@ -95,20 +96,9 @@ final class BenchOptions {
               + " running copy. Default: all but scale.")
   List<String> only = List.of();
 
-  boolean wantsDebian() {
-    return only.isEmpty() ? !quick : only.contains(DEBIAN);
-  }
-
-  boolean wantsVersions() {
-    return only.isEmpty() ? !quick : only.contains(VERSIONS);
-  }
-
-  boolean wantsServe() {
-    return only.isEmpty() ? !quick : only.contains(SERVE);
-  }
-
-  boolean wantsBoot() {
-    return only.isEmpty() ? !quick : only.contains(BOOT);
+  /** Whether to measure a part that a quick run does only on request. */
+  boolean wants(String part) {
+    return only.isEmpty() ? !quick : only.contains(part);
   }
 
   boolean wantsScale() {
@@ -134,11 +124,6 @@ final class BenchOptions {
    */
   boolean wantsCommands() {
     return wantsCase("status, import, export");
-  }
-
-  /** Whether to measure a copy beside a scrub. A quick run does that only on request. */
-  boolean wantsScrub() {
-    return only.isEmpty() ? !quick : only.contains("scrub");
   }
 
   /** Returns the programs to compare with. A quick run uses only some of them. */

@@ -65,16 +65,16 @@ final class BenchRun {
     if (options.wantsImages() && (options.wants(BenchOptions.Place.DISK) || !inMemory)) {
       measureIn(BenchOptions.Place.DISK, disk, sizes);
     }
-    if (options.wantsDebian() || options.wantsVersions()) {
+    if (options.wants(BenchOptions.DEBIAN) || options.wants(BenchOptions.VERSIONS)) {
       new VersionRun(options, rounds, progress)
           .measure(inMemory ? options.memoryDirectory : disk, inMemory, this::add);
     }
     ServeRun serve =
         new ServeRun(options, inMemory ? options.memoryDirectory : disk, progress, this::add);
-    if (options.wantsServe()) {
+    if (options.wants(BenchOptions.SERVE)) {
       serve.reads(rounds, inMemory);
     }
-    if (options.wantsBoot()) {
+    if (options.wants(BenchOptions.BOOT)) {
       serve.boot();
     }
     if (options.wantsScale()) {

@@ -5,7 +5,6 @@ import io.sealift.benchmark.image.ImageMaker;
 import io.sealift.benchmark.image.TestImage;
 import io.sealift.benchmark.limit.Floor;
 import io.sealift.benchmark.limit.MachineLimit;
-import io.sealift.benchmark.limit.MemoryCopyLimit;
 import io.sealift.benchmark.measure.Case;
 import io.sealift.benchmark.measure.FirstTouch;
 import io.sealift.benchmark.measure.Group;
@@ -67,7 +66,7 @@ record ImageRun(
       if (options.wantsCommands()) {
         user.commands(image, source, memory(image)).report(title + "new processes", done);
       }
-      if (isRandom && options.wantsScrub()) {
+      if (isRandom && options.wants(BenchOptions.SCRUB)) {
         Ratios scrub = new Ratios(besideScrub(image, source), limits);
         scrub.require(hasGoals ? Requirements.speeds() : List.of());
         scrub.report(title + "beside a scrub", done);
@@ -79,7 +78,7 @@ record ImageRun(
   private List<Outcome> agents(TestImage image, SourceImage source)
       throws IOException, InterruptedException, TimeoutException {
     Path copies = Files.createDirectories(work.resolve("copies"));
-    try (AgentPair agents = AgentPair.start(cluster, work.resolve("agents"));
+    try (AgentPair agents = new AgentPair(cluster, work.resolve("agents"));
         TaskTopic topic = new TaskTopic(agents)) {
       List<Case> cases = new ArrayList<>();
       List<Outcome> missing = new ArrayList<>();
@@ -146,13 +145,13 @@ record ImageRun(
   }
 
   private List<Outcome> limits(TestImage image) throws InterruptedException {
-    long bytes = image.sizeBytes();
+
     List<Case> cases = new ArrayList<>(Floor.parts(image, work));
     if (place == BenchOptions.Place.DISK) {
       cases.add(MachineLimit.BUFFERED_WRITE.on(image, work));
       cases.add(MachineLimit.DIRECT_WRITE.on(image, work));
     }
-    cases.add(new MemoryCopyLimit(bytes));
+    cases.add(MachineLimit.MEMORY_COPY.on(image, work));
     return measure(cases, image);
   }
 
@@ -161,7 +160,7 @@ record ImageRun(
     Ratios ratios = new Ratios(limits, limits);
     for (Floor floor : Floor.values()) {
       String name = "floor, " + floor.name().toLowerCase(Locale.ROOT);
-      floor.in(limits).ifPresent(cpu -> ratios.add(name, cpu, "cpu s/GiB", Optional.empty()));
+      floor.in(limits).ifPresent(cpu -> ratios.add(name, cpu, "cpu s/GiB"));
     }
     return ratios;
   }

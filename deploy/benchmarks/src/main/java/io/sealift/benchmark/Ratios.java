@@ -55,8 +55,17 @@ final class Ratios {
         .ifPresent(ratio -> add(name + " / " + other, ratio, "x the time", most));
   }
 
-  void add(String name, double value, String unit, Optional<Double> most) {
+  void add(String name, double value, String unit) {
     outcomes.add(new Outcome.Value(name, value, unit));
+  }
+
+  /** Adds a value with an upper limit. */
+  void add(String name, double value, String unit, double most) {
+    add(name, value, unit, Optional.of(most));
+  }
+
+  private void add(String name, double value, String unit, Optional<Double> most) {
+    add(name, value, unit);
     most.ifPresent(limit -> requirements.add(new Requirement.Limit(name, true, limit)));
   }
 

@@ -47,20 +47,15 @@ record ServeRun(
       // This comes first, while the agent has not opened the image.
       progress.accept("reading in random order");
       ServedReads.RandomOrder random = reads.inRandomOrder();
-      counts.add(
-          "random order: unwraps", random.unwraps(), "calls", Optional.of(Requirements.UNWRAPS));
-      counts.add(
-          "random order: round trips",
-          random.requestsPerBlock(),
-          "for each block",
-          Optional.of(1.0));
-      counts.add("random order: sent", random.sentShare(), "x the disk", Optional.empty());
+      counts.add("random order: unwraps", random.unwraps(), "calls", Requirements.UNWRAPS);
+      counts.add("random order: round trips", random.requestsPerBlock(), "for each block", 1.0);
+      counts.add("random order: sent", random.sentShare(), "x the disk");
       progress.accept("20 readers");
       counts.add(
           "20 readers: memory of the server",
           reads.mebibytesWithManyReaders(),
           "MiB",
-          Optional.of(Requirements.SERVER_MIB));
+          Requirements.SERVER_MIB);
       counts.report("image serve: costs for %d GiB".formatted(bytes / GIB), done);
       done.accept(
           reads.speeds(
@@ -87,26 +82,21 @@ record ServeRun(
       EarlyBoot.Result boot =
           new EarlyBoot(cluster, directory.path()).measure(disks.resolve("guest.raw"), bytes);
       Ratios values = new Ratios(List.of(), List.of());
-      values.add("boot from a local file", boot.localSeconds(), "s", Optional.empty());
-      values.add("boot beside the copy", boot.farSeconds(), "s", Optional.empty());
+      values.add("boot from a local file", boot.localSeconds(), "s");
+      values.add("boot beside the copy", boot.farSeconds(), "s");
       values.add(
           "up later by",
           boot.farSeconds() - boot.localSeconds(),
           "s",
-          Optional.of(Requirements.BOOT_DELAY_SECONDS));
-      values.add(
-          "sent for the boot", boot.sentBytes() / MIB, "MiB", Optional.of(Requirements.BOOT_MIB));
-      values.add("round trips for the boot", boot.requests(), "requests", Optional.empty());
+          Requirements.BOOT_DELAY_SECONDS);
+      values.add("sent for the boot", boot.sentBytes() / MIB, "MiB", Requirements.BOOT_MIB);
+      values.add("round trips for the boot", boot.requests(), "requests");
       values.add(
           "use of the link, with the copy",
           boot.linkBytes() * Byte.SIZE / 1e6 / boot.farSeconds(),
-          "Mbit/s",
-          Optional.empty());
+          "Mbit/s");
       values.add(
-          "copied when the guest is up",
-          boot.copyPercent(),
-          "%",
-          Optional.of(Requirements.BOOT_COPY_PERCENT));
+          "copied when the guest is up", boot.copyPercent(), "%", Requirements.BOOT_COPY_PERCENT);
       values.report(title, done);
     }
   }

@@ -79,7 +79,7 @@ record UserRun(Rounds rounds, BenchCluster cluster, Path work, List<Outcome> lim
     for (Transfer mode : List.of(Transfer.PLAIN, Transfer.COMPACT)) {
       NetworkBytes sent = NetworkBytes.of(cluster, older, newer, mode, work);
       String name = ", " + mode.name().toLowerCase(Locale.ROOT);
-      ratios.add("copy" + name, sent.copied() / MIB, "MiB", Optional.empty());
+      ratios.add("copy" + name, sent.copied() / MIB, "MiB");
       toCopy(ratios, "import" + name, (double) sent.imported() / sent.copied());
       toCopy(ratios, "export" + name, (double) sent.exported() / sent.copied());
     }
@@ -87,7 +87,7 @@ record UserRun(Rounds rounds, BenchCluster cluster, Path work, List<Outcome> lim
   }
 
   private static void toCopy(Ratios ratios, String name, double ratio) {
-    ratios.add(name, ratio, "x the copy's", Optional.of(1 + Requirements.SENT_DIFFERENCE));
+    ratios.add(name, ratio, "x the copy's", 1 + Requirements.SENT_DIFFERENCE);
     ratios.require(List.of(new Requirement.Limit(name, false, 1 - Requirements.SENT_DIFFERENCE)));
   }
 }

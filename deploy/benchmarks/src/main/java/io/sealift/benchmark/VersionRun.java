@@ -49,11 +49,11 @@ record VersionRun(BenchOptions options, Rounds rounds, Consumer<String> progress
         done.accept(group(List.of(new Outcome.NotMeasured("all versions", skipReason.get()))));
         return;
       }
-      if (options.wantsDebian()) {
+      if (options.wants(BenchOptions.DEBIAN)) {
         measureUsers(
             work, disks, Optional.of(new FirstTouch(work, GIB)).filter(any -> inMemory), done);
       }
-      if (options.wantsVersions()) {
+      if (options.wants(BenchOptions.VERSIONS)) {
         try (BenchCluster cluster = BenchCluster.start(work.resolve("cluster"))) {
           done.accept(group(measure(cluster, disks, work.resolve("other"))));
         }

@@ -1,20 +1,34 @@
 package io.sealift.agent.certificate;
 
+import io.sealift.authority.CertificateAuthority;
+import io.sealift.copy.AgentId;
 import io.sealift.tls.CertificateTrust;
+import io.sealift.tls.TlsCertificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
+import java.time.Clock;
+import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the certificates that agents present to each other as clients. */
+/** Creates and checks the certificates that agents present to each other as clients. */
 public final class ClientCertificates {
   private static final int KEY_BITS = 256;
+  private static final Duration VALID = Duration.ofDays(3650);
 
   private ClientCertificates() {}
+
+  /**
+   * Creates an agent's certificate, which it also shows as a server and never stores. Other agents
+   * know its SHA-256 from the registration, so its issuer and its names do not matter.
+   */
+  public static TlsCertificate create(AgentId agentId, Clock clock) {
+    return CertificateAuthority.selfSigned(agentId.value(), clock.instant(), VALID);
+  }
 
   /**
    * Accepts every certificate with a P-256 key, because all agents use such keys. The handshake

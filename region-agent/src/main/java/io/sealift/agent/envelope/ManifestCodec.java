@@ -8,7 +8,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.JsonMessageCodec;
+import io.sealift.protocol.JsonProblem;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.WrappedKey;
@@ -93,7 +93,7 @@ public final class ManifestCodec {
       requireVersion(body);
       return StrictJson.mapper().treeToValue(body, Body.class);
     } catch (IOException e) {
-      throw new EnvelopeException(JsonMessageCodec.explain(e), e);
+      throw new EnvelopeException(JsonProblem.explain(e), e);
     }
   }
 

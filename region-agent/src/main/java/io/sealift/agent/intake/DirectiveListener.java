@@ -7,8 +7,7 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.Right;
-import io.sealift.kafka.RecordAge;
-import io.sealift.kafka.RecordHandler;
+import io.sealift.kafka.AgeAwareHandler;
 import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.DirectiveMessage.JobDirectives;
 import io.sealift.protocol.DirectiveMessage.RightWithdrawn;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Applies the messages of {@code sealift.directives}: trusted ticket keys, withdrawn rights,
  * directives that stop or slow down targets, and the store and keys that belong to each region.
  */
-public final class DirectiveListener implements RecordHandler {
+public final class DirectiveListener extends AgeAwareHandler {
   private static final Logger LOGGER = LoggerFactory.getLogger(DirectiveListener.class);
   private final JsonMessageCodec<DirectiveMessage> codec =
       JsonMessageCodec.lenient(DirectiveMessage.class);
@@ -43,7 +41,6 @@ public final class DirectiveListener implements RecordHandler {
   private final StoreAdmission admission;
   private final KnownKeys keys;
   private final CoordinatorTime time;
-  private final RecordAge age;
   private Consumer<DirectiveMessage> observer = message -> {};
 
   /** For each coordinator, how often the others have announced their keys since it did. */
@@ -56,28 +53,18 @@ public final class DirectiveListener implements RecordHandler {
       KnownKeys keys,
       CoordinatorTime time,
       InstantSource clock) {
+    super(clock);
     this.tickets = tickets;
     this.directives = directives;
     this.admission = admission;
     this.keys = keys;
     this.time = time;
-    this.age = new RecordAge(clock);
   }
 
   /** Also gives each message to the observer. Must be called before the first record. */
   public DirectiveListener observedBy(Consumer<DirectiveMessage> other) {
     observer = observer.andThen(other);
     return this;
-  }
-
-  @Override
-  public void readingFrom(Map<TopicPartition, Long> ends) {
-    age.readingFrom(ends);
-  }
-
-  @Override
-  public void recordsLost(String topic) {
-    age.recreated(topic);
   }
 
   @Override
@@ -91,7 +78,7 @@ public final class DirectiveListener implements RecordHandler {
           // A record is removed by its key. A message under another key could never be withdrawn.
           throw new MessageFormatException("the record's key must be " + message.key());
         }
-        apply(message, age.of(record));
+        apply(message, ageOf(record));
         observer.accept(message);
       } else if (key.startsWith(CopyJobId.PREFIX)) {
         directives.forget(new CopyJobId(key));

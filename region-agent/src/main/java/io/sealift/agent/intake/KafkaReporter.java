@@ -13,8 +13,6 @@ import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.ReportMessage.AttemptReport;
-import io.sealift.protocol.ReportMessage.AttemptsRunning;
-import io.sealift.protocol.ReportMessage.StoreInventory;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -122,20 +120,10 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   }
 
   private ProducerRecord<String, byte[]> record(ReportMessage message) {
-    String key;
-    if (message instanceof AttemptReport report) {
-      key = report.head().jobId().value();
-    } else if (message instanceof StoreInventory inventory) {
-      key = inventory.agentId().value();
-    } else if (message instanceof ReportMessage.DamageSuspected suspected) {
-      key = suspected.agentId().value();
-    } else if (message instanceof ReportMessage.KeyRingChecked checked) {
-      key = checked.agentId().value();
-    } else if (message instanceof AttemptsRunning running) {
-      key = running.agentId().value();
-    } else {
-      throw new IllegalArgumentException("no key for a " + message.getClass().getSimpleName());
-    }
+    String key =
+        message instanceof AttemptReport report
+            ? report.head().jobId().value()
+            : message.agentId().value();
     return new ProducerRecord<>(reportsTopic, key, reports.encode(message));
   }
 

@@ -2,7 +2,6 @@ package io.sealift.agent.server;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sealift.agent.certificate.ClientCertificates;
-import io.sealift.agent.certificate.ServerCertificate;
 import io.sealift.agent.grant.SourceClient;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.snapshot.CommittedSnapshots;
@@ -12,6 +11,7 @@ import io.sealift.copy.TraceParent;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.StrictJson;
 import io.sealift.telemetry.Traces;
+import io.sealift.tls.TlsCertificate;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpMethod;
@@ -52,7 +52,7 @@ public final class ControlServer extends HttpPort {
    */
   public ControlServer(
       Vertx vertx,
-      ServerCertificate certificate,
+      TlsCertificate certificate,
       Handlers handlers,
       UserTransfers transfers,
       Endpoint blockPort) {

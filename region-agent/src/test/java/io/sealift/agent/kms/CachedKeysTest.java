@@ -41,7 +41,7 @@ class CachedKeysTest extends KeyWrapperContract {
         new MonitoredKms(
             LoneKms.open(home, REGION, clock, ids, new SecureRandom()),
             REGION,
-            new AuditTrail(audit::add, "a-1", meters, ids, clock),
+            new AuditTrail(new AuditTrail.Destinations(audit::add), "a-1", meters, ids, clock),
             meters,
             delay -> {});
     keys = new CachedKeys(kms, kms, clock);

@@ -67,7 +67,13 @@ class MonitoredKmsTest extends KmsContract {
   }
 
   private Kms monitored(Kms kms, MonitoredKms.Pause pause) {
-    AuditTrail trail = new AuditTrail(lines::add, "a-1", meters, new RandomIdSource(), () -> NOW);
+    AuditTrail trail =
+        new AuditTrail(
+            new AuditTrail.Destinations(lines::add),
+            "a-1",
+            meters,
+            new RandomIdSource(),
+            () -> NOW);
     return new MonitoredKms(kms, REGION, trail, meters, pause);
   }
 

@@ -73,7 +73,7 @@ final class TransferFixture implements AutoCloseable {
 
   TransferFixture(Path temporary) throws Exception {
     new Random(7).nextBytes(content);
-    SegmentStore store = new FileStore(temporary);
+    SegmentStore store = new FileStore(temporary, 0);
     SegmentFileName file = new SegmentFileName(SEGMENT, new AttemptId("a-1"));
     store.prepare(SNAPSHOT);
     Files.write(

@@ -42,27 +42,22 @@ record CopyImageActions(EcsServices services) {
 
   private CompletionStage<Fields> copy(RpcCall call) {
     RpcParameters given = call.parameters();
+    CopyTargetRequest target =
+        new CopyTargetRequest(
+            given.required("DestinationRegionId"),
+            given.flag("Encrypted"),
+            given.text("KMSKeyId"),
+            given.text("DestinationImageName"),
+            given.text("DestinationDescription"),
+            given.text("ResourceGroupId"),
+            Optional.of(EcsServices.tags(given)),
+            Optional.empty(),
+            given.text("BaseImageId"));
     CopyRequest request =
-        new CopyRequest(
-            services.token(given),
-            given.required("RegionId"),
-            given.text("ImageId"),
-            Optional.empty(),
-            List.of(
-                new CopyTargetRequest(
-                    given.required("DestinationRegionId"),
-                    given.flag("Encrypted"),
-                    given.text("KMSKeyId"),
-                    given.text("DestinationImageName"),
-                    given.text("DestinationDescription"),
-                    given.text("ResourceGroupId"),
-                    Optional.of(EcsServices.tags(given)),
-                    Optional.empty(),
-                    given.text("BaseImageId"))),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            given.text("Transfer"));
+        CopyRequest.of(services.token(given), given.required("RegionId"), List.of(target))
+            .imageId(given.text("ImageId"))
+            .transfer(given.text("Transfer"))
+            .build();
     Set<CopyOption> options = CopyOption.ECS;
     if (call.isDryRun()) {
       throw services.dryRun(

@@ -123,27 +123,23 @@ record SnapshotActions(EcsServices services) {
 
   private CompletionStage<Fields> copy(RpcCall call) {
     RpcParameters given = call.parameters();
+    String region = services.region(given).value();
+    CopyTargetRequest target =
+        new CopyTargetRequest(
+            given.required("DestinationRegionId"),
+            given.flag("Encrypted"),
+            given.text("KMSKeyId"),
+            given.text("DestinationSnapshotName"),
+            given.text("DestinationSnapshotDescription"),
+            Optional.empty(),
+            Optional.of(EcsServices.tags(given)),
+            retention(given),
+            given.text("BaseSnapshotId"));
     CopyRequest request =
-        new CopyRequest(
-            services.token(given),
-            services.region(given).value(),
-            Optional.empty(),
-            given.text("SnapshotId"),
-            List.of(
-                new CopyTargetRequest(
-                    given.required("DestinationRegionId"),
-                    given.flag("Encrypted"),
-                    given.text("KMSKeyId"),
-                    given.text("DestinationSnapshotName"),
-                    given.text("DestinationSnapshotDescription"),
-                    Optional.empty(),
-                    Optional.of(EcsServices.tags(given)),
-                    retention(given),
-                    given.text("BaseSnapshotId"))),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            given.text("Transfer"));
+        CopyRequest.of(services.token(given), region, List.of(target))
+            .snapshotId(given.text("SnapshotId"))
+            .transfer(given.text("Transfer"))
+            .build();
     return call.send(
         new SubmitCopy(request), job -> snapshot(services.target(job).snapshots().get(0).value()));
   }

@@ -48,16 +48,10 @@ final class CopyImagesTemplate {
     requireNoTurns(given, targets.size());
     return new StackRequest(
         given.required("StackName"),
-        new CopyRequest(
-            token,
-            given.required("RegionId"),
-            Optional.of(required(parameters, "ImageId")),
-            Optional.empty(),
-            targets,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            optional(parameters, "Transfer")),
+        CopyRequest.of(token, given.required("RegionId"), targets)
+            .imageId(Optional.of(required(parameters, "ImageId")))
+            .transfer(optional(parameters, "Transfer"))
+            .build(),
         stackTags(given),
         given.text("ResourceGroupId"),
         given.number("TimeoutInMinutes", Integer.MIN_VALUE, Integer.MAX_VALUE),

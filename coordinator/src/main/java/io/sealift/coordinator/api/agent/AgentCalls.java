@@ -1,13 +1,11 @@
 package io.sealift.coordinator.api.agent;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.TraceParent;
 import io.sealift.http.LimitedBody;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
-import io.sealift.protocol.StrictJson;
 import io.sealift.signature.Acs3Signature;
 import io.sealift.ticket.TicketSigner;
 import io.sealift.ticket.TransferTicket;
@@ -84,14 +82,6 @@ public final class AgentCalls {
         .trusting(agent.certificateSha256())
         .sendAsync(request, LimitedBody.text(MAX_ANSWER_BYTES))
         .handle((response, problem) -> answered(agent.region(), response, problem));
-  }
-
-  static byte[] json(Object request) {
-    try {
-      return StrictJson.mapper().writeValueAsBytes(request);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("cannot write a request as JSON", e);
-    }
   }
 
   static RefusedException unavailable(RegionId region) {

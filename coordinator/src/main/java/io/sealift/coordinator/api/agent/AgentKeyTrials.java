@@ -5,6 +5,7 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.KeyUse;
+import io.sealift.protocol.StrictJson;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,7 +25,7 @@ public record AgentKeyTrials(AgentCalls calls)
   public CompletionStage<Optional<FailureCode>> ask(
       RegionId region, KeyUse.Try trial, TraceParent trace) {
     return calls
-        .useKey(region, trace, TIMEOUT, AgentCalls.json(trial))
+        .useKey(region, trace, TIMEOUT, StrictJson.bytes(trial))
         .handle(
             (response, problem) ->
                 response == null ? Optional.of(FailureCode.NO_AGENT) : reason(response));

@@ -23,7 +23,7 @@ public record AgentKeyUses(AgentCalls calls) implements AgentCall<KeyUse, KeyUse
   @Override
   public CompletionStage<KeyUse.Done> ask(RegionId region, KeyUse use, TraceParent trace) {
     return calls
-        .useKey(region, trace, TIMEOUT, AgentCalls.json(use))
+        .useKey(region, trace, TIMEOUT, StrictJson.bytes(use))
         .thenApply(response -> done(region, response));
   }
 

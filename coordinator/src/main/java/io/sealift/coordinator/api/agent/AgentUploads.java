@@ -83,7 +83,7 @@ public final class AgentUploads {
             account,
             segment,
             agent ->
-                calls.post(agent, trace, segment.path(), TIMEOUT, ticket, AgentCalls.json(start)))
+                calls.post(agent, trace, segment.path(), TIMEOUT, ticket, StrictJson.bytes(start)))
         .thenApply(AgentUploads::ready);
   }
 

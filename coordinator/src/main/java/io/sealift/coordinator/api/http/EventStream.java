@@ -1,11 +1,11 @@
 package io.sealift.coordinator.api.http;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sealift.coordinator.api.http.Response.Event;
 import io.sealift.coordinator.api.http.Response.Position;
 import io.sealift.protocol.StrictJson;
 import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -80,13 +80,9 @@ final class EventStream {
   }
 
   private static Frame frame(Event event) {
-    try {
-      // JSON escapes line breaks, so one data line is enough.
-      String data = StrictJson.mapper().writeValueAsString(event.data());
-      return new Frame("event: " + event.name() + "\ndata: " + data + "\n\n", event.position());
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("cannot write an event as JSON", e);
-    }
+    // JSON escapes line breaks, so one data line is enough.
+    String data = new String(StrictJson.bytes(event.data()), StandardCharsets.UTF_8);
+    return new Frame("event: " + event.name() + "\ndata: " + data + "\n\n", event.position());
   }
 
   private void seen(Optional<Frame> frame, Throwable problem) {

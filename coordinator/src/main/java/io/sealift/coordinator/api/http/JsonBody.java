@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.cfg.CoercionAction;
 import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.sealift.api.RefusedException;
-import io.sealift.protocol.JsonMessageCodec;
+import io.sealift.protocol.JsonProblem;
 import io.sealift.protocol.StrictJson;
 import java.util.Map;
 
@@ -46,7 +46,7 @@ final class JsonBody {
   }
 
   private static RefusedException refused(JsonProcessingException problem) {
-    String line = JsonMessageCodec.explain(problem);
+    String line = JsonProblem.explain(problem);
     int colon = line.indexOf(": ");
     return colon < 0
         ? RefusedException.invalid(BODY, line)

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.api.http;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sealift.copy.AccountId;
 import io.sealift.protocol.StrictJson;
 import io.vertx.core.buffer.Buffer;
@@ -66,11 +65,7 @@ public sealed interface Response {
     if (!(this instanceof Json json)) {
       return this;
     }
-    try {
-      byte[] body = StrictJson.mapper().writeValueAsBytes(json.body());
-      return new Raw(json.status(), "application/json", Buffer.buffer(body), json.headers());
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("cannot write a response as JSON", e);
-    }
+    byte[] body = StrictJson.bytes(json.body());
+    return new Raw(json.status(), "application/json", Buffer.buffer(body), json.headers());
   }
 }

@@ -3,7 +3,9 @@ package io.sealift.benchmark.limit;
 import io.sealift.benchmark.image.TestImage;
 import io.sealift.benchmark.measure.Case;
 import io.sealift.benchmark.measure.Sample;
+import io.sealift.benchmark.measure.Stopwatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.TimeoutException;
 
@@ -20,7 +22,11 @@ public enum MachineLimit {
   /** Into the page cache. */
   BUFFERED_WRITE("file write"),
   /** Without the page cache. */
-  DIRECT_WRITE("file write, direct and sync");
+  DIRECT_WRITE("file write, direct and sync"),
+  /** From memory to memory, with buffers that do not fit into caches. */
+  MEMORY_COPY("memory copy");
+
+  private static final int MEMORY_BUFFER = 64 << 20;
 
   final String label;
 
@@ -40,6 +46,11 @@ public enum MachineLimit {
     }
 
     @Override
+    public int interval() {
+      return limit == MEMORY_COPY ? 2 : 1;
+    }
+
+    @Override
     public boolean writesImage() {
       return limit == WRITE || limit == BUFFERED_WRITE || limit == DIRECT_WRITE;
     }
@@ -50,9 +61,21 @@ public enum MachineLimit {
       return switch (limit) {
         case READ -> FileLimits.read(image.file());
         case TCP, SENDFILE -> new LoopbackLimit(limit == SENDFILE, image.file(), bytes).run();
+        case MEMORY_COPY -> copyMemory(bytes);
         case SEAL, OPEN -> CipherLimit.run(limit == SEAL, bytes);
         case WRITE, BUFFERED_WRITE, DIRECT_WRITE -> FileLimits.write(limit, written, bytes);
       };
     }
+  }
+
+  private static Sample copyMemory(long bytes) {
+    // A new direct buffer is filled with zeros, so all its pages are touched before the clock runs.
+    ByteBuffer from = ByteBuffer.allocateDirect(MEMORY_BUFFER);
+    ByteBuffer to = ByteBuffer.allocateDirect(MEMORY_BUFFER);
+    Stopwatch watch = Stopwatch.start();
+    for (long at = 0; at < bytes; at += MEMORY_BUFFER) {
+      to.put(0, from, 0, (int) Math.min(MEMORY_BUFFER, bytes - at));
+    }
+    return watch.stop();
   }
 }

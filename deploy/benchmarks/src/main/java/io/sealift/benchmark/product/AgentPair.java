@@ -19,7 +19,7 @@ public final class AgentPair implements AutoCloseable {
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
   private final String kafkaServers;
 
-  private AgentPair(BenchCluster cluster, Path directory)
+  public AgentPair(BenchCluster cluster, Path directory)
       throws IOException, InterruptedException, TimeoutException {
     boolean started = false;
     try {
@@ -38,11 +38,6 @@ public final class AgentPair implements AutoCloseable {
         close();
       }
     }
-  }
-
-  public static AgentPair start(BenchCluster cluster, Path directory)
-      throws IOException, InterruptedException, TimeoutException {
-    return new AgentPair(cluster, directory);
   }
 
   String kafkaServers() {

@@ -89,13 +89,8 @@ public final class BenchCluster implements AutoCloseable {
     return start(directory, Optional.empty());
   }
 
-  /** Starts a cluster like {@link #start(Path)}, but with this Kafka. */
-  public static BenchCluster start(Path directory, String kafkaServers)
-      throws IOException, InterruptedException, TimeoutException {
-    return start(directory, Optional.of(kafkaServers));
-  }
-
-  private static BenchCluster start(Path directory, Optional<String> kafkaServers)
+  /** Starts a cluster like {@link #start(Path)}, perhaps with another Kafka. */
+  public static BenchCluster start(Path directory, Optional<String> kafkaServers)
       throws IOException, InterruptedException, TimeoutException {
     BenchCluster cluster =
         new BenchCluster(new TrialSettings(directory, List.of(SOURCE, TARGET), kafkaServers));

@@ -1,6 +1,7 @@
 package io.sealift.benchmark.scale;
 
 import io.sealift.api.ImportRequest;
+import io.sealift.api.ImportRequestBuilder;
 import io.sealift.api.TransferApi.UploadedDisk;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.job.batch.Policy;
@@ -148,19 +149,8 @@ final class Decisions {
 
   /** Adds another image of the same disks, so that both can be copied to a region at once. */
   private Image twin(Image image) {
-    Image twin =
-        new Image(
-            new ImageId(ImageId.PREFIX + engine.newId()),
-            image.region(),
-            image.account(),
-            image.attributes(),
-            image.status(),
-            image.keyReference(),
-            image.snapshots(),
-            image.jobId(),
-            image.source(),
-            image.createdAt(),
-            VersionId.unnamed(image.account(), new ImageId(ImageId.PREFIX + engine.newId())));
+    ImageId id = new ImageId(ImageId.PREFIX + engine.newId());
+    Image twin = image.withImageId(id).withVersion(VersionId.unnamed(image.account(), id));
     engine.state.apply(twin.key(), twin);
     return twin;
   }
@@ -174,39 +164,20 @@ final class Decisions {
             .map(CopyTargetRequest::to)
             .toList();
     return new Command.SubmitCopy(
-        new CopyRequest(
-            engine.newId(),
-            image.region().value(),
-            Optional.of(image.imageId().value()),
-            Optional.empty(),
-            targets,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty()));
+        CopyRequest.of(engine.newId(), image.region().value(), targets)
+            .imageId(Optional.of(image.imageId().value()))
+            .build());
   }
 
   private Image importImage(AccountId account, RegionId region, int segments) throws IOException {
     List<TaskMessage> tasks = new ArrayList<>();
     ImportRequest request =
-        new ImportRequest(
-            engine.newId(),
-            region.value(),
-            "bench",
-            Optional.empty(),
-            List.of(new ImportRequest.Disk(segments * (64L << 20))),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty());
+        ImportRequestBuilder.builder()
+            .requestToken(engine.newId())
+            .region(region.value())
+            .name("bench")
+            .disks(List.of(new ImportRequest.Disk(segments * (64L << 20))))
+            .build();
     CopyJobId job =
         new CopyJobId(engine.command(account, new Command.SubmitImport(request), tasks));
     perform(tasks);

@@ -5,6 +5,7 @@ import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Image;
+import io.sealift.kafka.AdminAnswers;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.LoneConsumer;
 import io.sealift.kafka.Topics;
@@ -18,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
@@ -137,21 +137,18 @@ final class JournalTemplate {
    * Each key is written once, as in a journal that was compacted over time. The broker would
    * compact it all at once, and use one core for that during the measurements.
    */
-  private static void postponeCompaction(KafkaSettings kafka)
-      throws IOException, InterruptedException {
+  private static void postponeCompaction(KafkaSettings kafka) throws InterruptedException {
     ConfigEntry lag =
         new ConfigEntry(
             TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG, Long.toString(Duration.ofDays(1).toMillis()));
     try (Admin admin = Admin.create(kafka.admin())) {
-      admin
-          .incrementalAlterConfigs(
-              Map.of(
-                  new ConfigResource(ConfigResource.Type.TOPIC, Topics.JOURNAL),
-                  List.of(new AlterConfigOp(lag, AlterConfigOp.OpType.SET))))
-          .all()
-          .get();
-    } catch (ExecutionException e) {
-      throw new IOException("cannot configure the journal", e);
+      AdminAnswers.value(
+          admin
+              .incrementalAlterConfigs(
+                  Map.of(
+                      new ConfigResource(ConfigResource.Type.TOPIC, Topics.JOURNAL),
+                      List.of(new AlterConfigOp(lag, AlterConfigOp.OpType.SET))))
+              .all());
     }
   }
 

@@ -155,7 +155,7 @@ public record ScaleRun(boolean quick, Consumer<String> progress) {
   /** Imports an image and copies it, so that the journal contains an example of each. */
   private static void copyOneImage(Path directory, String kafka, ImageMaker maker)
       throws IOException, InterruptedException, TimeoutException {
-    try (BenchCluster cluster = BenchCluster.start(directory, kafka)) {
+    try (BenchCluster cluster = BenchCluster.start(directory, Optional.of(kafka))) {
       SourceImage source = SourceImage.importInto(cluster, maker.random(64 << 20));
       var unused = source.copy(CopyMode.RESEALED, Optional.empty());
     }

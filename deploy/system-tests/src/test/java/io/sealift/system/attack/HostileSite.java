@@ -1,7 +1,7 @@
 package io.sealift.system.attack;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.sealift.agent.certificate.ServerCertificate;
+import io.sealift.agent.certificate.ClientCertificates;
 import io.sealift.agent.grant.GrantKeyPair;
 import io.sealift.agent.grant.SourceClient;
 import io.sealift.agent.intake.KafkaReporter;
@@ -26,6 +26,7 @@ import io.sealift.protocol.StoreStatus;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.telemetry.Traces;
 import io.sealift.ticket.TicketVerifier;
+import io.sealift.tls.TlsCertificate;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Duration;
@@ -48,7 +49,7 @@ final class HostileSite implements AutoCloseable {
   private final KafkaConsumer<String, byte[]> consumer;
   private final AgentSigner signer = new AgentSigner(ID, new TicketVerifier(Clock.systemUTC()));
   private final GrantKeyPair keys = GrantKeyPair.generate();
-  private final ServerCertificate certificate = ServerCertificate.create(ID, Clock.systemUTC());
+  private final TlsCertificate certificate = ClientCertificates.create(ID, Clock.systemUTC());
   private final BlockClient blocks =
       new BlockClient(signer, BlockConnection.Timeouts.DEFAULT, new SimpleMeterRegistry());
   private final TaskMessage.CopySegment task;

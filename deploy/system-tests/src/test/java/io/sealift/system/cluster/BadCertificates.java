@@ -1,6 +1,6 @@
 package io.sealift.system.cluster;
 
-import io.sealift.agent.certificate.ServerCertificate;
+import io.sealift.agent.certificate.ClientCertificates;
 import io.sealift.authority.CertificateAuthority;
 import io.sealift.copy.AgentId;
 import io.sealift.tls.Pem;
@@ -60,7 +60,7 @@ final class BadCertificates {
   }
 
   private TlsCertificate signedByItself() throws GeneralSecurityException {
-    var keys = ServerCertificate.create(new AgentId(role), Clock.systemUTC()).keyManagers();
+    var keys = ClientCertificates.create(new AgentId(role), Clock.systemUTC()).keyManagers();
     for (var manager : keys.getKeyManagers()) {
       if (manager instanceof javax.net.ssl.X509KeyManager own) {
         return new TlsCertificate(

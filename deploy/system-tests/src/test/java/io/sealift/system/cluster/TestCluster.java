@@ -189,7 +189,10 @@ public final class TestCluster implements AutoCloseable {
                 Optional.empty(),
                 kafka.certificateOf(Principals.COORDINATOR),
                 Optional.empty(),
-                AuditSettings.into(audit("coordinator"))),
+                new AuditSettings(
+                    Optional.of(audit("coordinator")),
+                    AuditSettings.IN_LOG.size(),
+                    AuditSettings.IN_LOG.kept())),
             telemetry);
     coordinatorPort = started.port();
     coordinator = Optional.of(new RunningCoordinator(started, telemetry));
@@ -256,7 +259,10 @@ public final class TestCluster implements AutoCloseable {
                 2, Duration.ofSeconds(5), Duration.ofMinutes(10), stopGrace, 0, stallTimeout),
             new RegionAgentSettings.Management(
                 HOST, kafka.certificateOf(Principals.agent(new RegionId(region)))),
-            AuditSettings.into(audit(agentName(region, number))));
+            new AuditSettings(
+                Optional.of(audit(agentName(region, number))),
+                AuditSettings.IN_LOG.size(),
+                AuditSettings.IN_LOG.kept()));
     try {
       agents.put(
           agentName(region, number),

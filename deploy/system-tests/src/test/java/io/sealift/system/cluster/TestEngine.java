@@ -65,7 +65,12 @@ record TestEngine(TopicReader reader, JobEngine engine) implements AutoCloseable
     IdSource ids = new RandomIdSource();
     JournalFollower journal = new JournalFollower(new ClusterView(), entity -> {});
     AuditTrail trail =
-        new AuditTrail(line -> {}, id, new SimpleMeterRegistry(), ids, Clock.systemUTC());
+        new AuditTrail(
+            new AuditTrail.Destinations(line -> {}),
+            id,
+            new SimpleMeterRegistry(),
+            ids,
+            Clock.systemUTC());
     return new TestEngine(
         TopicReader.fromBeginning(kafka, List.of(Topics.JOURNAL), health, journal),
         JobEngine.start(

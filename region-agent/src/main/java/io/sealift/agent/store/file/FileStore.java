@@ -42,11 +42,6 @@ public final class FileStore implements SegmentStore {
   private final DiskReserve disk;
   private final HungReads reads = new HungReads();
 
-  /** Opens a store that may fill its disk. Creates the directory if it does not exist. */
-  public FileStore(Path root) throws StoreException {
-    this(root, 0);
-  }
-
   /**
    * Opens a store that leaves {@code reserveBytes} free on its disk. Creates the directory if it
    * does not exist.

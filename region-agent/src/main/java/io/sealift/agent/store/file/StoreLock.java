@@ -26,12 +26,10 @@ public final class StoreLock implements AutoCloseable {
   // holds on the file. So a lock file that is locked here must not even be opened.
   private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
-  private final AgentId agentId;
   private final Path file;
   private final FileChannel channel;
 
-  private StoreLock(AgentId agentId, Path file, FileChannel channel) {
-    this.agentId = agentId;
+  private StoreLock(Path file, FileChannel channel) {
     this.file = file;
     this.channel = channel;
   }
@@ -63,7 +61,7 @@ public final class StoreLock implements AutoCloseable {
           FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
       locked = channel.tryLock() != null;
       if (locked) {
-        return Optional.of(new StoreLock(agentId, file, channel));
+        return Optional.of(new StoreLock(file, channel));
       }
       channel.close();
       return Optional.empty();
@@ -72,10 +70,6 @@ public final class StoreLock implements AutoCloseable {
         HELD.remove(file);
       }
     }
-  }
-
-  public AgentId agentId() {
-    return agentId;
   }
 
   @Override

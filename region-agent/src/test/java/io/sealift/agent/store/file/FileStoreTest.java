@@ -18,7 +18,7 @@ class FileStoreTest extends SegmentStoreContract {
 
   @Override
   protected SegmentStore open() throws StoreException {
-    return new FileStore(directory);
+    return new FileStore(directory, 0);
   }
 
   @Test
@@ -35,7 +35,7 @@ class FileStoreTest extends SegmentStoreContract {
 
   @Test
   void aDiskErrorIsNoDamageWhileTheStoreTakesNoWrites(@TempDir Path parent) throws Exception {
-    SegmentStore working = new FileStore(parent.resolve("store"));
+    SegmentStore working = new FileStore(parent.resolve("store"), 0);
     StoreException error =
         StoreException.ofSegment("segment 0", new IOException("Input/output error"));
     working.requireWorking(error);

@@ -42,7 +42,7 @@ class HungReadsTest {
 
   @BeforeEach
   void makeStore() throws Exception {
-    store = new FileStore(directory);
+    store = new FileStore(directory, 0);
     for (SnapshotId snapshot : List.of(BAD, GOOD)) {
       store.prepare(snapshot);
       Files.write(path(snapshot, FILE), new byte[1]);

@@ -65,7 +65,7 @@ class PowerCutTest {
 
   @Test
   void aSnapshotWhosePreparerDiedIsDurableOncePrepared() throws Exception {
-    FileStore store = new FileStore(disk);
+    FileStore store = new FileStore(disk, 0);
     Files.createDirectory(disk.resolve("snapshots/s-1"));
 
     store.prepare(SNAPSHOT);
@@ -76,7 +76,7 @@ class PowerCutTest {
 
   @Test
   void aManifestWhoseWriterDiedIsDurableOnceItIsReported() throws Exception {
-    FileStore store = new FileStore(disk);
+    FileStore store = new FileStore(disk, 0);
     store.prepare(SNAPSHOT);
     Path manifest = disk.resolve("snapshots/s-1/manifest.json");
     Files.writeString(manifest, "first");
@@ -89,7 +89,7 @@ class PowerCutTest {
 
   @Test
   void aSegmentFileIsDurableOnceItIsComplete() throws Exception {
-    FileStore store = new FileStore(disk);
+    FileStore store = new FileStore(disk, 0);
     store.prepare(SNAPSHOT);
     try (AttemptFile file = store.create(SNAPSHOT, 0, new AttemptId("a-1"))) {
       file.write(ByteBuffer.wrap(new byte[] {7}), 0);
@@ -103,7 +103,7 @@ class PowerCutTest {
 
   @Test
   void aSegmentFileWhoseWriterDiedAfterTheRenameIsDurableOnceItIsListed() throws Exception {
-    FileStore store = new FileStore(disk);
+    FileStore store = new FileStore(disk, 0);
     store.prepare(SNAPSHOT);
     Files.createFile(disk.resolve("snapshots/s-1/00000000-a-1.seg"));
 

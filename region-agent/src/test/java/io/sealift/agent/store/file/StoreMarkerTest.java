@@ -72,7 +72,7 @@ class StoreMarkerTest {
   void aStoreThatIsUnmountedUnderItsAgentSaysNothing() throws Exception {
     Path root = directory.resolve("store");
     open(root);
-    FileStore store = new FileStore(root);
+    FileStore store = new FileStore(root, 0);
     store.prepare(SNAPSHOT);
     store.commit(SNAPSHOT, new byte[] {1});
 

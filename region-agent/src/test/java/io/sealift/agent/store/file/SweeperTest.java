@@ -38,7 +38,7 @@ class SweeperTest {
   @TempDir Path directory;
 
   private FileStore newStore() throws Exception {
-    return new FileStore(directory);
+    return new FileStore(directory, 0);
   }
 
   @Test
@@ -46,7 +46,7 @@ class SweeperTest {
     Path mount = Files.createDirectory(directory.resolve("small"));
     assumeTrue(mountSmall(mount), "needs the right to mount a tmpfs");
     try {
-      FileStore store = new FileStore(mount);
+      FileStore store = new FileStore(mount, 0);
       store.prepare(SNAPSHOT);
       assertThatThrownBy(() -> fill(store))
           .isInstanceOfSatisfying(
