@@ -9,10 +9,12 @@ import io.sealift.file.Directories;
 import io.sealift.file.Owners;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -116,11 +118,19 @@ public record MachineLayout(Path settings, Path data) {
 
   /** Replaces a role's settings. The services can only read them. */
   public void writeSettings(Path file, String text) throws IOException {
-    AtomicFile.writePrivate(file, text);
+    writeIfChanged(file, text);
     if (isPackage()) {
       Owners.giveToServices(file, false);
     } else {
       Owners.inherit(file);
+    }
+  }
+
+  /** Lets a trial on a full disk get as far as Kafka, which explains what to do. */
+  public static void writeIfChanged(Path file, String text) throws IOException {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), bytes)) {
+      AtomicFile.writePrivate(file, text);
     }
   }
 

@@ -10,11 +10,11 @@ import io.sealift.coordinator.MetricsAddress;
 import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
-import io.sealift.file.AtomicFile;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Principals;
 import io.sealift.site.broker.BrokerConfig;
 import io.sealift.site.broker.FreePort;
+import io.sealift.site.layout.MachineLayout;
 import io.sealift.site.layout.Role;
 import io.sealift.site.layout.SettingsFile;
 import io.sealift.site.layout.TrialLayout;
@@ -224,7 +224,7 @@ final class TrialSites {
     }
     StringBuilder lines = new StringBuilder();
     client.forEach((name, value) -> lines.append(name + "=" + SettingsFile.escaped(value) + "\n"));
-    AtomicFile.writePrivate(settings.layout().kafkaClientFile(), lines.toString());
+    MachineLayout.writeIfChanged(settings.layout().kafkaClientFile(), lines.toString());
     news.forEach(notices);
   }
 
