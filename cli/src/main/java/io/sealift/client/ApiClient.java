@@ -297,7 +297,7 @@ public final class ApiClient {
       return e.getMessage() + "; use the server's name in its certificate, as given with --host";
     }
     if (String.valueOf(e.getMessage()).contains("unrecognized SSL message")) {
-      return "it has no TLS; the address of a trial cluster begins with http://";
+      return "this port has no TLS; begin the address with http://";
     }
     if (String.valueOf(e.getMessage()).contains("end of file from server")
         && settings.endpoint().getScheme().equals("http")) {

@@ -79,7 +79,7 @@ public final class RestFailure extends IOException implements Advised {
   /** The reason in words, without the request's field and without the remedy. */
   @Override
   public String reason() {
-    return error.map(ErrorJson::text).orElse(String.valueOf(getMessage()));
+    return error.flatMap(ErrorJson::text).orElse(String.valueOf(getMessage()));
   }
 
   @Override

@@ -168,11 +168,6 @@ public final class SavedContexts {
     return ClusterFinder.namedDirectory(contexts.getOrDefault(name, Map.of()));
   }
 
-  /** The same for the current context. */
-  public Optional<Path> currentTrial() {
-    return current.flatMap(this::trialOf);
-  }
-
   /** Makes a context the current one. */
   public void use(String name) throws IOException, CommandFailure {
     Map<String, String> unused = variables(name);

@@ -1,11 +1,14 @@
 package io.sealift.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.ErrorJson;
 import io.sealift.api.Open;
+import java.io.IOException;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -29,8 +32,26 @@ class RestFailureTest {
             : new RestFailure(
                 status,
                 new ErrorJson(
-                    new Open<>(code), empty(), empty(), Optional.of(field), "", empty(), "", ""));
+                    new Open<>(code),
+                    empty(),
+                    empty(),
+                    Optional.of(field),
+                    empty(),
+                    empty(),
+                    "",
+                    ""));
 
     assertThat(failure.isDecision()).isEqualTo(isDecision);
+  }
+
+  @Test
+  void theRefusalOfAnOlderCoordinatorKeepsItsMessage() throws IOException {
+    String older = "{\"code\":\"NOT_FOUND\",\"message\":\"no such job\",\"requestId\":\"r\"}";
+
+    RestFailure failure =
+        new RestFailure(404, ApiJson.decode(older.getBytes(UTF_8), ErrorJson.class));
+
+    assertThat(failure.reason()).isEqualTo("no such job");
+    assertThat(failure.isDecision()).isTrue();
   }
 }

@@ -20,7 +20,7 @@ public record ErrorJson(
     Optional<String> reason,
     Optional<String> jobId,
     Optional<String> field,
-    String text,
+    Optional<String> text,
     Optional<Remedy> remedy,
     String message,
     String requestId) {
@@ -33,7 +33,7 @@ public record ErrorJson(
             .findFirst()
             .filter(id -> refusal.reason() == Reason.COPY_RUNNING),
         Optional.of(refusal.field()).filter(field -> !field.isEmpty()),
-        refusal.text(),
+        Optional.of(refusal.text()),
         refusal.remedy(),
         refusal.message(),
         requestId);

@@ -21,6 +21,12 @@ public record Remedy(String purpose, String command, List<String> arguments) {
     return new Remedy(purpose, command, Stream.of(arguments).map(String::valueOf).toList());
   }
 
+  /** Proposes {@code restore}, with the arguments that it always needs. */
+  public static Remedy restore(String purpose, String... options) {
+    Stream<String> needed = Stream.of("BACKUPS", "--passphrase-file", "FILE");
+    return new Remedy(purpose, "restore", Stream.concat(needed, Stream.of(options)).toList());
+  }
+
   /** Returns a sentence that ends with this remedy, for readers that take only text. */
   public String after(String text) {
     return "%s; %s: sealift %s %s"

@@ -4,7 +4,6 @@ import io.sealift.cipher.Passphrase;
 import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.HostName;
-import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ShellWord;
@@ -55,7 +54,7 @@ final class BackupOptions implements ProgramName.SiteOption {
       paramLabel = "DIR",
       description =
           "Directory of 'sealift up', 'server init' or 'join'; by default SEALIFT_DIR, .sealift,"
-              + " the roles in /etc/sealift, or the trial that commands use.")
+              + " or the roles in /etc/sealift.")
   private @Nullable Path directory;
 
   @Option(
@@ -106,8 +105,9 @@ final class BackupOptions implements ProgramName.SiteOption {
   }
 
   /**
-   * Finds how Sealift runs here: by the options, the environment, the working directory, the
-   * package's settings, and the saved login, in this order.
+   * Finds how Sealift runs here: by the options, the environment, the working directory, and the
+   * package's settings, in this order. The saved login does not count: each {@code sealift up}
+   * changes it, so a cron job would save another cluster.
    *
    * @param hasSiteBackup whether a restore can bring back the settings of an installed site
    */
@@ -136,14 +136,8 @@ final class BackupOptions implements ProgramName.SiteOption {
     if (machine != null || (isInstalled && !isHere)) {
       return site(MachineLayout.PACKAGE, environment);
     }
-    Optional<Path> ofLogin =
-        isHere ? Optional.empty() : SavedContexts.of(environment).currentTrial();
-    Path root = ofLogin.filter(Files::exists).orElse(TrialLayout.DEFAULT);
-    // The user has chosen any other name.
-    if (root.endsWith(TrialLayout.DEFAULT)) {
-      new TrialAccess(new TrialLayout(root)).requireMarkedOrNew(environment);
-    }
-    return trial(root);
+    new TrialAccess(new TrialLayout(TrialLayout.DEFAULT)).requireMarkedOrNew(environment);
+    return trial(TrialLayout.DEFAULT);
   }
 
   @Override

@@ -81,7 +81,7 @@ record JournalKafka(
     } catch (RuntimeException e) {
       throw new Advised.IoFailure(
           "cannot start Kafka in %s (%s)".formatted(own.data(), e.getMessage()),
-          Remedy.of("if its files are damaged", "restore", "BACKUPS", "--replace-journal"),
+          Remedy.restore("if its files are damaged", "--replace-journal"),
           e);
     } finally {
       if (!started) {

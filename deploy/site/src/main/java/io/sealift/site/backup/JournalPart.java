@@ -86,8 +86,7 @@ record JournalPart(
               .orElseThrow(
                   () ->
                       new Advised.IoFailure(
-                          "the journal is missing or has lost records",
-                          Remedy.of("run", "restore", "BACKUPS")));
+                          "the journal is missing or has lost records", Remedy.restore("run")));
       saved.put(END, bytes(Long.toString(extent.end())));
       // A cluster that started empty may have the old secrets, but it has another beginning.
       Set<String> marks =

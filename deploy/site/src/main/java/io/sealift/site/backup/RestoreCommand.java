@@ -152,7 +152,9 @@ public final class RestoreCommand implements Callable<Integer> {
     if (!journal.list().isEmpty()) {
       regions.addAll(JournalPart.regions(journal.read(run.chosen(journal), run.passphrase())));
     }
-    if (!regions.isEmpty() && trial.server().isEmpty()) {
+    if (trial.server().isPresent() && !trial.regions().containsAll(regions)) {
+      requireSameCluster(trial, regions, run);
+    } else if (!regions.isEmpty() && trial.server().isEmpty()) {
       TrialAccess access = new TrialAccess(trial);
       access.makePrivate();
       Owners.createDirectory(trial.sites());
@@ -161,6 +163,24 @@ public final class RestoreCommand implements Callable<Integer> {
           .ifPresent(line -> CommandFailures.print(spec.commandLine().getErr(), line));
     }
     return Installation.ofTrial(trial, regions, kafka);
+  }
+
+  /** Sites of another cluster would not work in this trial, and a second server would stop it. */
+  private void requireSameCluster(TrialLayout trial, Set<RegionId> regions, RestoreRun run)
+      throws IOException, CommandFailure {
+    SavedCertificates own =
+        new SavedCertificates(trial.site(trial.server().orElseThrow()).certificates());
+    for (RegionId region : regions) {
+      BackupSeries site = series(SettingsPart.of(trial, region).name());
+      if (!site.list().isEmpty()
+          && own.hasOtherAuthority(
+              site.read(run.chosenOrOldest(site), run.passphrase()), run.now())) {
+        throw new CommandFailure(
+            ExitCode.REFUSED,
+            "the backups are of another cluster than the one in %s: name a new directory with --dir"
+                .formatted(trial.root()));
+      }
+    }
   }
 
   private void restore(Part part, RestoreRun run)

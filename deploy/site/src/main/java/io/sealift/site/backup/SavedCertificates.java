@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -49,6 +50,15 @@ record SavedCertificates(Path directory) {
     return files;
   }
 
+  /** Whether both this directory and the backup have an authority, and the two differ. */
+  boolean hasOtherAuthority(BackupContents saved, Instant now) throws IOException {
+    CertificateDirectory present = new CertificateDirectory(directory, now, UNTIL_RENEWAL);
+    return present.hasAuthority()
+        && saved.files().containsKey(AUTHORITIES)
+        && Collections.disjoint(
+            present.authorities(), Pem.certificates("the backup", saved.text(AUTHORITIES)));
+  }
+
   /**
    * Writes the missing files, and renews expired certificates. Returns the number of restored
    * files. An authority that a newer backup has replaced does not come back: it may be stolen.
@@ -60,10 +70,7 @@ record SavedCertificates(Path directory) {
       throws IOException {
     BackupContents saved = withNewestAuthorities(series, chosen, contents, run);
     CertificateDirectory present = new CertificateDirectory(directory, run.now(), UNTIL_RENEWAL);
-    if (present.hasAuthority()
-        && saved.files().containsKey(AUTHORITIES)
-        && Collections.disjoint(
-            present.authorities(), Pem.certificates("the backup", saved.text(AUTHORITIES)))) {
+    if (hasOtherAuthority(saved, run.now())) {
       run.report()
           .unchanged(
               saved.part(),

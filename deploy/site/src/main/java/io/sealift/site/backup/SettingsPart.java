@@ -50,7 +50,7 @@ record SettingsPart(MachineLayout layout, String machine) implements Part {
       throws IOException {
     if (Role.configuredIn(directory()).isEmpty()) {
       throw new Advised.IoFailure(
-          directory() + " has no settings", Remedy.of("if they are lost", "restore", "BACKUPS"));
+          directory() + " has no settings", Remedy.restore("if they are lost"));
     }
     return series.write(contents(), rest -> {}, passphrase, now);
   }

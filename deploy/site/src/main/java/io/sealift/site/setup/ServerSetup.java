@@ -112,7 +112,7 @@ public record ServerSetup(
               ExitCode.REFUSED,
               "%s has the settings of a cluster, but not its authority"
                   .formatted(layout.settings()))
-          .with(Remedy.of("if this was the server", "restore", "BACKUPS"));
+          .with(Remedy.restore("if this was the server"));
     }
   }
 

@@ -1,10 +1,10 @@
 package io.sealift.site.trial;
 
+import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ShellWord;
 import io.sealift.site.layout.TrialAccess;
 import io.sealift.site.layout.TrialLayout;
 import java.io.IOException;
@@ -21,10 +21,16 @@ import java.util.function.Consumer;
 final class TrialLogin {
   private final Map<String, String> environment;
   private final TrialLayout trial;
+  private final ProgramName program;
   private final Consumer<String> notices;
   private Optional<String> context = Optional.empty();
 
-  TrialLogin(Map<String, String> environment, TrialLayout trial, Consumer<String> notices) {
+  TrialLogin(
+      Map<String, String> environment,
+      TrialLayout trial,
+      ProgramName program,
+      Consumer<String> notices) {
+    this.program = program;
     this.environment = environment;
     this.trial = trial;
     this.notices = notices;
@@ -69,8 +75,8 @@ final class TrialLogin {
           .ifPresent(
               previous ->
                   notices.accept(
-                      "commands now use this cluster (context %s) in place of %s; to go back: sealift context use %s"
-                          .formatted(name, previous, ShellWord.quoted(previous))));
+                      "commands now use this cluster (context %s) in place of %s; to go back: %s"
+                          .formatted(name, previous, program.command("context use", previous))));
     } catch (IOException | CommandFailure e) {
       context = Optional.empty();
       notices.accept(

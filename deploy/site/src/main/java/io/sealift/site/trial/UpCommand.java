@@ -134,7 +134,8 @@ public final class UpCommand implements Callable<Integer> {
       spec.commandLine().getErr().flush();
     }
     PrintWriter err = spec.commandLine().getErr();
-    TrialLogin login = new TrialLogin(environment, layout, ClusterStart.notices(err));
+    TrialLogin login =
+        new TrialLogin(environment, layout, printout.program(), ClusterStart.notices(err));
     TrialCluster cluster =
         ClusterStart.start(settings, environment, Optional.of(login), printout.program(), err);
     printout.result(

@@ -2,6 +2,7 @@ package io.sealift.site.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.SavedContexts;
 import io.sealift.signature.AccessKey;
@@ -31,7 +32,9 @@ class TrialLoginTest {
 
   private Optional<String> up(Map<String, String> environment, String name) throws IOException {
     TrialLayout trial = new TrialLayout(Files.createDirectories(home.resolve(name)));
-    TrialLogin login = new TrialLogin(environment, trial, notices::add);
+    TrialLogin login =
+        new TrialLogin(
+            environment, trial, new ProgramName("./sealift", List.of(), false), notices::add);
     login.begin();
     login.complete(LOGIN, "http://127.0.0.1:2");
     return login.context();
@@ -48,7 +51,7 @@ class TrialLoginTest {
         .singleElement()
         .asString()
         .contains("in place of trial;")
-        .endsWith("context use trial");
+        .endsWith("./sealift context use trial");
     assertThat(SavedContexts.of(user()).variables("trial")).isEqualTo(LOGIN.variables());
   }
 
@@ -58,7 +61,8 @@ class TrialLoginTest {
     Files.delete(home.resolve("one"));
 
     assertThat(up(user(), "two")).hasValue("trial");
-    assertThat(SavedContexts.of(user()).currentTrial()).hasValue(home.resolve("two"));
+    assertThat(SavedContexts.of(user()).variables("trial"))
+        .containsEntry(ClientSettings.DIRECTORY, home.resolve("two").toString());
   }
 
   @Test

@@ -122,9 +122,11 @@ class UpIT {
       cluster.process().signal("TERM");
       assertThat(cluster.process().awaitExit()).isZero();
     }
-    // The saved login names the directory.
+    // The saved login changes with each start, so it must not choose the cluster of a backup.
+    assertThat(new Terminal(outputs, Map.of()).run("backup", backups, passphrase).exitCode())
+        .isNotZero();
     assertThat(
-            new Terminal(outputs, Map.of())
+            new Terminal(outputs, first)
                 .json("backup", backups, passphrase)
                 .findValuesAsText("part"))
         .containsExactly(
@@ -142,6 +144,13 @@ class UpIT {
       cluster.terminal().assertExportIsSame("web", "b", disk);
     }
     assertThat(first).doesNotExist();
+
+    Path other = parent.resolve("other");
+    new RunningCluster(other, outputs, "c").close();
+    Terminal.Ended refused = new Terminal(outputs, other).run("restore", backups, passphrase);
+    assertThat(refused.exitCode()).isEqualTo(4);
+    assertThat(refused.err()).contains("the backups are of another cluster");
+    assertThat(other.resolve("regions").toFile().list()).containsExactly("c");
   }
 
   @Test

@@ -7,8 +7,12 @@ import io.sealift.system.process.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +38,27 @@ class SuiteTableTest {
                     + " | build/suites check"))
         .as("mistakes of build/suites.txt")
         .isEmpty();
+  }
+
+  @Test
+  void aSuiteRunsWhenATestClassOrAPageThatItUsesChanges() throws IOException {
+    Path root = Path.of("../..");
+    assumeTrue(Files.exists(root.resolve(".git")), "the sources are no Git checkout");
+    Map<String, Set<String>> suitesOf = new HashMap<>();
+    for (String line : bash(root, "git -c safe.directory='*' ls-files | build/suites cover")) {
+      String[] words = line.split(" ", 2);
+      suitesOf.computeIfAbsent(words[1], file -> new HashSet<>()).add(words[0]);
+    }
+    TestSources sources = new TestSources(root, suitesOf.keySet());
+
+    for (String suite : bash(root, "build/suites list | grep -vx always")) {
+      // A change of a file without a suite runs all suites.
+      assertThat(sources.usedBy(bash(root, "build/suites tests " + suite)))
+          .as("the files that the suite %s uses", suite)
+          .isNotEmpty()
+          .filteredOn(file -> Collections.disjoint(suitesOf.get(file), Set.of(suite, "none")))
+          .isEmpty();
+    }
   }
 
   @Test

@@ -160,7 +160,7 @@ public record BackupSeries(Path root, String part) {
         throw new Advised.IoFailure(
             "the backups in %s belong to another cluster or machine: use another directory, or --machine NAME if two machines have one host name"
                 .formatted(directory()),
-            Remedy.of("if this machine has lost its data", "restore", "BACKUPS"));
+            Remedy.restore("if this machine has lost its data"));
       }
       return Optional.of(backup).filter(unused -> previous.holdsMoreThan(next, now));
     }
