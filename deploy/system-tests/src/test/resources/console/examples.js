@@ -61,15 +61,21 @@
   const target = (region, state, progress, size, more) => ({ region, imageId: id('m'), snapshotIds: [id('s')], mode: 'VERBATIM', keyName: 'default', state, progress, bytesTotal: size * GIB, bytesDone: (size * GIB * progress) / 100, attempts: 1,
     disks: [{ snapshotId: id('s'), bytesTotal: size * GIB, bytesDone: (size * GIB * progress) / 100 }], ...more });
   const job = (source, state, age, targets, more) => ({ jobId: id('j'), account: 'platform', kind: 'COPY', state, name: source.name, version: source.version, sourceRegion: source.region, sourceImageId: source.imageId, priority: 5, createdAt: ago(age), targets, ...more });
-  const reason = (code, message) => ({ code, message, advice: '' });
+  const ADVICE = {
+    KEY_SERVICE_UNAVAILABLE: "The copy continues by itself when the region's key service answers again.",
+    KEY_DISABLED: 'Enable the key, then retry this target.',
+    NO_SPACE: 'Delete images that are no longer needed in the target region, or add space, then retry this target.',
+  };
+  const reason = (code, message, remedy) => ({ code, message, advice: ADVICE[code], remedy });
   const moving = (i, rate, seconds) => target(running[i].region, 'CREATING', running[i].progress, 12.4, { imageId: running[i].imageId, bytesPerSecond: rate * MIB, etaSeconds: seconds });
   const jobs = [
     job(web, 'RUNNING', 4 * MINUTE, [moving(0, 118, 31), moving(1, 64, 103),
-      { ...moving(2, 0), waitingReason: reason('KEY_SERVICE_UNAVAILABLE', 'no answer for 38 s') }, moving(3, 142, 15), target(ZURICH, 'WAITING', 0, 12.4, { queuePlace: 2 })], { jobId: 'j-fah29t0k3mvq7c1s8e4d' }),
+      { ...moving(2, 0), waitingReason: reason('KEY_SERVICE_UNAVAILABLE', 'the key service has not answered for 38 s') }, moving(3, 142, 15), target(ZURICH, 'WAITING', 0, 12.4, { queuePlace: 2 })], { jobId: 'j-fah29t0k3mvq7c1s8e4d' }),
     job(database, 'RUNNING', 38 * MINUTE, [target(VIRGINIA, 'CREATING', 27, 254, { bytesPerSecond: 96 * MIB, etaSeconds: 1980, mode: 'RESEALED' }), target(OSAKA, 'PAUSED', 61, 254),
       target(ZURICH, 'CREATE_FAILED', 2, 254, { failure: reason('KEY_DISABLED', 'the key is disabled') })], { maxBytesPerSecond: 100 * MIB }),
     job(database, 'PARTIALLY_SUCCEEDED', 2 * HOUR, [target(DUBLIN, 'AVAILABLE', 100, 254, { bytesTransferred: 11 * GIB, keyName: 'customers' }),
-      target(SINGAPORE, 'CREATE_FAILED', 34, 254, { failure: reason('NO_SPACE', 'the store has 41.2 GiB free, and the copy needs 168 GiB') })], { jobId: 'j-0f5k2m8t4q6s1c3e7d9a', finishedAt: ago(47 * MINUTE) }),
+      target(SINGAPORE, 'CREATE_FAILED', 34, 254, { failure: reason('NO_SPACE', 'the store has 41.2 GiB free, and the copy needs 168 GiB',
+        { purpose: 'to retry', command: 'job retry', arguments: ['j-0f5k2m8t4q6s1c3e7d9a', '--region', SINGAPORE] }) })], { jobId: 'j-0f5k2m8t4q6s1c3e7d9a', finishedAt: ago(47 * MINUTE) }),
     job(accounting, 'FAILED', 26 * HOUR, [target(VIRGINIA, 'CREATE_FAILED', 3, 37, { attempts: 2, failure: reason('KEY_DISABLED', 'the key is disabled') })], { finishedAt: ago(25 * HOUR) }),
     job(node, 'SUCCEEDED', 4 * DAY, [DUBLIN, OSAKA, SINGAPORE, VIRGINIA].map((region) => target(region, 'AVAILABLE', 100, 7, { bytesTransferred: 0.3 * GIB })), { finishedAt: ago(4 * DAY) }),
     job(runner, 'SUCCEEDED', 5 * HOUR, [target(DUBLIN, 'AVAILABLE', 100, 5, { mode: 'IMPORTED' })], { kind: 'IMPORT', sourceRegion: undefined, sourceImageId: undefined, finishedAt: ago(5 * HOUR) }),

@@ -143,13 +143,13 @@ class ObjectNamesTest extends WithCoordinator {
   @CsvSource(
       delimiter = '|',
       value = {
-        "image copy web --to south,east|--to: unknown region \"east\"; there are: north, south,"
-            + " west",
+        "image copy web --to south,east|--to east: unknown region \"east\"; there are: north,"
+            + " south, west",
         "image copy web --to south=off|--to south=off: key off is disabled",
         "image copy web --region west --to south=default|--to south=default: the source has its own"
-            + " key, so the copy needs a key: --to south=KEY",
+            + " key, so the copy needs a key other than the default one",
         "image copy web --to south --name x|--name x: must have 2 to 128 characters, has 1",
-        "image copy web --to south --max-rate 1|--max-rate: must be 65536 or more, not 1",
+        "image copy web --to south --max-rate 1|--max-rate 1: must be 65536 or more, not 1",
         "account list|only an administrator may do this"
       })
   void aRefusalNamesWhatTheUserTyped(String line, String shown) {
@@ -168,6 +168,17 @@ class ObjectNamesTest extends WithCoordinator {
 
     assertThat(run("image copy web --to south").err())
         .isEqualTo("sealift: web: there is no image %s in region north%n", id);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"imageId, web", "targets[0].region, --to east", "targets[0].encrypt, --to east"})
+  void theWordsOfARefusalDoNotDecideWhatIsPrinted(String field, String typed) {
+    imported("web");
+    proxy.alterRefusals(
+        "POST /v1/jobs", refusal -> refusal.put("field", field).put("text", "web is not in east"));
+
+    assertThat(run("image copy web --to east").err())
+        .isEqualTo("sealift: %s: web is not in east%n", typed);
   }
 
   @Test
@@ -198,7 +209,7 @@ class ObjectNamesTest extends WithCoordinator {
 
     assertThat(run("image list --region nowhere").err())
         .isEqualTo(
-            "sealift: --region: unknown region \"nowhere\"; there are: north, south, west\n");
+            "sealift: --region: unknown region \"nowhere\"; there are: north, south," + " west\n");
     assertThat(run("image list --region north").exitCode()).isZero();
   }
 

@@ -85,11 +85,13 @@ public enum Reason {
   NOT_A_COPY(Code.CONFLICT, "image %s is not a copy"),
   COPY_COMPLETED(Code.CONFLICT, "the copy has completed"),
   COPY_FAILED(Code.CONFLICT, "the copy has failed"),
-  SAME_REGION(Code.INVALID, "a copy within region %s needs a key"),
+  SAME_REGION(Code.INVALID, "a copy within region %s needs a key other than the default one"),
   SNAPSHOT_IN_SAME_REGION(
       Code.INVALID, "is the source's region; a snapshot can only be copied to other regions"),
   SHARED_IMAGE_LEAVES_REGION(Code.FORBIDDEN, "a shared image can only be copied within its region"),
-  SOURCE_HAS_OWN_KEY(Code.INVALID, "the source has its own key, so the copy needs a key"),
+  SOURCE_HAS_OWN_KEY(
+      Code.INVALID,
+      "the source has its own key, so the copy needs a key other than the default one"),
 
   NO_SUCH_SNAPSHOT(Code.NOT_FOUND, "there is no snapshot %s"),
   SNAPSHOT_NOT_AVAILABLE(Code.CONFLICT, "snapshot %s is not available but %s"),
@@ -103,7 +105,7 @@ public enum Reason {
   DIFFERENT_KEYS(Code.CONFLICT, "the snapshots of an image must be encrypted with the same key"),
 
   KEY_WITHOUT_ENCRYPT(Code.INVALID, "needs encrypt to be true"),
-  ENCRYPTION_REQUIRED(Code.INVALID, "region %s needs a key"),
+  ENCRYPTION_REQUIRED(Code.INVALID, "region %s needs a key other than the default one"),
   NO_SUCH_KEY(Code.NOT_FOUND, "%s"),
   KEY_NOT_ENABLED(Code.CONFLICT, "key %s is %s"),
   SOURCE_KEY_NOT_ENABLED(Code.CONFLICT, "%s is not available but %s"),

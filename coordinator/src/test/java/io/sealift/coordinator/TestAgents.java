@@ -80,6 +80,15 @@ public final class TestAgents {
   /** An agent with a bucket without a limit, and with Vault. */
   public static AgentRegistered withVault(
       String id, RegionId region, Optional<String> problem, Instant at) {
+    return withBucket(id, region, Optional.empty(), problem, at);
+  }
+
+  public static AgentRegistered withBucket(
+      String id,
+      RegionId region,
+      Optional<String> storeProblem,
+      Optional<String> problem,
+      Instant at) {
     AgentRegistered plain = agent(id, region, 1, 1, at);
     return new AgentRegistered(
         plain.agentId(),
@@ -97,8 +106,7 @@ public final class TestAgents {
         StoreStatus.UNLIMITED_BYTES,
         plain.sealEngine(),
         1,
-        new StoreStatus(
-            StoreStatus.Kind.S3, "s3://images/east", Optional.empty(), Optional.empty()),
+        new StoreStatus(StoreStatus.Kind.S3, "s3://images/east", Optional.empty(), storeProblem),
         new KeyProtection(KeyProtection.Kind.VAULT, problem),
         at);
   }

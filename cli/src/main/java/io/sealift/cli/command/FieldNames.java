@@ -18,8 +18,7 @@ public record FieldNames(ParseResult parsed) {
   private static final Pattern FIELD =
       Pattern.compile("(?:targets\\[([0-9]+)]\\.?)?([A-Za-z]*)(?: key| value)?");
   private static final String TARGETS = "--to";
-  private static final Set<String> OF_TARGET = Set.of("", "region", "keyId");
-  private static final String ENCRYPT = "encrypt";
+  private static final Set<String> OF_TARGET = Set.of("", "region", "keyId", "encrypt");
   private static final Map<String, String> OPTIONS =
       Map.of(
           "maxBytesPerSecond",
@@ -59,11 +58,6 @@ public record FieldNames(ParseResult parsed) {
     String field = matcher.group(2);
     if (matcher.group(1) != null) {
       String target = target(Integer.parseInt(matcher.group(1)));
-      if (field.equals(ENCRYPT)) {
-        // All data is encrypted. The API means a key other than the default one.
-        return "%1$s %2$s: %3$s: %1$s %4$s=KEY"
-            .formatted(TARGETS, target, reason, target.split("=", -1)[0]);
-      }
       if (OF_TARGET.contains(field)) {
         return target.isEmpty() ? reason : named(TARGETS, target, reason);
       }
@@ -84,9 +78,7 @@ public record FieldNames(ParseResult parsed) {
     boolean ofArgument = field.endsWith("Id") || field.equals("region") || field.equals("name");
     if (ofArgument && parsed.hasMatchedPositional(0)) {
       String argument = String.join(" ", parsed.matchedPositional(0).originalStringValues());
-      return reason.contains(argument) || reason.startsWith(argument.replaceFirst(":[^:]*$", " "))
-          ? reason
-          : argument + ": " + reason;
+      return argument + ": " + reason;
     }
     return refusal;
   }
@@ -103,10 +95,9 @@ public record FieldNames(ParseResult parsed) {
         .orElse("");
   }
 
-  /** The value is left out where the reason has it, and where it is long. */
+  /** A long value is left out. */
   private static String named(String option, String value, String reason) {
-    boolean isShown =
-        !value.isEmpty() && value.length() <= MOST_SHOWN_CHARACTERS && !reason.contains(value);
+    boolean isShown = !value.isEmpty() && value.length() <= MOST_SHOWN_CHARACTERS;
     return option + (isShown ? " " + value : "") + ": " + reason;
   }
 }

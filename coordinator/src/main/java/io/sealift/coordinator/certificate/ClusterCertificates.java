@@ -219,7 +219,12 @@ public final class ClusterCertificates implements AutoCloseable {
             .orElse(Expiry.WARNING);
     Instant end = Expiry.of(certificate);
     return new CertificateJson(
-        holder, region, end, renewer.isPresent(), end.isBefore(now.plus(warning)));
+        holder,
+        region,
+        end,
+        end.minus(warning),
+        renewer.isPresent(),
+        end.isBefore(now.plus(warning)));
   }
 
   private static boolean renews(CertificateDirectory directory, X509Certificate certificate) {

@@ -88,7 +88,7 @@ final class ClusterChecks {
                     : "Replace its files; Sealift's processes need no restart.");
     Finding finding =
         new Finding(ProblemCode.CERTIFICATE_EXPIRING, certificate.holder(), message)
-            .since(certificate.expiresAt());
+            .since(certificate.warnsFrom());
     certificate.region().ifPresent(finding::in);
     certificate
         .region()

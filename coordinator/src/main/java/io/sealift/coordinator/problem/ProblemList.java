@@ -68,8 +68,9 @@ public final class ProblemList implements AutoCloseable {
     List<Finding> found = new ArrayList<>();
     view.visit(
         state -> {
-          List<RegionJson> all = regions.regions(state, account -> true, true, now);
+          List<RegionJson> all = regions.withoutTargets(state, now);
           all.forEach(region -> new RegionChecks(state, region, found).run(regions.agents()));
+          LinkChecks.run(state, regions, now, found);
           ImageChecks images = new ImageChecks(state, regions.agents(), policy, now);
           all.forEach(region -> images.checkRegion(region, found));
           found.addAll(rules.next(state, images::stuckRule));

@@ -8,7 +8,9 @@ import io.sealift.api.StoreJson;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionStore;
+import io.sealift.copy.RegionId;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.StoreStatus;
 import java.util.List;
@@ -20,20 +22,33 @@ record RegionChecks(ClusterState state, RegionJson region, List<Finding> found) 
   /** The alert SealiftStoreNearlyFull has the same limit. */
   private static final double NEARLY_FULL = 0.1;
 
-  private static final Remedy RESTORE =
-      Remedy.of("to restore it on the region's machine", "restore", "BACKUPS");
+  private static final Remedy RESTORE = Remedy.restore("to restore it on the region's machine");
 
   void run(LiveAgents agents) {
     store();
     keys();
     if (region.agents() == 0) {
-      Finding finding =
-          add(
-              ProblemCode.NO_AGENT,
-              "Region %s has no running agent, so its copies wait. Start one, or see why in its"
-                  + " log.");
-      agents.lastHeard(region.region()).ifPresent(finding::since);
+      noAgent(agents);
     }
+  }
+
+  private void noAgent(LiveAgents agents) {
+    RegionId id = region.region();
+    // The journal learns of the store from the region's first agent.
+    if (state.find(RegionStore.class, RegionStore.KIND + id).isEmpty()
+        && Region.of(state, id).filter(own -> own.status() == Region.Status.ADDED).isPresent()) {
+      add(
+              ProblemCode.NO_AGENT,
+              "Region %s has no running agent yet. Join a machine, and start its agent.")
+          .remedy(Remedy.of("to get the command that joins it", "region add", id));
+      return;
+    }
+    Finding finding =
+        add(
+            ProblemCode.NO_AGENT,
+            "Region %s has no running agent, so its copies wait. Start one, or see why in its"
+                + " log.");
+    agents.lastHeard(id).ifPresent(finding::since);
   }
 
   private void store() {

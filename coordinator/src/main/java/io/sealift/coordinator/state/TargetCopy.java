@@ -9,6 +9,7 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyMode;
+import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.Transfer;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
@@ -62,6 +63,22 @@ public record TargetCopy(
   @JsonIgnore
   public boolean takesPlace() {
     return mode != CopyMode.IMPORTED && state.isRunning();
+  }
+
+  /** Whether the target needs blocks from its source now. */
+  @JsonIgnore
+  public boolean needsLink() {
+    return takesPlace() && !(state instanceof TargetState.Committing);
+  }
+
+  /** Returns the source's region or the hub, while the target needs blocks from it. */
+  public Optional<RegionId> fetchesFrom(ClusterState cluster) {
+    return snapshots.stream()
+        .filter(disk -> needsLink())
+        .findFirst()
+        .flatMap(cluster::snapshot)
+        .flatMap(Snapshot::source)
+        .map(SourceSnapshot::region);
   }
 
   @Override

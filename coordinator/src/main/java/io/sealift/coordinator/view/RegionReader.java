@@ -48,6 +48,13 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
         .toList();
   }
 
+  /** All regions as administrators see them, but with 0 for the counts and rates of targets. */
+  public List<RegionJson> withoutTargets(ClusterState state, Instant now) {
+    return state.regions().stream()
+        .map(region -> json(state, region, List.of(), account -> true, true, now))
+        .toList();
+  }
+
   private RegionJson json(
       ClusterState state,
       RegionId region,

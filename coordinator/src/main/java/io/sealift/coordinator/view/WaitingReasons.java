@@ -8,7 +8,6 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Restore;
-import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
@@ -48,12 +47,8 @@ record WaitingReasons(
     return new FailureJson(Open.of(code), message, FailureAdvice.meanwhile(code));
   }
 
-  private static boolean needsLink(TargetCopy target) {
-    return target.takesPlace() && !(target.state() instanceof TargetState.Committing);
-  }
-
   private Optional<FailureJson> off(TargetCopy target) {
-    return needsLink(target)
+    return target.needsLink()
         ? RegionSettings.of(state, target.region())
             .calendar()
             .whyOff(target.region(), now)
@@ -62,12 +57,9 @@ record WaitingReasons(
   }
 
   private Optional<FailureJson> closedLink(TargetCopy target) {
-    return target.snapshots().stream()
-        .filter(disk -> needsLink(target))
-        .findFirst()
-        .flatMap(state::snapshot)
-        .flatMap(Snapshot::source)
-        .flatMap(source -> agents.links().whyClosed(source.region(), target.region(), now))
+    return target
+        .fetchesFrom(state)
+        .flatMap(source -> agents.links().whyClosed(source, target.region(), now))
         .map(why -> reason(FailureCode.SOURCE_UNREACHABLE, why));
   }
 

@@ -89,6 +89,7 @@ final class ApiFixture implements AutoCloseable {
   final FakeArchive archive = new FakeArchive();
   final LiveAgents agents = new LiveAgents();
   final ProgressAggregator progress = new ProgressAggregator();
+  final ClusterCertificates certificates;
   final TicketSigner tickets = new TicketSigner("test");
   final SecretSealer sealer;
   final NonceCache nonces = new NonceCache(view);
@@ -138,6 +139,8 @@ final class ApiFixture implements AutoCloseable {
 
   private ApiFixture(Path directory, ApiSettings settings, RefusalLimit refusals, Policy policy)
       throws IOException, InterruptedException {
+    certificates =
+        new ClusterCertificates(Optional.of(authority(directory)), "kafka:9092", view, () -> now);
     policy.knownRegions().forEach(cluster::put);
     sealer = SecretSealer.open(directory.resolve("sealing.key"));
     accounts();
@@ -167,8 +170,7 @@ final class ApiFixture implements AutoCloseable {
                         AuditSettings.IN_LOG.kept())),
                 () -> whyNotReady,
                 new NoRegionTopics(),
-                new ClusterCertificates(
-                    Optional.of(authority(directory)), "kafka:9092", view, () -> now),
+                certificates,
                 new RandomIdSource(),
                 () -> now));
     port = server.start();

@@ -17,6 +17,7 @@ import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
 import io.sealift.api.KeyPermission;
 import io.sealift.api.KeyRingCondition;
+import io.sealift.authority.CertificateAuthority;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.coordinator.state.AccessScope;
@@ -25,6 +26,7 @@ import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
@@ -38,17 +40,26 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.KeyRingId;
 import io.sealift.copy.RegionId;
+import io.sealift.copy.SealId;
+import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StoreId;
+import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.BackupCoverage;
+import io.sealift.protocol.LinkProbe;
+import io.sealift.protocol.SourceSnapshot;
 import io.sealift.signature.AccessKey;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,6 +112,13 @@ final class ProblemsTest {
 
   private Instant since(ProblemCode code) throws Exception {
     return Instant.parse(problem(ADMIN_KEY, code).path("since").asText());
+  }
+
+  private String remedy(ProblemCode code) throws Exception {
+    JsonNode remedy = problem(ADMIN_KEY, code).path("remedy");
+    return Stream.concat(Stream.of(remedy.path("command")), remedy.path("arguments").valueStream())
+        .map(JsonNode::asText)
+        .collect(Collectors.joining(" "));
   }
 
   private AccessKey scoped(KeyPermission allow, RegionId region, String image) {
@@ -263,6 +281,99 @@ final class ProblemsTest {
         TestAgents.agent("a-west", WEST, 1, 1, new TestAgents.Store(9, 100), NOW), NOW);
 
     assertThat(listed(BOB_KEY)).containsExactly("KEYS_UNAVAILABLE east", "STORE_NEARLY_FULL west");
+  }
+
+  @Test
+  void anUnavailableStoreNamesItsServerAndEndsWithTheOutage() throws Exception {
+    api.agents.heard(
+        TestAgents.withBucket("a-east", EAST, Optional.of("no answer"), empty(), NOW), NOW);
+
+    assertThat(listed(BOB_KEY)).containsExactly("STORE_UNAVAILABLE east");
+    assertThat(problem(BOB_KEY, ProblemCode.STORE_UNAVAILABLE).path("message").asText())
+        .contains("no answer", "S3 server");
+    pass(1, EAST);
+    assertThat(listed(BOB_KEY)).isEmpty();
+  }
+
+  @Test
+  void anOutdatedKeyRingProposesACompleteRestoreCommand() throws Exception {
+    ring(
+        WEST,
+        Optional.of(
+            new KeyRingRecord.Problem(
+                KeyRingCondition.OUTDATED, new AgentId("a-west"), "it lacks keys")));
+
+    assertThat(listed(BOB_KEY)).containsExactly("KEY_RING_OUTDATED west");
+    assertThat(remedy(ProblemCode.KEY_RING_OUTDATED))
+        .isEqualTo("restore BACKUPS --passphrase-file FILE");
+  }
+
+  @Test
+  void anExpiringCertificateIsAProblemSinceItsWarningPeriodBegan() throws Exception {
+    Instant issued = NOW.minus(Duration.ofDays(355));
+    Duration year = Duration.ofDays(365);
+    X509Certificate certificate =
+        new CertificateAuthority(CertificateAuthority.create("other", issued, year))
+            .issue("api", List.of("a-host"), issued, year)
+            .certificate();
+    api.certificates.watch(() -> Map.of("the API", certificate));
+
+    assertThat(listed(ADMIN_KEY)).containsExactly("CERTIFICATE_EXPIRING the API");
+    assertThat(since(ProblemCode.CERTIFICATE_EXPIRING)).isEqualTo(NOW.minus(Duration.ofDays(20)));
+    assertThat(listed(ALICE_KEY)).isEmpty();
+  }
+
+  @Test
+  void aRegionThatNeverHadAnAgentMustBeJoined() throws Exception {
+    RegionId far = new RegionId("far");
+    api.cluster.put(new Region(far, 1, Region.Status.ADDED));
+    assertThat(remedy(ProblemCode.NO_AGENT)).isEqualTo("region add far");
+
+    api.cluster.put(
+        new RegionStore(
+            far,
+            new StoreId(StoreId.PREFIX + "1"),
+            new ClusterId(ClusterId.PREFIX + "1"),
+            empty()));
+
+    assertThat(problem(ADMIN_KEY, ProblemCode.NO_AGENT).has("remedy")).isFalse();
+  }
+
+  @Test
+  void aClosedLinkIsAProblemOnlyWhileACopyWaitsForIt() throws Exception {
+    probeWestFromEast(Optional.of("no answer"));
+    assertThat(listed(ADMIN_KEY)).isEmpty();
+
+    api.cluster.put(
+        api.cluster
+            .snapshot("s-web", ALICE, KeyReference.DEFAULT, Snapshot.Status.CREATING)
+            .withSource(
+                Optional.of(
+                    new SourceSnapshot(WEST, new SnapshotId("s-source"), new SealId("c-1")))));
+    api.cluster.job("j-web", ALICE, JobKind.COPY, JobState.RUNNING, new TargetState.Preflight(NOW));
+
+    assertThat(listed(ALICE_KEY)).containsExactly("LINK_CLOSED west/east");
+    assertThat(listed(BOB_KEY)).isEmpty();
+    JsonNode closed = problem(ALICE_KEY, ProblemCode.LINK_CLOSED);
+    assertThat(closed.path("severity").asText()).isEqualTo("NEEDS_PERSON");
+    assertThat(closed.path("message").asText())
+        .contains("east cannot reach west at 127.0.0.1:7002");
+    assertThat(remedy(ProblemCode.LINK_CLOSED)).isEqualTo("region set east --via HUB");
+
+    probeWestFromEast(empty());
+    assertThat(listed(ADMIN_KEY)).isEmpty();
+    probeWestFromEast(Optional.of("no answer"));
+    api.cluster.target("j-web", ALICE, JobKind.COPY, new TargetState.Paused(NOW));
+    assertThat(listed(ADMIN_KEY)).isEmpty();
+  }
+
+  private void probeWestFromEast(Optional<String> problem) {
+    TestAgents.ControlPort port = TestAgents.ControlPort.UNUSED;
+    LinkProbe probe =
+        new LinkProbe(WEST, port.certificateSha256(), port.endpoint(), problem, 0, empty());
+    api.agents
+        .links()
+        .heard(new AgentMessage.LinksProbed(new AgentId("a-east"), EAST, List.of(probe)), NOW);
   }
 
   @Test

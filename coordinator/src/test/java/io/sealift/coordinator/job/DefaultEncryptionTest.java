@@ -110,7 +110,8 @@ class DefaultEncryptionTest {
                 ACME,
                 new SubmitCopy(
                     TestCluster.copy("t-1", source, to(SOUTH, PLAIN, Optional.empty())))))
-        .isEqualTo("INVALID targets[0].encrypt: region %s needs a key", SOUTH);
+        .isEqualTo(
+            "INVALID targets[0].encrypt: region %s needs a key other than the default one", SOUTH);
     assertThat(cluster.state.work().openTargets()).isEmpty();
   }
 

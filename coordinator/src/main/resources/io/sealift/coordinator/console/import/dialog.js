@@ -97,7 +97,7 @@ export function ImportDialog({ dropped, region, name, onClose }) {
     <${Field} id="import-label" label=${t('import.label')} hint=${t('import.label.hint')}><input id="import-label" name="label" maxlength="128" aria-describedby="import-label-hint" /><//>
     <${Field} id="import-region" label=${t('region')}><select id="import-region" name="region" value=${to} onChange=${(e) => setTarget(e.target.value)}>
       ${places.regions.map((each) => html`<option key=${each} value=${each}>${each}</option>`)}</select><//>
-    ${places.down.includes(to) && html`<${Alert} kind="warn">${t('waitingReason.NO_AGENT')}<//>`}
+    ${places.down.includes(to) && html`<${Alert} kind="warn">${t('import.noagent')}<//>`}
     ${isLacking && html`<${Alert} kind="warn">${t('import.lacking', { region: to, name: referenceOf(history.family, history.newest) })}<//>
       <p><label><input type="checkbox" checked=${agreed === place} onChange=${(e) => setAgreed(e.target.checked ? place : '')} /> ${t('import.lacking.agree')}</label></p>`}
     <${Field} id="import-key" label=${t('key')} hint=${t('import.sealed')}><select id="import-key" name="key" aria-describedby="import-key-hint"

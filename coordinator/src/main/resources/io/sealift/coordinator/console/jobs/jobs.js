@@ -7,7 +7,7 @@ import { Alert, Empty, failureText, Heading, Id, Loading, When } from '../parts/
 import { Choice, RegionChoice } from '../parts/filters.js';
 import { usePolled } from '../parts/polled.js';
 import { Pages, Table } from '../parts/table.js';
-import { Doing, reasonText, stateOf, titleOf, titleParts, totalOf, transferText } from './summary.js';
+import { Doing, stateOf, titleOf, titleParts, totalOf, transferText } from './summary.js';
 
 const SIZE = 50;
 const EVERYBODY = '*';
@@ -24,7 +24,7 @@ export function JobName({ job }) {
 /** The reason of the first target that failed. */
 export function failureOf(job) {
   const failed = job.targets.find(({ failure }) => failure);
-  return failed && `${failed.region}: ${reasonText('failure', failed.failure)}`;
+  return failed && `${failed.region}: ${failureText(failed.failure)}`;
 }
 
 const columns = (withAccount) => [

@@ -1,7 +1,7 @@
 // Where the time of a job went, and the history of its targets.
 import { html } from '../html.js';
 import { duration, time } from '../format.js';
-import { knows, t } from '../texts.js';
+import { t } from '../texts.js';
 import { Bar, State } from '../parts/basics.js';
 
 const STAGES = ['keyService', 'turn', 'limit', 'source', 'network', 'compare', 'open', 'seal', 'write', 'sync'];
@@ -19,7 +19,7 @@ export const Past = ({ timeline, running }) => html`<details class="card"><summa
     <h3>${target.region}</h3>
     <div class="columns">
       <ol class="plain states">${target.states.map((step, i) => html`<li key=${i} class="row"><time class="number soft" datetime=${step.at}>${time(step.at, 'medium')}</time> <${State} state=${step.state} />
-        ${step.code && html`<span class="small">${knows('failure.' + step.code) ? t('failure.' + step.code) : step.code}</span>`}</li>`)}</ol>
+        ${step.code && html`<span class="small">${step.code}</span>`}</li>`)}</ol>
       <${Shares} of=${stays(target.states, running)} /></div>
   </section>`)}</details>`;
 

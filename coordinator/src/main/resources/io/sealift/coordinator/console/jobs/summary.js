@@ -1,7 +1,7 @@
 // A job in short: its title, and the progress of all its targets together.
 import { html } from '../html.js';
 import { bytes, duration, rate, sentText } from '../format.js';
-import { knows, t } from '../texts.js';
+import { t } from '../texts.js';
 import { Progress, State } from '../parts/basics.js';
 
 /** "web" and ":7 → 5 regions". A copy of a snapshot has no name. */
@@ -52,6 +52,3 @@ export const Doing = ({ state, progress, name }) => html`${state === 'CREATING' 
   : html`<${State} state=${state} />`}`;
 
 export const stateOf = ({ state, paused }) => (paused ? 'PAUSED' : state);
-
-/** Why a target failed or waits, and what to do about it. */
-export const reasonText = (kind, { code, advice }) => (knows(`${kind}.${code}`) ? t(`${kind}.${code}`) : advice);

@@ -4,11 +4,11 @@ import { address } from '../address.js';
 import { sentText } from '../format.js';
 import { t } from '../texts.js';
 import { Key } from '../images/facts.js';
-import { Alert, Progress } from '../parts/basics.js';
+import { Alert, Progress, Remedy } from '../parts/basics.js';
 import { Link } from '../parts/links.js';
 import { Menu } from '../parts/menu.js';
 import { Table } from '../parts/table.js';
-import { doneText, Doing, leftText, rateText, reasonText } from './summary.js';
+import { doneText, Doing, leftText, rateText } from './summary.js';
 
 const OPEN = ['WAITING', 'PREFLIGHT', 'CREATING'];
 const CAN = {
@@ -38,13 +38,16 @@ const Facts = ({ target }) => [
 const Disks = ({ target }) => html`<ul class="plain disks">${target.disks.map((disk, i) => html`<li key=${disk.snapshotId} class="row"><span class="small soft">${t('job.disk', { n: i + 1 })}</span>
   <${Progress} value=${share(disk)} state=${target.state} label=${t('progress.of', { name: `${target.region}, ${t('job.disk', { n: i + 1 })}` })} /></li>`)}</ul>`;
 
+const Reason = ({ message, advice }) => html`<span>${advice}</span> <span class="small">${message}</span>`;
+
 function Below({ target, kind, onControl }) {
-  return html`${target.waitingReason && html`<${Alert} kind="warn"><span>${reasonText('waitingReason', target.waitingReason)}</span> <span class="small">${target.waitingReason.message}</span><//>`}
-    ${target.failure && html`<${Alert}><span>${reasonText('failure', target.failure)}</span> <span class="small">${target.failure.message}</span>
+  return html`${target.waitingReason && html`<${Alert} kind="warn"><${Reason} ...${target.waitingReason} /><//>`}
+    ${target.failure && html`<${Alert}><${Reason} ...${target.failure} />
       ${target.failure.code.startsWith('KEY_') && html`<a href=${address('keys')}>${t('nav.keys')}</a>`}
       ${onControl && CAN.retry(target, kind) && html`<button type="button" class="link" aria-label=${t('job.retry.of', target)} onClick=${() => onControl('retry', target.region)}>${t('do.retry')}</button>`}
       ${kind === 'SNAPSHOT_COPY' && html`<span>${t('job.snapshot.again')}</span>`}
-      ${target.mode === 'IMPORTED' && html`<span>${t('job.import.again')}</span>`}<//>`}`;
+      ${target.mode === 'IMPORTED' && html`<span>${t('job.import.again')}</span>`}
+      ${target.failure.remedy && html`<${Remedy} ...${target.failure.remedy} />`}<//>`}`;
 }
 
 /** @param onControl runs an action for a region; absent if the account cannot change the job */

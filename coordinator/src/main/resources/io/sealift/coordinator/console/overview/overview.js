@@ -9,7 +9,7 @@ import { ImportButton } from '../import/button.js';
 import { Uploads } from '../import/running.js';
 import { failureOf, JobName } from '../jobs/jobs.js';
 import { Operations } from '../jobs/operations.js';
-import { Doing, leftText, rateText, reasonText, stateOf, titleOf, totalOf } from '../jobs/summary.js';
+import { Doing, leftText, rateText, stateOf, titleOf, totalOf } from '../jobs/summary.js';
 import { Alert, Empty, failureText, Heading, Icon, Loading, When } from '../parts/basics.js';
 import { usePolled } from '../parts/polled.js';
 import { Problems, useProblems } from '../parts/problems.js';
@@ -76,7 +76,7 @@ function Content({ running, failures, problems, images, regions, mayChange }) {
 /** The first failed and the first waiting target of a job that still runs. */
 const targetLines = (job) => ['failure', 'waitingReason'].flatMap((kind) => {
   const targets = job.targets.filter((target) => target[kind]);
-  const why = () => `${someOf(targets.filter((each) => each[kind].code === targets[0][kind].code).map(({ region }) => region))}: ${reasonText(kind, targets[0][kind])}`;
+  const why = () => `${someOf(targets.filter((each) => each[kind].code === targets[0][kind].code).map(({ region }) => region))}: ${failureText(targets[0][kind])}`;
   return targets.length === 0 ? [] : [{ id: job.jobId + kind, to: address('jobs', job.jobId), name: titleOf(job), why: why() }];
 });
 

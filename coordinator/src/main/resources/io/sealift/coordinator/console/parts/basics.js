@@ -18,10 +18,10 @@ const ICONS = {
 
 export const Icon = ({ name }) => html`<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d=${ICONS[name]} /></svg>`;
 
-/** The text for a failure, with the server's message if there is one. */
+/** The text for a refused request, or for a target that has failed or waits. Only a target has advice. */
 export function failureText(failure) {
-  const name = ['error.', 'failure.'].map((kind) => kind + failure.code).find(knows);
-  const general = t(name || 'error.INTERNAL');
+  if (failure.advice) return `${failure.message}. ${failure.advice}`;
+  const general = t(knows('error.' + failure.code) ? 'error.' + failure.code : 'error.INTERNAL');
   return failure.message ? `${general} (${failure.message})` : general;
 }
 

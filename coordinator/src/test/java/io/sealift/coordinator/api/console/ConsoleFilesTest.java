@@ -118,8 +118,8 @@ final class ConsoleFilesTest {
 
   @ParameterizedTest
   @EnumSource
-  void everyFailureIsExplained(FailureCode code) {
-    assertThat(text("texts.js")).contains("  'failure." + code + "': '");
+  void theAdviceForAFailureIsLeftToTheCoordinator(FailureCode code) {
+    assertThat(text("texts.js")).doesNotContain("'failure." + code, "'waitingReason." + code);
   }
 
   @Test

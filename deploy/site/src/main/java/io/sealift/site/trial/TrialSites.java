@@ -95,7 +95,7 @@ final class TrialSites {
       if (found.isEmpty() && Files.exists(Role.AGENT.fileIn(layout.site(region).settings()))) {
         throw new Advised.IoFailure(
             layout.sites() + " lacks the site with Kafka and the coordinator",
-            Remedy.of("move its directory back, or run", "restore", "BACKUPS"));
+            Remedy.restore("move its directory back, or run"));
       }
     }
     return found.orElse(settings.regions().get(0));

@@ -203,12 +203,14 @@ class ConsolePagesIT {
     ConsoleUser user = at("#/overview");
     Locator attention = user.page().locator(".interrupted a");
     // These two jobs still run.
-    assertThat(attention.getByText("eu-zurich: The key is disabled")).isVisible();
-    assertThat(attention.getByText("ap-singapore: The key service")).isVisible();
+    assertThat(attention.getByText("eu-zurich: the key is disabled. Enable the key")).isVisible();
+    assertThat(attention.getByText("ap-singapore: the key service")).isVisible();
 
     attention.getByText("postgres-16-primary:1 → 2 regions").click();
 
-    assertThat(user.row("ap-singapore")).containsText("Not enough space in the target region");
+    assertThat(user.row("ap-singapore")).containsText("Delete images that are no longer needed");
+    assertThat(user.row("ap-singapore"))
+        .containsText("sealift job retry j-0f5k2m8t4q6s1c3e7d9a --region ap-singapore");
   }
 
   @Test

@@ -211,7 +211,7 @@ class CopyConsoleIT {
     client.awaitOperation(client.post("/v1/keys/" + keyId + "/disable", ClusterClient.object()));
     ConsoleUser user = user().open("#/jobs/" + jobId).signedIn(cluster.administratorKey());
     assertThat(user.row(WEST)).containsText("Failed", user.inTime());
-    assertThat(user.row(WEST)).containsText("The key is disabled.");
+    assertThat(user.row(WEST)).containsText("Enable the key, then retry this target.");
     client.awaitOperation(client.post("/v1/keys/" + keyId + "/enable", ClusterClient.object()));
 
     user.button("Retry west").click();
@@ -225,13 +225,13 @@ class CopyConsoleIT {
     cluster.stopAgent(NORTH, 1);
     String jobId = submit(ClusterClient.copy(imageId, NORTH, WEST));
     ConsoleUser user = user().open("#/jobs/" + jobId).signedIn(cluster.administratorKey());
-    assertThat(user.row(WEST)).containsText("The source region cannot be reached", user.inTime());
+    assertThat(user.row(WEST)).containsText("can reach an agent of the source", user.inTime());
     user.examine("job-waiting");
 
     cluster.startAgent(NORTH, 1);
 
     assertThat(user.row(WEST)).containsText("Available", user.inTime());
-    assertThat(user.row(WEST)).not().containsText("cannot be reached");
+    assertThat(user.row(WEST)).not().containsText("can reach an agent of the source");
   }
 
   @Test
@@ -259,7 +259,8 @@ class CopyConsoleIT {
                 .put("maxBytesPerSecond", SLOW));
     client.awaitOperation(client.post("/v1/keys/" + keyId + "/disable", ClusterClient.object()));
     ConsoleUser user = user().open("#/jobs/" + jobId).signedIn(cluster.administratorKey());
-    assertThat(user.row(WEST)).containsText("The key is disabled.", user.inTime());
+    assertThat(user.row(WEST))
+        .containsText("Enable the key, then retry this target.", user.inTime());
     client.awaitOperation(client.post("/v1/keys/" + keyId + "/enable", ClusterClient.object()));
 
     user.act(user.row(WEST), "Retry");

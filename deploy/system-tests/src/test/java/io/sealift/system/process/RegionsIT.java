@@ -43,7 +43,7 @@ class RegionsIT {
       Terminal.Ended gone =
           terminal.run("image", "copy", source, "--region", "a", "--to", "b", "--name", "again");
       assertThat(gone.exitCode()).isNotZero();
-      assertThat(gone.err()).contains("--to: unknown region \"b\"; there are: a, c");
+      assertThat(gone.err()).contains("--to b: unknown region \"b\"; there are: a, c");
       terminal.assertExportIsSame(source, "a", disk);
       terminal.assertExportIsSame(added, "c", disk);
     }
