@@ -26,6 +26,10 @@
     </dependency>
     <dependency>
       <groupId>io.sealift</groupId>
+      <artifactId>sealift-cli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.sealift</groupId>
       <artifactId>sealift-site</artifactId>
     </dependency>
     <dependency>

@@ -61,10 +61,15 @@ public final class ClusterFinder {
    *
    * @param source where its settings come from, as {@code context berlin}
    * @param console the address for browsers
+   * @param trial the directory of {@code sealift up}, if the address comes from one
    * @param isStopped whether it is known not to listen at its address now
    */
   public record Cluster(
-      ClientSettings settings, String source, URI console, BooleanSupplier isStopped) {}
+      ClientSettings settings,
+      String source,
+      URI console,
+      Optional<Path> trial,
+      BooleanSupplier isStopped) {}
 
   /** The directory is present if the address comes from it. */
   private record Variables(Map<String, String> values, String source, Optional<Path> directory) {
@@ -100,7 +105,11 @@ public final class ClusterFinder {
             .map(root -> ClusterSignal.listening(root, console.getPort()))
             .filter(ClusterSignal::isInUse);
     return new Cluster(
-        settings, found.source(), console, () -> listening.isPresent() && !listening.get().isSet());
+        settings,
+        found.source(),
+        console,
+        found.directory(),
+        () -> listening.isPresent() && !listening.get().isSet());
   }
 
   /** Finds the access key alone, for commands that call no coordinator. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.ClusterSignal;
+import io.sealift.client.SavedContexts;
 import java.io.OutputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +38,19 @@ class ChosenClusterTest extends WithTransfers {
 
     assertThat(piped("", 1, "region", "list", "--dir=trial")).contains("no cluster answers");
     assertThat(proxy.seen).isEmpty();
+  }
+
+  @Test
+  void theHintForAStoppedTrialStartsThatTrialFromAnyDirectory() throws Exception {
+    Path trial = Files.createDirectory(directory.resolve("trial"));
+    Map<String, String> user = Map.of("XDG_CONFIG_HOME", directory.toString());
+    SavedContexts.of(user).saveTrial(trial, environment());
+    ClusterSignal.listening(trial, URI.create(environment().get("SEALIFT_ENDPOINT")).getPort())
+        .set()
+        .close();
+
+    assertThat(CliRun.of(user, "region", "list").err().strip())
+        .endsWith("start it: sealift up --dir " + trial.toRealPath());
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class VersionCommandsTest extends WithCoordinator {
@@ -63,7 +64,11 @@ class VersionCommandsTest extends WithCoordinator {
             line -> {});
 
     assertThatThrownBy(
-            new JobWatcher(client, job, waits, new ProgramName("sealift", List.of(), false))
+            new JobWatcher(
+                    client,
+                    job,
+                    waits,
+                    new ProgramName("sealift", List.of(), false, Optional.empty()))
                 ::untilStarted)
         .isInstanceOf(InterruptedException.class);
 

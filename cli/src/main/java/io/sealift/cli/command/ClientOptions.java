@@ -1,5 +1,6 @@
 package io.sealift.cli.command;
 
+import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.signature.AccessKey;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of every command that works with a cluster. */
-public final class ClientOptions {
+public final class ClientOptions implements ProgramName.TrialOption {
   @Option(
       names = "--dir",
       paramLabel = "DIR",
@@ -24,11 +25,21 @@ public final class ClientOptions {
       description = "Use a cluster that 'sealift login' or 'sealift up' saved.")
   private @Nullable String context;
 
+  private Optional<Path> trial = Optional.empty();
+
   /** Finds the cluster that the command works with. A wait for its start goes to the notes. */
   ClusterFinder.Cluster cluster(Map<String, String> environment, Consumer<String> notes)
       throws CommandFailure, InterruptedException {
-    return new ClusterFinder(environment, notes)
-        .find(Optional.ofNullable(directory), Optional.ofNullable(context));
+    ClusterFinder.Cluster found =
+        new ClusterFinder(environment, notes)
+            .find(Optional.ofNullable(directory), Optional.ofNullable(context));
+    trial = found.trial();
+    return found;
+  }
+
+  @Override
+  public Optional<Path> trial() {
+    return trial;
   }
 
   /** Finds the access key alone, for commands that call no coordinator. */

@@ -2,6 +2,7 @@ package io.sealift.cli.terminal;
 
 import io.sealift.api.Remedy;
 import io.sealift.client.report.ShellWord;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,8 +16,11 @@ import picocli.CommandLine.Model.CommandSpec;
  * @param cluster the option that chose the cluster, and its value; or empty. Without it, a pasted
  *     hint would act on another cluster.
  * @param isSite whether the option names the directory of an installed site
+ * @param trial the directory of the trial that the command has found. Without it, a hint to start
+ *     or to back up the trial would use the working directory, and so another cluster.
  */
-public record ProgramName(String calledAs, List<String> cluster, boolean isSite) {
+public record ProgramName(
+    String calledAs, List<String> cluster, boolean isSite, Optional<Path> trial) {
   /** These work on the files of a cluster, so they have {@code --dir} but no {@code --context}. */
   private static final String FILE_COMMANDS = "up|backup|restore";
 
@@ -31,6 +35,12 @@ public record ProgramName(String calledAs, List<String> cluster, boolean isSite)
     boolean isSite();
   }
 
+  /** A mixin that finds a cluster, which may be a trial. */
+  public interface TrialOption {
+    /** Empty until the command has found its cluster. */
+    Optional<Path> trial();
+  }
+
   /** For the hints of a parsed command. */
   public static ProgramName of(CommandSpec command) {
     List<String> cluster = new ArrayList<>();
@@ -40,10 +50,19 @@ public record ProgramName(String calledAs, List<String> cluster, boolean isSite)
           .originalStringValues()
           .forEach(value -> cluster.addAll(List.of(option, value)));
     }
-    boolean isSite =
-        command.mixins().values().stream()
-            .anyMatch(mixin -> mixin.userObject() instanceof SiteOption option && option.isSite());
-    return new ProgramName(command.root().name(), List.copyOf(cluster), isSite);
+    return new ProgramName(
+        command.root().name(),
+        List.copyOf(cluster),
+        mixin(command, SiteOption.class).filter(SiteOption::isSite).isPresent(),
+        mixin(command, TrialOption.class).flatMap(TrialOption::trial));
+  }
+
+  private static <T> Optional<T> mixin(CommandSpec command, Class<T> type) {
+    return command.mixins().values().stream()
+        .map(CommandSpec::userObject)
+        .filter(type::isInstance)
+        .map(type::cast)
+        .findFirst();
   }
 
   private static List<String> clusterOptions(CommandSpec command) {
@@ -72,6 +91,8 @@ public record ProgramName(String calledAs, List<String> cluster, boolean isSite)
     List<String> words = new ArrayList<>(List.of(remedy.command().split(" ", -1)));
     if (takesCluster(words.get(0))) {
       words.addAll(cluster);
+    } else if (words.get(0).matches(FILE_COMMANDS)) {
+      trial.ifPresent(directory -> words.addAll(List.of("--dir", directory.toString())));
     }
     words.addAll(remedy.arguments());
     return calledAs + " " + words.stream().map(ShellWord::quoted).collect(Collectors.joining(" "));

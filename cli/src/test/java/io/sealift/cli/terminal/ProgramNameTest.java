@@ -3,6 +3,7 @@ package io.sealift.cli.terminal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,10 +15,12 @@ class ProgramNameTest {
   @Test
   void aBackupTakesTheDirectoryButNoContext() {
     assertThat(
-            new ProgramName("sealift", List.of("--dir", "my lab"), false).command("backup", "DIR"))
+            new ProgramName("sealift", List.of("--dir", "my lab"), false, Optional.empty())
+                .command("backup", "DIR"))
         .isEqualTo("sealift backup --dir 'my lab' DIR");
     assertThat(
-            new ProgramName("sealift", List.of("--context", "lab"), false).command("backup", "DIR"))
+            new ProgramName("sealift", List.of("--context", "lab"), false, Optional.empty())
+                .command("backup", "DIR"))
         .isEqualTo("sealift backup DIR");
   }
 
@@ -35,7 +38,8 @@ class ProgramNameTest {
 
   @Test
   void onlyBackupAndRestoreTakeTheDirectoryOfASite() {
-    ProgramName atSite = new ProgramName("sealift", List.of("--dir", "/etc/sealift"), true);
+    ProgramName atSite =
+        new ProgramName("sealift", List.of("--dir", "/etc/sealift"), true, Optional.empty());
 
     assertThat(atSite.command("restore")).isEqualTo("sealift restore --dir /etc/sealift");
     assertThat(atSite.command("confirm-restore")).isEqualTo("sealift confirm-restore");
@@ -43,7 +47,8 @@ class ProgramNameTest {
 
   @Test
   void aShellReadsEachArgumentAsOneWord() {
-    ProgramName program = new ProgramName("./sealift", List.of("--context", "lab"), false);
+    ProgramName program =
+        new ProgramName("./sealift", List.of("--context", "lab"), false, Optional.empty());
 
     assertThat(program.command("image delete", "a; reboot"))
         .isEqualTo("./sealift image delete --context lab 'a; reboot'");

@@ -24,6 +24,9 @@ record RegionChecks(ClusterState state, RegionJson region, List<Finding> found) 
 
   private static final Remedy RESTORE = Remedy.restore("to restore it on the region's machine");
 
+  /** A trial has no command that starts one agent. */
+  private static final String IN_A_TRIAL = " In a trial, restart 'up' for that.";
+
   void run(LiveAgents agents) {
     store();
     keys();
@@ -58,9 +61,14 @@ record RegionChecks(ClusterState state, RegionJson region, List<Finding> found) 
                 add(
                         ProblemCode.STORE_MISSING,
                         "The store of region %s is missing, so its images cannot be used. Mount it,"
-                            + " and start the region's agents.")
+                            + " and start the region's agents again."
+                            + IN_A_TRIAL)
                     .since(missing.since())
-                    .remedy(Remedy.of("if it is lost", "region accept-store", region.region())));
+                    .remedy(
+                        Remedy.of(
+                            "if it is lost, start them with an empty store, and run",
+                            "region accept-store",
+                            region.region())));
     Optional<String> outage = region.store().flatMap(StoreJson::problem);
     if (outage.isPresent()) {
       add(
@@ -108,7 +116,8 @@ record RegionChecks(ClusterState state, RegionJson region, List<Finding> found) 
           add(
               ProblemCode.KEY_RING_MISSING,
               "The key ring of region %s is missing or does not open, so its images cannot be used."
-                  + " Put it back, and start the region's agents.");
+                  + " Put it back, and start the region's agents."
+                  + IN_A_TRIAL);
       finding.remedy(RESTORE);
       region.keyRingProblem().ifPresent(why -> finding.detail("An agent reports: " + why));
     } else if (ring == KeyRingCondition.OUTDATED) {

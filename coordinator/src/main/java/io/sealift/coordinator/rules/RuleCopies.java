@@ -19,6 +19,7 @@ import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.Unusable;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyTargetRequest;
@@ -121,7 +122,8 @@ public record RuleCopies(
       ImageStatus status = unusable.get().status();
       return new Blocked(
           unusable.get().reason(),
-          status != ImageStatus.DAMAGED && status != ImageStatus.UNREACHABLE);
+          status != ImageStatus.DAMAGED && status != ImageStatus.UNREACHABLE,
+          there.filter(image -> status == ImageStatus.KEY_DISABLED).map(this::makeKeyUsable));
     }
     if (there.isPresent()) {
       return new Present();
@@ -132,6 +134,13 @@ public record RuleCopies(
           Remedy.of("an administrator must run", "rebuild", "--region", region));
     }
     return nextTry(Version.of(state(), version), region);
+  }
+
+  private Remedy makeKeyUsable(Image image) {
+    KeyReference key = image.keyReference();
+    return state().unusable(key).equals(Optional.of(KeyState.DISABLED))
+        ? Remedy.of("to enable it", "key enable", key)
+        : Remedy.of("to keep the key and its images", "key cancel-deletion", key);
   }
 
   private Step nextTry(Version version, RegionId region) {

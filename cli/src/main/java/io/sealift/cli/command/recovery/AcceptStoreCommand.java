@@ -34,7 +34,7 @@ public final class AcceptStoreCommand extends ClientCommand {
         client.call(RecoveryApi.ACCEPT_STORE.of(PathSteps.require("REGION", region)));
     print(Operations.ended(this, client, begun, printout), printout);
     printout.line(
-        "Start the region's agents again. Then: "
+        "Start the region's agents again (in a trial, restart 'up'). Then: "
             + program().command("image repair", "NAME", "--region", region));
     return ExitCode.DONE;
   }

@@ -47,7 +47,7 @@ public record StoreReplacement(DecisionContext context) implements Decider {
             () ->
                 RefusedException.conflict(
                     "region",
-                    "the agents of region %s have found no store: mount one and start them"
+                    "the agents of region %s have found no store: mount or create an empty one, and start them again (in a trial, restart 'up')"
                         .formatted(region)));
   }
 }

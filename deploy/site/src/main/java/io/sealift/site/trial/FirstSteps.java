@@ -3,7 +3,6 @@ package io.sealift.site.trial;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.report.ShellWord;
 import io.sealift.copy.RegionId;
-import io.sealift.site.layout.TrialLayout;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +44,7 @@ record FirstSteps(
     }
     lines.add("Copy an image of yours, in another terminal:");
     lines.add("");
-    if (context.isEmpty() || !directory.equals(TrialLayout.DEFAULT)) {
+    if (context.isEmpty()) {
       lines.add(
           "  export %s=%s"
               .formatted(

@@ -30,8 +30,13 @@ class FirstStepsTest {
   }
 
   @Test
-  void anotherDirectoryIsNamedForTheNextCommands() {
-    assertThat(steps("/srv/my cluster", "a")).contains("  export SEALIFT_DIR='/srv/my cluster'");
+  void withoutASavedLoginTheDirectoryIsNamedForTheNextCommands() {
+    List<RegionId> regions = List.of(new RegionId("a"));
+    FirstSteps steps =
+        new FirstSteps("sealift", Path.of("/srv/my cluster"), "", "", regions, Optional.empty());
+
+    assertThat(steps("/srv/my cluster", "a")).noneMatch(line -> line.contains("SEALIFT_DIR"));
+    assertThat(steps.lines()).contains("  export SEALIFT_DIR='/srv/my cluster'");
   }
 
   @Test

@@ -34,7 +34,10 @@ class TrialLoginTest {
     TrialLayout trial = new TrialLayout(Files.createDirectories(home.resolve(name)));
     TrialLogin login =
         new TrialLogin(
-            environment, trial, new ProgramName("./sealift", List.of(), false), notices::add);
+            environment,
+            trial,
+            new ProgramName("./sealift", List.of(), false, Optional.empty()),
+            notices::add);
     login.begin();
     login.complete(LOGIN, "http://127.0.0.1:2");
     return login.context();

@@ -1,0 +1,41 @@
+package io.sealift.coordinator.job;
+
+import static io.sealift.coordinator.job.TestCluster.SOUTH;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.coordinator.command.Command;
+import io.sealift.copy.KeyId;
+import io.sealift.protocol.TaskMessage.KeyAction;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** A region that has a version but cannot use it tells the owner how to get it back. */
+class RuleRemedyTest {
+  private final TestFamily web = new TestFamily();
+
+  private KeyId keyOfACopy() {
+    web.imported();
+    KeyId key = web.key(SOUTH, "prod");
+    web.set(TestRule.to().key(SOUTH, "prod"));
+    web.imported();
+    return key;
+  }
+
+  @Test
+  void aDisabledKeyIsNamedWithTheCommandThatEnablesIt() {
+    KeyId key = keyOfACopy();
+
+    web.run(new Command.ChangeKey(key.value(), KeyAction.DISABLE, Optional.empty()));
+
+    assertThat(web.waitingReason(2, SOUTH)).endsWith("key enable " + key);
+  }
+
+  @Test
+  void aKeyThatWillBeDeletedIsNamedWithTheCommandThatKeepsIt() {
+    KeyId key = keyOfACopy();
+
+    web.run(new Command.ChangeKey(key.value(), KeyAction.SCHEDULE_DELETION, Optional.of(7)));
+
+    assertThat(web.waitingReason(2, SOUTH)).endsWith("key cancel-deletion " + key);
+  }
+}
