@@ -156,7 +156,10 @@ class RepeatedCommandsIT {
     json("key disable prod");
     Terminal.Ended stuck = run("image import %s -r north --wait", disk("ruled", 8));
     assertThat(stuck.exitCode()).isEqualTo(1);
-    assertThat(stuck.err()).contains("ruled:3 needs you: west: key prod is disabled; enable it");
+    assertThat(stuck.err())
+        .contains(
+            "ruled:3 needs you: west: key prod is disabled;",
+            "sealift key enable prod --region west");
   }
 
   @Test
