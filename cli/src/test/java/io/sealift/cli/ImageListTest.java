@@ -26,6 +26,7 @@ class ImageListTest extends WithCoordinator {
           imported("web");
         });
     engine.finish("west", 2);
+    String key = json("image show web:1 --region south").path("keyId").asText();
 
     assertThat(run("image list").out().lines())
         .containsExactly(
@@ -36,7 +37,7 @@ class ImageListTest extends WithCoordinator {
             "web goes to south=prod, west; keeps all versions",
             "web:2 in south: key prod is disabled; give the rule another key, or enable this one:"
                 + " sealift key enable prod --region south",
-            "web:1 in south: its key is disabled");
+            "web:1 in south: its key is disabled; to enable it: sealift key enable " + key);
   }
 
   @Test
