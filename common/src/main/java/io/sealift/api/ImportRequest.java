@@ -2,6 +2,7 @@ package io.sealift.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonView;
+import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.CopyTargetRequest;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
@@ -47,6 +48,10 @@ public record ImportRequest(
     disks = List.copyOf(disks);
   }
 
-  /** One disk. The system disk is first in the list. */
-  public record Disk(long sizeBytes) {}
+  /**
+   * One disk. The system disk is first in the list.
+   *
+   * @param digest of its plain bytes. The import fails if the uploaded blocks have another one
+   */
+  public record Disk(long sizeBytes, DiskDigest digest) {}
 }

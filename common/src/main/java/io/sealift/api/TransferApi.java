@@ -7,6 +7,7 @@ import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
+import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.Transfer;
@@ -118,15 +119,10 @@ public final class TransferApi {
   /**
    * A disk to download.
    *
-   * @param dataSegments the segments that hold data; all others contain only zeros
-   * @param dataBytes bytes in the blocks that are not empty, which are the bytes to download
+   * @param digest check the agent's list of segments against it, and each block against that list
    */
   public record DownloadDiskJson(
-      SnapshotId snapshotId,
-      SnapshotGeometry geometry,
-      String ticket,
-      List<Integer> dataSegments,
-      long dataBytes) {}
+      SnapshotId snapshotId, SnapshotGeometry geometry, DiskDigest digest, String ticket) {}
 
   private TransferApi() {}
 }

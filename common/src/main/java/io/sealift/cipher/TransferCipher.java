@@ -13,20 +13,19 @@ import java.util.Arrays;
 public final class TransferCipher implements AutoCloseable {
   public static final int KEY_LENGTH = AeadCipher.KEY_LENGTH;
 
-  /** The length of a message's tag, and of a block's proof, in bytes. */
+  /** The length of a message's tag, in bytes. */
   public static final int TAG_LENGTH = AeadCipher.TAG_LENGTH;
 
   // The first four bytes of a nonce.
   private static final int FROM_CLIENT = 0;
-  private static final int PROOF = 1;
-  private static final int FROM_AGENT = 2;
+
+  private static final int FROM_AGENT = 1;
 
   private final AeadCipher cipher;
   private final int sending;
   private final int receiving;
   private long sent;
   private long received;
-  private byte[] scratch = {};
 
   private TransferCipher(byte[] key, int sending, int receiving) {
     this.cipher = AeadEngine.best().create(key);
@@ -61,21 +60,6 @@ public final class TransferCipher implements AutoCloseable {
     cipher.begin(nonce(receiving, received++), associated);
     byte[] tag = Arrays.copyOfRange(sealed, length, length + TAG_LENGTH);
     return cipher.open(sealed, 0, length, tag, plain, 0);
-  }
-
-  /**
-   * Returns the proof of a block: its tag under a nonce that no message has. A tag is linear, so it
-   * tells a holder of the key about the block. Send it only to a reader of the block.
-   */
-  public byte[] proof(int block, byte[] plain, int length) {
-    if (scratch.length < length) {
-      scratch = new byte[length];
-    }
-    cipher.begin(nonce(PROOF, block), new byte[0]);
-    cipher.seal(plain, 0, length, scratch, 0);
-    byte[] tag = new byte[TAG_LENGTH];
-    cipher.copyTag(tag, 0);
-    return tag;
   }
 
   private static byte[] nonce(int purpose, long number) {

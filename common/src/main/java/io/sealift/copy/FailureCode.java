@@ -26,8 +26,10 @@ public enum FailureCode {
   SOURCE_GONE(Cure.USER),
   /** A share was revoked, the account was disabled, or the region no longer accepts such copies. */
   RIGHT_WITHDRAWN(Cure.USER),
-  /** A source block does not match its tag. */
+  /** A file or a block is missing or altered in the source's store. */
   SOURCE_CORRUPT(Cure.USER),
+  /** The source has sent authentic bytes, but not those that the digest names. */
+  DIGEST_MISMATCH(Cure.USER),
   /**
    * The network altered a block. Retried like an outage, so that a bad network cannot fail a copy.
    */
@@ -104,6 +106,9 @@ public enum FailureCode {
    * that does not exist.
    */
   public boolean mayBeDamage() {
-    return this == SOURCE_CORRUPT || this == SOURCE_GONE || this == KEY_NOT_FOUND;
+    return this == SOURCE_CORRUPT
+        || this == DIGEST_MISMATCH
+        || this == SOURCE_GONE
+        || this == KEY_NOT_FOUND;
   }
 }

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * Names one sealed content. The id is part of the authenticated data of every block. A verbatim
- * copy keeps it. Form: {@code c-} and up to 32 lower-case letters or digits.
+ * Names one sealed content. The id is part of the authenticated data of every block. Each snapshot
+ * has its own. Form: {@code c-} and up to 32 lower-case letters or digits.
  */
 public record SealId(@JsonValue String value) implements ComparableId<SealId> {
   public static final String PREFIX = "c-";

@@ -16,7 +16,7 @@ public record SnapshotGeometry(long sizeBytes, int blockSizeBytes, long segmentS
   /** The most disks of an image: a system disk and 16 data disks, as in ECS. */
   public static final int MAX_DISKS = 17;
 
-  /** The most blocks in one segment. This limits a segment's block table to 96 KiB. */
+  /** The most blocks in one segment. This limits a segment's block table to 208 KiB. */
   public static final int MAX_BLOCKS_PER_SEGMENT = 4096;
 
   private static final int MIN_BLOCK_BYTES = 4 << 10;

@@ -1,21 +1,15 @@
 package io.sealift.delta;
 
-import io.sealift.cipher.TransferCipher;
-import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.delta.SealedChannel.Kind;
+import io.sealift.disk.BlockHashes;
 import io.sealift.disk.Blocks;
+import io.sealift.disk.CheckedBlock;
 import io.sealift.disk.SegmentWriter;
-import io.sealift.protocol.MessageFormatException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -24,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * export. It learns which blocks and pages the receiver lacks, and nothing else about the older
  * version. Confined to one thread.
  */
-public final class ChannelSource implements SegmentSource, Original {
+public final class ChannelSource implements SegmentSource {
   /** The most plain bytes in a compressed part, unless a single block has more. */
   public static final int PART_BYTES = 1 << 20;
 
@@ -35,10 +29,9 @@ public final class ChannelSource implements SegmentSource, Original {
   private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(4);
 
   private final SealedChannel channel;
-  private final Blocks blocks;
+  private final BlockHashes hashes;
   private final Pages pages;
   private final Meter meter;
-  private final Map<Integer, byte[]> proofs = new HashMap<>();
 
   /** Counts the bytes of blocks and parts that have arrived. May wait, to keep a rate. */
   @FunctionalInterface
@@ -46,19 +39,14 @@ public final class ChannelSource implements SegmentSource, Original {
     void received(int bytes) throws FailureException;
   }
 
-  /** Reads which blocks the sender has. */
+  /** Reads which blocks the sender has, and their hashes. */
   public ChannelSource(
       SealedChannel channel, SnapshotGeometry geometry, int segment, Pages pages, Meter meter)
       throws FailureException {
     this.channel = channel;
     this.pages = pages;
     this.meter = meter;
-    String bitmap = new String(channel.receive(Kind.BLOCK_LIST, 0), StandardCharsets.US_ASCII);
-    try {
-      this.blocks = Blocks.parse(geometry, segment, bitmap);
-    } catch (MessageFormatException e) {
-      throw new FailureException(FailureCode.UNSUPPORTED, String.valueOf(e.getMessage()), e);
-    }
+    this.hashes = channel.receiveHashes(geometry, segment);
   }
 
   /**
@@ -68,10 +56,9 @@ public final class ChannelSource implements SegmentSource, Original {
    */
   public void receive(OlderVersion older, SegmentWriter writer, LinkSpeed link, LinkSpeed.Way way)
       throws FailureException {
-    byte[] plain = new byte[blocks.geometry().blockSizeBytes()];
-    try {
+    try (CheckedBlock buffer = new CheckedBlock(hashes.blocks().geometry().blockSizeBytes())) {
       SegmentReceiver receiver =
-          new SegmentReceiver(this, older, writer, plain, channel.whileWorking());
+          new SegmentReceiver(hashes, pages, older, writer, buffer, channel.whileWorking());
       receiver.begin(this, link, way);
       int window = 1;
       for (Blocks left = receiver.missing(); !left.isEmpty(); left = receiver.missing()) {
@@ -80,8 +67,6 @@ public final class ChannelSource implements SegmentSource, Original {
         boolean wasQuick = System.nanoTime() - began < WINDOW_NANOS;
         window = wasQuick ? Math.min(MAX_WINDOW, 4 * window) : Math.max(1, window / 2);
       }
-    } finally {
-      Arrays.fill(plain, (byte) 0);
     }
   }
 
@@ -100,37 +85,9 @@ public final class ChannelSource implements SegmentSource, Original {
     channel.send(Kind.DONE, message);
   }
 
-  @Override
-  public Blocks blocks() {
-    return blocks;
-  }
-
-  @Override
-  public Pages pages() {
-    return pages;
-  }
-
-  /** Asks for the proofs of all blocks, unless they are here. */
-  public void askForProofs() throws FailureException {
-    if (!proofs.isEmpty()) {
-      return;
-    }
-    channel.send(Kind.WANT_PROOFS, new byte[0]);
-    ByteBuffer all = ByteBuffer.wrap(channel.receive(Kind.PROOFS, 0));
-    if (all.remaining() != blocks.count() * TransferCipher.TAG_LENGTH) {
-      throw new FailureException(FailureCode.UNSUPPORTED, "each block must have one proof");
-    }
-    for (int block : blocks.numbers()) {
-      byte[] proof = new byte[TransferCipher.TAG_LENGTH];
-      all.get(proof);
-      proofs.put(block, proof);
-    }
-  }
-
-  @Override
-  public boolean matches(int block, byte[] plain, int length) throws FailureException {
-    askForProofs();
-    return MessageDigest.isEqual(proofs.get(block), channel.proof(block, plain, length));
+  /** The sender's claim. Each block is checked against it, and the caller checks the claim. */
+  public BlockHashes hashes() {
+    return hashes;
   }
 
   @Override
@@ -144,13 +101,14 @@ public final class ChannelSource implements SegmentSource, Original {
   }
 
   @Override
-  public long fetch(Blocks wanted, Arrivals arrivals) throws FailureException {
+  public LinkSpeed.Sample fetch(Blocks wanted, Arrivals arrivals) throws FailureException {
     channel.send(Kind.WANT_BLOCKS, wanted.bitmap().getBytes(StandardCharsets.US_ASCII));
-    long nanos = 0;
+    LinkSpeed.Sample all = LinkSpeed.Sample.NONE;
     for (int block : wanted.numbers()) {
-      nanos = channel.receiveBlock(block, wanted.length(block), arrivals);
-      meter.received(wanted.length(block));
+      LinkSpeed.Sample one = channel.receiveBlock(block, wanted.length(block), arrivals);
+      meter.received((int) one.bytes());
+      all = all.plus(one);
     }
-    return nanos;
+    return all;
   }
 }

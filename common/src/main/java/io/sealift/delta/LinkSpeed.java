@@ -44,21 +44,33 @@ public final class LinkSpeed {
         .orElse(Way.UNKNOWN);
   }
 
-  /**
-   * Records how long a single block took from its first byte to its last one. Returns whether the
-   * link is slow.
-   */
-  boolean measured(long bytes, long nanos) {
-    boolean isSlow =
-        nanos > MIN_NANOS && nanos > bytes * (TimeUnit.SECONDS.toNanos(1) / (double) FAST);
+  /** Records a measurement. Returns whether the link is slow. */
+  boolean measured(Sample sample) {
+    double nanosIfFast = sample.bytes() * (TimeUnit.SECONDS.toNanos(1) / (double) FAST);
+    boolean isSlow = sample.nanos() > MIN_NANOS && sample.nanos() > nanosIfFast;
     measured = Optional.of(new Measured(isSlow, System.nanoTime()));
     return isSlow;
   }
 
+  /**
+   * Some blocks that have crossed the link.
+   *
+   * @param bytes their length on the link
+   * @param nanos the sum of the times from the first byte of a block to its last one
+   */
+  public record Sample(long bytes, long nanos) {
+    public static final Sample NONE = new Sample(0, 0);
+
+    public Sample plus(Sample other) {
+      return new Sample(bytes + other.bytes, nanos + other.nanos);
+    }
+  }
+
   /** How blocks cross a link. */
   public enum Way {
+    /** Whole blocks, as the sender keeps them. */
     UNCHANGED,
-    /** Compressed, and without the pages that the older version has. */
+    /** Compressed together, and without the pages that the older version has. */
     COMPRESSED,
     /** The first blocks must measure the link. */
     UNKNOWN

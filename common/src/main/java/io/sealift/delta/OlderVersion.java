@@ -4,6 +4,8 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.StopSignal;
+import io.sealift.disk.BlockHashes;
+import io.sealift.disk.Blocks;
 import io.sealift.disk.Disk;
 import io.sealift.protocol.Transfer;
 import java.time.Duration;
@@ -117,24 +119,45 @@ public final class OlderVersion implements AutoCloseable {
   }
 
   /** Returns the blocks of a segment that hold data, as far as it can be read. */
-  public BitSet dataBlocks(int segment) throws FailureException {
-    try {
-      return has(segment) ? disk().dataBlocks(segment).toBitSet() : new BitSet();
-    } catch (FailureException e) {
-      skipped(segment, e);
-      return new BitSet();
-    }
+  private BitSet dataBlocks(int segment) throws FailureException {
+    return ask(segment, () -> disk().dataBlocks(segment).toBitSet()).orElseGet(BitSet::new);
+  }
+
+  /** Returns the hashes of a segment's blocks. Empty if they cannot be read. */
+  public Optional<BlockHashes> hashes(int segment) throws FailureException {
+    return ask(segment, () -> disk().hashes(segment));
+  }
+
+  /** Returns those of the wanted blocks that it may have at the same place. */
+  Blocks candidates(BlockHashes wanted) throws FailureException {
+    return ask(wanted.blocks().segment(), () -> disk().candidates(wanted))
+        .orElseGet(() -> wanted.blocks().and(new BitSet()));
+  }
+
+  /** Reads the frame of a candidate. Returns its length, or 0 if it cannot be read. */
+  int readFrame(int segment, int block, byte[] into) throws FailureException {
+    return ask(segment, () -> disk().readFrame(segment, block, into)).orElse(0);
   }
 
   /** Reads a block. Returns its length, or 0 if there is no such block or it cannot be read. */
-  public int read(int segment, int block, byte[] into) throws FailureException {
+  private int read(int segment, int block, byte[] into) throws FailureException {
+    return ask(
+            segment,
+            () -> block < geometry().blocksIn(segment) ? disk().read(segment, block, into) : 0)
+        .orElse(0);
+  }
+
+  private interface Question<T> {
+    T answer() throws FailureException;
+  }
+
+  /** Empty if the disk has no such segment, or cannot answer. */
+  private <T> Optional<T> ask(int segment, Question<T> question) throws FailureException {
     try {
-      return has(segment) && block < geometry().blocksIn(segment)
-          ? disk().read(segment, block, into)
-          : 0;
+      return has(segment) ? Optional.of(question.answer()) : Optional.empty();
     } catch (FailureException e) {
       skipped(segment, e);
-      return 0;
+      return Optional.empty();
     }
   }
 

@@ -9,7 +9,7 @@ import java.util.Arrays;
  * Fingerprints of the pages of a disk. File systems align files to pages, so equal files have equal
  * pages, wherever they are on the disk.
  *
- * <p>Equal fingerprints do not prove equal pages. A block is proved by its tag.
+ * <p>Equal fingerprints do not prove equal pages. A block is proved by its hash.
  *
  * @param seed secret for a copy: only agents with the data key know it
  */

@@ -3,9 +3,14 @@ package io.sealift.delta;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.disk.BlockHashes;
 import io.sealift.disk.Blocks;
+import io.sealift.disk.CheckedBlock;
 import io.sealift.disk.Disk;
+import io.sealift.disk.DiskHashes;
+import io.sealift.disk.SegmentWriter;
 import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.Transfer;
 import io.sealift.signature.Hashes;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -15,18 +20,18 @@ import java.util.regex.Pattern;
 /**
  * A request for some blocks in a read session, and the format of its answer. It is a {@code GET} at
  * the block port. Its proof and the key of its answer are derived from the session's key and the
- * request. The answer is one message for each block.
+ * request. The answer is the segment's {@link BlockHashes}, and one message for each block. So a
+ * reader needs to keep only the {@link DiskHashes}.
  *
  * @param number from 1. An agent accepts each number once, so no key is used twice
  * @param bitmap a {@link Blocks#bitmap} of up to {@link PartRequest#MAX_BYTES}, or of one block
  */
-public record ReadRequest(
-    String sessionId, long number, int segment, String bitmap, boolean isCompressed) {
+public record ReadRequest(String sessionId, long number, int segment, String bitmap) {
   /** Start of the paths at both ports. */
   public static final String PREFIX = "/v1/reads/";
 
   private static final Pattern PATH =
-      Pattern.compile(PREFIX + "([a-z0-9-]{1,64})/(\\d{1,18})/(\\d{1,9})/(plain|compressed)");
+      Pattern.compile(PREFIX + "([a-z0-9-]{1,64})/(\\d{1,18})/(\\d{1,9})");
 
   /** Reads a request from its path and its header {@code Sealift-Blocks}. Empty if it is none. */
   public static Optional<ReadRequest> parse(String path, String bitmap) {
@@ -37,19 +42,12 @@ public record ReadRequest(
                 parts.group(1),
                 Long.parseLong(parts.group(2)),
                 Integer.parseInt(parts.group(3)),
-                bitmap,
-                parts.group(4).equals("compressed")))
+                bitmap))
         : Optional.empty();
   }
 
   public String path() {
-    return PREFIX
-        + sessionId
-        + "/"
-        + number
-        + "/"
-        + segment
-        + (isCompressed ? "/compressed" : "/plain");
+    return PREFIX + sessionId + "/" + number + "/" + segment;
   }
 
   /** The header {@code Authorization}. It proves that the client knows the session's key. */
@@ -67,51 +65,33 @@ public record ReadRequest(
   }
 
   /** Sends the blocks of this disk. A damaged block fails after those before it were sent. */
-  public void answer(Disk disk, SealedChannel channel, SegmentSender.Meter meter)
+  public void answer(Disk disk, SealedChannel channel, Transfer transfer, SegmentSender.Meter meter)
       throws FailureException {
-    disk.copy(
-        blocks(disk.geometry()),
-        (block, plain, length) -> {
-          if (isCompressed) {
-            byte[] packed = CompressedBytes.pack(plain, length);
-            channel.send(SealedChannel.Kind.PART, packed);
-            meter.sent(length, packed.length);
-          } else {
-            channel.sendBlock(block, plain, length);
-            meter.sent(length, length);
-          }
-        },
-        channel::requireNoRefusal);
+    Blocks blocks = blocks(disk.geometry());
+    BlockHashes hashes = disk.hashes(segment);
+    if (!blocks.without(hashes.blocks().toBitSet()).isEmpty()) {
+      throw new FailureException(FailureCode.UNSUPPORTED, "the request names blocks without data");
+    }
+    channel.send(SealedChannel.Kind.BLOCK_LIST, hashes.encode());
+    var unused = SegmentSender.sendBlocks(disk, blocks, channel, transfer, meter);
   }
 
-  /** Receives the blocks in ascending order. Uncompressed blocks measure the link. */
-  public void receive(
-      SnapshotGeometry geometry,
-      SealedChannel channel,
-      LinkSpeed link,
-      SegmentSource.Arrivals arrivals)
+  /**
+   * Receives the blocks in ascending order. Fails with {@code DIGEST_MISMATCH} at the first one
+   * that the disk does not have.
+   */
+  public void receive(DiskHashes disk, SealedChannel channel, SegmentWriter writer)
       throws FailureException {
-    Blocks blocks = blocks(geometry);
-    long nanos = 0;
-    for (int block : blocks.numbers()) {
-      int length = blocks.length(block);
-      if (isCompressed) {
-        byte[] packed = channel.receive(SealedChannel.Kind.PART, CompressedBytes.maxLength(length));
-        arrivals.accept(
-            block,
-            plain -> {
-              if (CompressedBytes.unpack(packed, plain) != length) {
-                throw new FailureException(
-                    FailureCode.UNSUPPORTED, "a compressed block is malformed");
-              }
-            });
-      } else {
-        nanos += channel.receiveBlock(block, length, arrivals);
+    Blocks blocks = blocks(disk.geometry());
+    BlockHashes hashes = channel.receiveHashes(disk.geometry(), segment);
+    disk.require(hashes);
+    try (CheckedBlock buffer = new CheckedBlock(disk.geometry().blockSizeBytes())) {
+      for (int block : blocks.numbers()) {
+        var unused =
+            channel.receiveBlock(
+                block, blocks.length(block), (number, frame) -> buffer.load(hashes, number, frame));
+        writer.write(buffer);
       }
-    }
-    // One block is too short for a measurement: processor load dominates its time.
-    if (!isCompressed && blocks.count() > 1) {
-      boolean unused = link.measured(blocks.bytes(), nanos);
     }
   }
 

@@ -5,6 +5,8 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.StopSignal;
+import io.sealift.disk.BlockHashes;
+import io.sealift.protocol.MessageFormatException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -22,9 +24,8 @@ import java.util.concurrent.TimeUnit;
 public final class SealedChannel implements AutoCloseable {
   private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
-  /** The proofs of the largest segment. Requests and refusals are shorter. */
-  private static final int MAX_MESSAGE_BYTES =
-      SnapshotGeometry.MAX_BLOCKS_PER_SEGMENT * TransferCipher.TAG_LENGTH;
+  /** The hashes of the largest segment. Requests and refusals are shorter. */
+  private static final int MAX_MESSAGE_BYTES = BlockHashes.MAX_BYTES;
 
   /** Far below the minute after which a silent connection counts as broken. */
   private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -46,23 +47,21 @@ public final class SealedChannel implements AutoCloseable {
 
   /** The kinds of messages. */
   enum Kind {
-    /** The sender's first message: a bitmap of the blocks that hold data. */
+    /** The sender's first message: the {@link BlockHashes} of the segment. */
     BLOCK_LIST(1),
-    WANT_PROOFS(2),
-    /** A proof for each block that holds data. */
-    PROOFS(3),
     /** A bitmap of blocks. Each of them follows as a message. */
-    WANT_BLOCKS(4),
-    BLOCK(5),
+    WANT_BLOCKS(2),
+    /** A block, which is compressed if it is shorter than its place on the disk. */
+    BLOCK(3),
     /** A {@link PartRequest}. */
-    WANT_PART(6),
-    PART(7),
+    WANT_PART(4),
+    PART(5),
     /** The receiver's last message: it has all blocks. */
-    DONE(8),
+    DONE(6),
     /** The agent's last message: an HTTP status (2 bytes) and the reason. */
-    REFUSAL(9),
+    REFUSAL(7),
     /** The other side is still working. */
-    WAIT(10);
+    WAIT(8);
 
     private final int code;
 
@@ -157,15 +156,29 @@ public final class SealedChannel implements AutoCloseable {
     return message;
   }
 
-  /** Receives this block. Returns the nanoseconds from its first byte to its last one. */
-  long receiveBlock(int block, int length, SegmentSource.Arrivals arrivals)
+  /** Receives the list that starts each transfer. */
+  BlockHashes receiveHashes(SnapshotGeometry geometry, int segment) throws FailureException {
+    try {
+      return BlockHashes.decode(geometry, segment, receive(Kind.BLOCK_LIST, 0));
+    } catch (MessageFormatException e) {
+      throw new FailureException(FailureCode.UNSUPPORTED, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Receives this block, which has {@code length} plain bytes. */
+  LinkSpeed.Sample receiveBlock(int block, int length, SegmentSource.Arrivals arrivals)
       throws FailureException {
     Frame frame = next(length);
-    if (frame.kind() != Kind.BLOCK || frame.length() != length) {
+    if (frame.kind() != Kind.BLOCK || frame.length() > length) {
       throw altered();
     }
-    arrivals.accept(block, plain -> open(frame, block, plain));
-    return frame.nanos();
+    arrivals.accept(
+        block,
+        into -> {
+          open(frame, block, into);
+          return frame.length();
+        });
+    return new LinkSpeed.Sample(frame.length(), frame.nanos());
   }
 
   /** For a sender between two blocks: only a refusal may have arrived meanwhile. */
@@ -255,10 +268,6 @@ public final class SealedChannel implements AutoCloseable {
         associated(frame.kind(), frame.length(), block), arrived, frame.length(), plain)) {
       throw altered();
     }
-  }
-
-  byte[] proof(int block, byte[] plain, int length) {
-    return cipher.proof(block, plain, length);
   }
 
   /** A stop signal for long work between two messages. It tells the other side to keep waiting. */

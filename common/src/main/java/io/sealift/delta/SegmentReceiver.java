@@ -2,7 +2,9 @@ package io.sealift.delta;
 
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
+import io.sealift.disk.BlockHashes;
 import io.sealift.disk.Blocks;
+import io.sealift.disk.CheckedBlock;
 import io.sealift.disk.SegmentWriter;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -21,61 +23,88 @@ import org.slf4j.LoggerFactory;
  *   <li>Over a slow link, pages are searched in the older version, and the rest arrives compressed.
  * </ol>
  *
- * <p>A block that was put together is written only if its tag proves it. Otherwise it is fetched
- * unchanged. Several threads may {@link #receive} different blocks at once, each from its own
- * source. They use the original, the older version and the writer one after the other.
+ * <p>Each block is checked against its hash before it is written. If a block of the older version
+ * or one from pages does not match, it is fetched unchanged. If that does not match, the transfer
+ * fails with {@code DIGEST_MISMATCH}.
+ *
+ * <p>Several threads may {@link #receive} different blocks at once, each from its own source. They
+ * use the buffer, the older version and the writer one after the other.
  */
 public final class SegmentReceiver {
   private static final Logger LOGGER = LoggerFactory.getLogger(SegmentReceiver.class);
 
-  /** A busy processor can delay one block, so a link is slow only if two blocks were slow. */
-  private static final int MEASURED_BLOCKS = 2;
+  /** A busy processor can delay one block, so a link is slow only if two measurements say so. */
+  private static final int MEASUREMENTS = 2;
 
-  private final Original original;
+  private final BlockHashes hashes;
+  private final Pages pages;
   private final Blocks blocks;
   private final OlderVersion older;
   private final SegmentWriter writer;
-  private final byte[] plain;
+  private final CheckedBlock buffer;
   private final StopSignal stop;
   private final BitSet written = new BitSet();
   private volatile boolean isCompressed;
 
   /**
-   * Prepares to receive.
+   * Prepares to receive the blocks with these hashes.
    *
-   * @param plain a buffer for one block. The caller must wipe it afterwards
+   * @param pages the fingerprints that the sender uses
+   * @param buffer the caller must wipe it afterwards
    */
   public SegmentReceiver(
-      Original original, OlderVersion older, SegmentWriter writer, byte[] plain, StopSignal stop) {
-    this.original = original;
-    this.blocks = original.blocks();
+      BlockHashes hashes,
+      Pages pages,
+      OlderVersion older,
+      SegmentWriter writer,
+      CheckedBlock buffer,
+      StopSignal stop) {
+    this.hashes = hashes;
+    this.pages = pages;
+    this.blocks = hashes.blocks();
     this.older = older;
     this.writer = writer;
-    this.plain = plain;
+    this.buffer = buffer;
     this.stop = stop;
   }
 
   /**
    * Takes the equal blocks of the older version, and chooses the way for the others.
    *
-   * @param way as far as it is known. If it is not, one or two blocks measure the link
+   * @param way as far as it is known. If it is not, the first blocks measure the link
    */
   public void begin(SegmentSource source, LinkSpeed link, LinkSpeed.Way way)
       throws FailureException {
-    for (int block : blocks.and(older.dataBlocks(blocks.segment())).numbers()) {
+    for (int block : older.candidates(hashes).numbers()) {
       stop.check();
-      int length = older.read(blocks.segment(), block, plain);
-      if (length == blocks.length(block) && original.matches(block, plain, length)) {
-        write(block);
+      // Equal hashes in the tables are not enough. Other regions have the older version's data key,
+      // and may be able to write to its bucket.
+      if (buffer.tryLoad(hashes, block, into -> older.readFrame(blocks.segment(), block, into))) {
+        write();
       }
     }
     boolean isSlow = way != LinkSpeed.Way.UNCHANGED;
-    int measured = way == LinkSpeed.Way.UNKNOWN ? MEASURED_BLOCKS : 0;
-    for (int i = 0; i < measured && isSlow && !missing().isEmpty(); i++) {
-      Blocks one = missing().first(1);
-      isSlow = link.measured(one.bytes(), source.fetch(one, this::open));
+    int measurements = way == LinkSpeed.Way.UNKNOWN ? MEASUREMENTS : 0;
+    for (int i = 0; i < measurements && isSlow; i++) {
+      isSlow = measure(source).map(link::measured).orElse(true);
     }
     isCompressed = isSlow;
+  }
+
+  /**
+   * Fetches blocks until about the size of one has crossed the link, because the time of a short
+   * frame says nothing. Empty if the segment has too little left.
+   */
+  private Optional<LinkSpeed.Sample> measure(SegmentSource source) throws FailureException {
+    long blockBytes = blocks.geometry().blockSizeBytes();
+    LinkSpeed.Sample sample = LinkSpeed.Sample.NONE;
+    for (long bytes = blockBytes; !missing().isEmpty(); bytes *= 2) {
+      sample = sample.plus(source.fetch(missing().first(bytes), this::accept));
+      if (sample.bytes() >= blockBytes * 3 / 4) {
+        return Optional.of(sample);
+      }
+    }
+    return Optional.empty();
   }
 
   /** The blocks that are not written yet. */
@@ -99,7 +128,7 @@ public final class SegmentReceiver {
     for (Blocks part : parts) {
       Blocks left = part.and(missing().toBitSet());
       if (!left.isEmpty()) {
-        source.fetch(left, this::open);
+        source.fetch(left, this::accept);
       }
     }
   }
@@ -165,8 +194,8 @@ public final class SegmentReceiver {
       absent.set(0, Pages.count(blocks.bytes()));
     }
 
-    PartRequest request(BitSet pages) {
-      return new PartRequest(blocks, pages);
+    PartRequest request(BitSet wanted) {
+      return new PartRequest(blocks, wanted);
     }
 
     /** Reads the pages that the older version has, and returns which ones those are. */
@@ -187,7 +216,7 @@ public final class SegmentReceiver {
       }
       boolean isComplete =
           absent.isEmpty()
-              || answer.read().filter(pages -> request(absent).unpack(pages, bytes)).isPresent();
+              || answer.read().filter(sent -> request(absent).unpack(sent, bytes)).isPresent();
       if (isComplete) {
         writeProven(blocks, bytes);
       }
@@ -203,7 +232,7 @@ public final class SegmentReceiver {
 
   /** Returns the pages that need not be sent: those of the older version, and zeros. */
   private synchronized BitSet findPages(long[] fingerprints, byte[] into) throws FailureException {
-    BitSet found = older.findPages(original.pages(), fingerprints, into, stop);
+    BitSet found = older.findPages(pages, fingerprints, into, stop);
     for (int page = 0; page < fingerprints.length; page++) {
       if (fingerprints[page] == Pages.ZERO) {
         found.set(page);
@@ -215,25 +244,29 @@ public final class SegmentReceiver {
   private synchronized void writeProven(Blocks part, byte[] all) throws FailureException {
     ByteBuffer next = ByteBuffer.wrap(all);
     for (int block : part.numbers()) {
-      next.get(plain, 0, part.length(block));
-      if (original.matches(block, plain, part.length(block))) {
-        write(block);
+      CheckedBlock.Frame assembled =
+          into -> {
+            next.get(into, 0, part.length(block));
+            return part.length(block);
+          };
+      if (buffer.tryLoad(hashes, block, assembled)) {
+        write();
       } else {
         LOGGER
             .atInfo()
             .addKeyValue("blockIndex", block)
-            .log("a block does not match its tag, fetching it unchanged");
+            .log("a block does not match its hash, fetching it unchanged");
       }
     }
   }
 
-  private synchronized void open(int block, SegmentSource.Opening opening) throws FailureException {
-    opening.into(plain);
-    write(block);
+  private synchronized void accept(int block, CheckedBlock.Frame frame) throws FailureException {
+    buffer.load(hashes, block, frame);
+    write();
   }
 
-  private synchronized void write(int block) throws FailureException {
-    writer.write(block, plain, blocks.length(block));
-    written.set(block);
+  private synchronized void write() throws FailureException {
+    writer.write(buffer);
+    written.set(buffer.number());
   }
 }

@@ -1,29 +1,26 @@
 package io.sealift.delta;
 
-import io.sealift.cipher.TransferCipher;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
 import io.sealift.delta.SealedChannel.Kind;
 import io.sealift.delta.SealedChannel.Message;
+import io.sealift.disk.BlockHashes;
 import io.sealift.disk.Blocks;
 import io.sealift.disk.Disk;
 import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.Transfer;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
  * Answers the requests of a {@link SegmentReceiver} from a disk. Confined to one thread.
  *
- * @param data the blocks of the segment that hold data. There is at least one
+ * @param hashes of the blocks of the segment that hold data. There is at least one
  */
-public record SegmentSender(Disk disk, Blocks data, Pages pages) {
-  /**
-   * The most reads of one block that a receiver may cause: for its proof, fingerprints, pages and
-   * itself.
-   */
-  private static final int MAX_READS = 4;
+public record SegmentSender(Disk disk, BlockHashes hashes, Pages pages) {
+  /** The most reads of one block that a receiver may cause: for fingerprints, pages and itself. */
+  private static final int MAX_READS = 3;
 
   /** Counts what a sender has sent. */
   @FunctionalInterface
@@ -44,26 +41,35 @@ public record SegmentSender(Disk disk, Blocks data, Pages pages) {
    */
   public byte[] answer(byte[] request, int maxBytes, StopSignal stop)
       throws FailureException, MessageFormatException {
-    return answer(PartRequest.decode(request, data, maxBytes), stop);
+    return answer(PartRequest.decode(request, hashes.blocks(), maxBytes), stop);
   }
 
   private byte[] answer(PartRequest request, StopSignal stop) throws FailureException {
-    byte[] plain = new byte[Math.toIntExact(request.blocks().bytes())];
-    ByteBuffer all = ByteBuffer.wrap(plain);
+    Blocks blocks = request.blocks();
+    ByteBuffer all = ByteBuffer.allocate(Math.toIntExact(blocks.bytes()));
+    byte[] one = new byte[disk.geometry().blockSizeBytes()];
     try {
-      disk.copy(request.blocks(), (block, bytes, length) -> all.put(bytes, 0, length), stop);
-      return request.answer(plain, pages);
+      for (int block : blocks.numbers()) {
+        stop.check();
+        all.put(one, 0, disk.read(blocks.segment(), block, one));
+      }
+      return request.answer(all.array(), pages);
     } finally {
-      Arrays.fill(plain, (byte) 0);
+      Arrays.fill(one, (byte) 0);
+      Arrays.fill(all.array(), (byte) 0);
     }
   }
 
   /**
    * Sends the segment to a {@link ChannelSource}: names its blocks, and answers until the receiver
    * has all of them. Returns the receiver's last message.
+   *
+   * @param transfer unless it allows compression, blocks that are stored compressed cross in full
    */
-  public byte[] serve(SealedChannel channel, Meter meter) throws FailureException {
-    channel.send(Kind.BLOCK_LIST, data.bitmap().getBytes(StandardCharsets.US_ASCII));
+  public byte[] serve(SealedChannel channel, Transfer transfer, Meter meter)
+      throws FailureException {
+    Blocks data = hashes.blocks();
+    channel.send(Kind.BLOCK_LIST, hashes.encode());
     try {
       for (long read = 0; read <= (long) MAX_READS * data.count(); ) {
         Message next = channel.receive();
@@ -72,8 +78,8 @@ public record SegmentSender(Disk disk, Blocks data, Pages pages) {
         }
         read +=
             switch (next.kind()) {
-              case WANT_PROOFS -> sendProofs(channel);
-              case WANT_BLOCKS -> sendBlocks(PartRequest.among(data, next.bytes()), channel, meter);
+              case WANT_BLOCKS ->
+                  sendBlocks(disk, PartRequest.among(data, next.bytes()), channel, transfer, meter);
               case WANT_PART -> sendPart(next.bytes(), channel, meter);
               default -> throw SealedChannel.unexpected(next.kind());
             };
@@ -85,31 +91,30 @@ public record SegmentSender(Disk disk, Blocks data, Pages pages) {
   }
 
   // Each of these returns how many blocks it has read.
-  private int sendProofs(SealedChannel channel) throws FailureException {
-    ByteBuffer proofs = ByteBuffer.allocate(data.count() * TransferCipher.TAG_LENGTH);
-    disk.copy(
-        data,
-        (block, plain, length) -> proofs.put(channel.proof(block, plain, length)),
-        channel.whileWorking());
-    channel.send(Kind.PROOFS, proofs.array());
-    return data.count();
-  }
 
-  private int sendBlocks(Blocks blocks, SealedChannel channel, Meter meter)
+  static int sendBlocks(
+      Disk disk, Blocks blocks, SealedChannel channel, Transfer transfer, Meter meter)
       throws FailureException {
-    disk.copy(
-        blocks,
-        (block, plain, length) -> {
-          channel.sendBlock(block, plain, length);
-          meter.sent(length, length);
-        },
-        channel::requireNoRefusal);
-    return blocks.count();
+    byte[] frame = new byte[disk.geometry().blockSizeBytes()];
+    try {
+      for (int block : blocks.numbers()) {
+        channel.requireNoRefusal();
+        int length =
+            transfer.allowsCompression()
+                ? disk.readFrame(blocks.segment(), block, frame)
+                : disk.read(blocks.segment(), block, frame);
+        channel.sendBlock(block, frame, length);
+        meter.sent(blocks.length(block), length);
+      }
+      return blocks.count();
+    } finally {
+      Arrays.fill(frame, (byte) 0);
+    }
   }
 
   private int sendPart(byte[] encoded, SealedChannel channel, Meter meter)
       throws FailureException, MessageFormatException {
-    PartRequest request = PartRequest.decode(encoded, data, ChannelSource.PART_BYTES);
+    PartRequest request = PartRequest.decode(encoded, hashes.blocks(), ChannelSource.PART_BYTES);
     byte[] answer = answer(request, channel.whileWorking());
     channel.send(Kind.PART, answer);
     meter.sent(request.pages().isEmpty() ? 0 : request.blocks().bytes(), answer.length);

@@ -3,7 +3,9 @@ package io.sealift.disk;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.protocol.BlockBitmap;
 import io.sealift.protocol.MessageFormatException;
+import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.HexFormat;
 
 /** Some blocks of one segment of a disk. Immutable. */
 public final class Blocks {
@@ -26,6 +28,19 @@ public final class Blocks {
   public static Blocks parse(SnapshotGeometry geometry, int segment, String bitmap)
       throws MessageFormatException {
     return new Blocks(geometry, segment, BlockBitmap.parse(bitmap, geometry.blocksIn(segment)));
+  }
+
+  /** Reads the next bytes as the result of {@link #encode}, which must name at least one block. */
+  static Blocks decode(SnapshotGeometry geometry, int segment, ByteBuffer bytes)
+      throws MessageFormatException {
+    byte[] bitmap = new byte[Math.min(bytes.remaining(), (geometry.blocksIn(segment) + 7) / 8)];
+    bytes.get(bitmap);
+    return parse(geometry, segment, HexFormat.of().formatHex(bitmap));
+  }
+
+  /** Returns the bytes of the {@link #bitmap}. */
+  byte[] encode() {
+    return HexFormat.of().parseHex(bitmap());
   }
 
   public SnapshotGeometry geometry() {

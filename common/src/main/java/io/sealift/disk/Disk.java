@@ -1,13 +1,10 @@
 package io.sealift.disk;
 
+import io.sealift.cipher.BlockHash;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
-import io.sealift.copy.StopSignal;
-import io.sealift.signature.Hashes;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.HexFormat;
 
 /**
  * The plain bytes of a disk, which can be read block by block and in any order. A disk fails on
@@ -25,28 +22,34 @@ public interface Disk extends AutoCloseable {
   /** Reads any block of the disk into the start of the array, and returns its length. */
   int read(int segment, int block, byte[] into) throws FailureException;
 
-  /** Passes some blocks to a writer, in ascending order. */
-  default void copy(Blocks blocks, SegmentWriter writer, StopSignal stop) throws FailureException {
-    byte[] plain = new byte[blocks.isEmpty() ? 0 : geometry().blockSizeBytes()];
-    try {
-      for (int block : blocks.numbers()) {
-        stop.check();
-        writer.write(block, plain, read(blocks.segment(), block, plain));
-      }
-    } finally {
-      Arrays.fill(plain, (byte) 0);
-    }
+  /**
+   * Like {@link #read}, but returns the block's {@linkplain Frames frame}, as the disk keeps it.
+   */
+  default int readFrame(int segment, int block, byte[] into) throws FailureException {
+    return read(segment, block, into);
   }
 
-  /**
-   * Returns the SHA-256 of the blocks' {@link Blocks#bitmap} and their bytes, as 64 hexadecimal
-   * digits. An import or export that continues compares its earlier segments by it.
-   */
-  default String digest(Blocks blocks, StopSignal stop) throws FailureException {
-    MessageDigest digest = Hashes.newSha256();
-    digest.update(blocks.bitmap().getBytes(StandardCharsets.US_ASCII));
-    copy(blocks, (block, plain, length) -> digest.update(plain, 0, length), stop);
-    return HexFormat.of().formatHex(digest.digest());
+  /** Returns the hashes of a segment's blocks. Unless the disk keeps them, it reads each block. */
+  default BlockHashes hashes(int segment) throws FailureException {
+    Blocks blocks = dataBlocks(segment);
+    ByteBuffer hashes = ByteBuffer.allocate(blocks.count() * BlockHash.LENGTH);
+    byte[] plain = new byte[blocks.isEmpty() ? 0 : geometry().blockSizeBytes()];
+    for (int block : blocks.numbers()) {
+      hashes.put(BlockHash.of(plain, read(segment, block, plain)));
+    }
+    Arrays.fill(plain, (byte) 0);
+    return new BlockHashes(blocks, hashes.array());
+  }
+
+  /** Returns those of the wanted blocks that this disk may have at the same place. */
+  default Blocks candidates(BlockHashes wanted) throws FailureException {
+    return wanted.blocks().and(dataBlocks(wanted.blocks().segment()).toBitSet());
+  }
+
+  /** Whether the first {@code length} bytes are all zero. */
+  static boolean isZero(byte[] bytes, int length) {
+    // They are if the first one is zero, and they equal themselves shifted by one byte.
+    return length == 0 || (bytes[0] == 0 && Arrays.equals(bytes, 0, length - 1, bytes, 1, length));
   }
 
   @Override

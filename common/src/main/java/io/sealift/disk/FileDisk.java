@@ -71,11 +71,9 @@ public record FileDisk(FileDisk.Bytes file, SnapshotGeometry geometry) implement
     return written.without(zeros);
   }
 
-  // An array is all zeros if its first byte is zero and it equals itself shifted by one byte.
   private boolean isZero(long position, int length, byte[] buffer) throws FailureException {
     fill(position, buffer, length);
-    return length == 0
-        || (buffer[0] == 0 && Arrays.equals(buffer, 0, length - 1, buffer, 1, length));
+    return Disk.isZero(buffer, length);
   }
 
   @Override

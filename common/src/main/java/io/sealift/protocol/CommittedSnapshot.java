@@ -29,7 +29,7 @@ public record CommittedSnapshot(
     if (digits == 0 || digits % 2 != 0 || !Hex.hasDigits(dataSegments, digits)) {
       throw new IllegalArgumentException("data segments must be bytes in hexadecimal digits");
     }
-    if (plainBytes < 0 || storedBytes <= plainBytes) {
+    if (plainBytes < 0 || storedBytes < 1) {
       throw new IllegalArgumentException(
           "sizes out of range: %d bytes plain, %d stored".formatted(plainBytes, storedBytes));
     }

@@ -10,8 +10,8 @@ import io.sealift.copy.Hex;
  * @param attempt the attempt that wrote the file
  * @param sealedBlocks number of blocks that hold data; the others are zero and not stored
  * @param plainBytes number of plain bytes in these blocks
- * @param storedBytes length of the file
- * @param digest SHA-256 of the segment's head (header, block table, table tag), 64 hexadecimal
+ * @param storedBytes length of the file, which is compressed and padded
+ * @param digest SHA-256 of the segment's head (header and encrypted block table), 64 hexadecimal
  *     digits
  */
 public record SegmentReceipt(
@@ -22,7 +22,7 @@ public record SegmentReceipt(
     long storedBytes,
     String digest) {
   public SegmentReceipt {
-    if (segment < 0 || sealedBlocks < 1 || plainBytes < 1 || storedBytes < plainBytes) {
+    if (segment < 0 || sealedBlocks < 1 || plainBytes < 1 || storedBytes < 1) {
       throw new IllegalArgumentException(
           "segment receipt out of range: segment %d, %d blocks, %d bytes plain, %d stored"
               .formatted(segment, sealedBlocks, plainBytes, storedBytes));

@@ -19,7 +19,8 @@ public final class SegmentTransfer {
    * @param key the key itself
    * @param sealedKey a secret as HPKE encrypts it for the agent, if the client cannot reach the
    *     agent without a coordinator in between. The key is derived from it and the transfer's id
-   * @param transfer for an upload: how the agent asks for its blocks. By default, {@code FULL}
+   * @param transfer how the agent asks for blocks, and whether it may send them compressed. By
+   *     default, {@code FULL}
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record Start(
@@ -30,6 +31,13 @@ public final class SegmentTransfer {
       return "Start[]";
     }
   }
+
+  /**
+   * The answer to a request for the hashes of a disk's segments.
+   *
+   * @param hashes the encoded list, in base64
+   */
+  public record SegmentList(String hashes) {}
 
   /**
    * What the agent answers.

@@ -29,7 +29,6 @@ public sealed interface TaskMessage {
    */
   record PrepareTarget(
       TaskHead head,
-      CopyMode mode,
       AccountId account,
       KeyReference key,
       long spaceBytes,
@@ -52,29 +51,25 @@ public sealed interface TaskMessage {
    * Copy one segment into this region.
    *
    * @param sourceDigest SHA-256 of the source's manifest, which names the segment's file
-   * @param grantTicket absent if the segment is copied unchanged
+   * @param grantTicket for the source's data key
    * @param base an older version of the disk in this region. Its equal blocks are not transferred.
    *     If it cannot be used, the whole segment is transferred
-   * @param repairsBase whether the base has the same plain bytes as the source. If its segment is
-   *     intact, the source is not asked
    */
   @RecordBuilder
   record CopySegment(
       TaskHead head,
-      CopyMode mode,
       SnapshotPlan snapshot,
       PreparedSnapshot prepared,
       int segment,
       String sourceDigest,
       String pullTicket,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> grantTicket,
+      String grantTicket,
       Transfer transfer,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SnapshotId> base,
-      boolean repairsBase)
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SnapshotId> base)
       implements TaskMessage, TaskMessageCopySegmentBuilder.With {
     /** Returns the same task, for which all blocks are transferred. */
     public CopySegment withoutBase() {
-      return withBase(Optional.empty()).withRepairsBase(false);
+      return withBase(Optional.empty());
     }
 
     // Omits the tickets, which must not be logged.

@@ -26,6 +26,11 @@ public enum Transfer {
                 .formatted(setting == FULL ? "full" : "plain or full"));
   }
 
+  /** Whether lengths on the network may depend on the content. An import's store follows it too. */
+  public boolean allowsCompression() {
+    return this == AUTO || this == COMPACT;
+  }
+
   /** Returns the mode as users write it. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);

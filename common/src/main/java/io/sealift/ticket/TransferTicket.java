@@ -8,6 +8,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.Right;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
+import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.TaskHead;
 import java.time.Instant;
@@ -66,6 +67,7 @@ public sealed interface TransferTicket {
    * Allows the upload of an import's blocks. The agent seals them with the data key in {@code
    * prepared}, and reports them for the task in {@code head}.
    *
+   * @param compressed whether the store may compress the blocks
    * @param base an older version in the region. Its blocks need not be uploaded again
    * @param roomBytes the rest of the account's quota in the region; empty without a quota
    */
@@ -73,6 +75,7 @@ public sealed interface TransferTicket {
       AccountId account,
       TaskHead head,
       SnapshotGeometry geometry,
+      boolean compressed,
       PreparedSnapshot prepared,
       Optional<SnapshotId> base,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> roomBytes,
@@ -94,9 +97,14 @@ public sealed interface TransferTicket {
     }
   }
 
-  /** Allows the download of the snapshot's decrypted blocks. */
+  /** Allows the download of the snapshot's decrypted blocks, if it has this digest. */
   record Download(
-      AccountId account, RegionId region, SnapshotId snapshotId, Set<Right> rights, Instant expires)
+      AccountId account,
+      RegionId region,
+      SnapshotId snapshotId,
+      DiskDigest digest,
+      Set<Right> rights,
+      Instant expires)
       implements OfUser {
     public Download {
       rights = Set.copyOf(rights);

@@ -10,7 +10,7 @@ import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Unusable;
 import io.sealift.copy.RegionId;
-import io.sealift.copy.SnapshotId;
+import io.sealift.digest.DiskDigest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -88,14 +88,14 @@ public final class Hubs {
 
   /** Whether a job, also a repair, brings one of these disks to the hub. */
   public static boolean isComing(ClusterState state, RegionId hub, List<Snapshot> disks) {
-    Set<SnapshotId> origins = disks.stream().map(Snapshot::origin).collect(Collectors.toSet());
+    Set<DiskDigest> digests = disks.stream().map(Snapshot::digest).collect(Collectors.toSet());
     return state
         .references()
         .targetsIn(hub)
         .filter(target -> target.account().equals(disks.get(0).account()))
         .flatMap(target -> target.snapshots().stream())
         .flatMap(id -> state.snapshot(id).stream())
-        .anyMatch(disk -> origins.contains(disk.origin()));
+        .anyMatch(disk -> digests.contains(disk.digest()));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.ImportRequest;
 import io.sealift.api.ImportedFrom;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile.Traits;
@@ -7,7 +8,6 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.RequestToken;
-import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.Transfer;
@@ -17,7 +17,6 @@ import java.util.Optional;
 /**
  * An import that passed all checks.
  *
- * @param geometries one for each disk
  * @param transfer how the client sends the blocks, unless its user chooses another way
  * @param bases the disks of the older version that the request names, or none
  * @param version empty for an image without a name
@@ -28,7 +27,7 @@ public record ImportPlan(
     Image.Attributes attributes,
     Traits traits,
     KeyReference keyReference,
-    List<SnapshotGeometry> geometries,
+    List<ImportRequest.Disk> disks,
     Transfer transfer,
     List<SnapshotId> bases,
     Optional<VersionId> version,
@@ -36,7 +35,7 @@ public record ImportPlan(
     Optional<ImportedFrom> importedFrom) {
   public ImportPlan {
     bases = List.copyOf(bases);
-    geometries = List.copyOf(geometries);
+    disks = List.copyOf(disks);
   }
 
   public CopyPlan.Target target() {

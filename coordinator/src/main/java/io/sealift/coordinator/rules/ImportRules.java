@@ -17,7 +17,6 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.Transfer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,7 +67,7 @@ public final class ImportRules {
         attributes,
         traits(request),
         key(own, region, request),
-        geometries(request.disks()),
+        disks(request.disks()),
         transfer,
         request.baseId().map(id -> own.requireDisks("baseId", region, id)).orElse(List.of()),
         Optional.of(version(state, account, request)),
@@ -137,20 +136,20 @@ public final class ImportRules {
         .orElse(encrypt ? KeyReference.SERVICE : KeyReference.DEFAULT);
   }
 
-  private static List<SnapshotGeometry> geometries(List<ImportRequest.Disk> disks) {
+  private static List<ImportRequest.Disk> disks(List<ImportRequest.Disk> disks) {
     if (disks.isEmpty() || disks.size() > SnapshotGeometry.MAX_DISKS) {
       throw new RefusedException(Reason.WRONG_DISKS, "disks", disks.size());
     }
-    List<SnapshotGeometry> geometries = new ArrayList<>();
+
     for (int i = 0; i < disks.size(); i++) {
       try {
-        geometries.add(SnapshotGeometry.ofSize(disks.get(i).sizeBytes()));
+        var unused = SnapshotGeometry.ofSize(disks.get(i).sizeBytes());
       } catch (IllegalArgumentException e) {
         throw RefusedException.invalid(
             "disks[%d].sizeBytes".formatted(i), String.valueOf(e.getMessage()));
       }
     }
-    return geometries;
+    return disks;
   }
 
   private static void requireValid(ImportedFrom file) {

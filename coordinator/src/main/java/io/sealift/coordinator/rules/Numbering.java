@@ -14,7 +14,7 @@ import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
-import io.sealift.copy.SnapshotId;
+import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.VersionNumbers;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +66,7 @@ public final class Numbering {
    */
   static VersionId under(ClusterState state, FamilyId id, Image content, List<RegionId> targets) {
     FamilyVersions family = new FamilyVersions(state, id);
-    List<SnapshotId> origins = family.origins(content);
+    List<DiskDigest> origins = family.digests(content);
     Stream<Version> unreached =
         family
             .newestFirst()
@@ -80,7 +80,7 @@ public final class Numbering {
             .filter(version -> version.has(Version.Status.RELEASED));
     return Stream.concat(family.newestFirst().limit(1), unreached)
         .map(Version::id)
-        .filter(version -> family.descendsFrom(version, origins))
+        .filter(version -> family.holds(version, origins))
         .findFirst()
         .orElseGet(() -> next(state, id));
   }
@@ -91,7 +91,7 @@ public final class Numbering {
     return family
         .newestFirst()
         .map(Version::id)
-        .filter(version -> family.descendsFrom(version, family.origins(image)))
+        .filter(version -> family.holds(version, family.digests(image)))
         .filter(version -> family.in(version, image.region()).isEmpty())
         .findFirst()
         .orElseGet(() -> next(state, id));

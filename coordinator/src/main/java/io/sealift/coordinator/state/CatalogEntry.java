@@ -8,6 +8,7 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
+import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.CatalogText;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.JsonMessageCodec;
@@ -30,7 +31,7 @@ import java.util.function.UnaryOperator;
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record CatalogEntry(
     AccountId owner,
-    SnapshotId origin,
+    DiskDigest digest,
     String name,
     CopyJobId jobId,
     Instant createdAt,
@@ -67,7 +68,7 @@ public record CatalogEntry(
   }
 
   /** One disk of the image. A lost disk needs these fields for its repair. */
-  public record Disk(SnapshotId snapshotId, SnapshotId origin, SnapshotGeometry geometry) {}
+  public record Disk(SnapshotId snapshotId, DiskDigest digest, SnapshotGeometry geometry) {}
 
   /**
    * Returns the entry of a snapshot that is being committed. A repair takes the place of the broken
@@ -85,7 +86,7 @@ public record CatalogEntry(
                     ofImage(state, first, disk -> disk.equals(place.snapshotId()) ? id : disk));
     return new CatalogEntry(
         snapshot.account(),
-        snapshot.origin(),
+        snapshot.digest(),
         place.name(),
         place.jobId(),
         snapshot.createdAt(),
@@ -100,7 +101,7 @@ public record CatalogEntry(
     List<Disk> disks =
         image.snapshots().stream()
             .map(id -> state.snapshot(replaced.apply(id)).orElseThrow())
-            .map(disk -> new Disk(disk.snapshotId(), disk.origin(), disk.geometry()))
+            .map(disk -> new Disk(disk.snapshotId(), disk.digest(), disk.geometry()))
             .toList();
     Version version = Version.of(state, image.version());
     return new OfImage(

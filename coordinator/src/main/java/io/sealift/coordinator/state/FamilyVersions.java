@@ -4,7 +4,7 @@ import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
-import io.sealift.copy.SnapshotId;
+import io.sealift.digest.DiskDigest;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -146,13 +146,13 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
         && !Restore.holds(state, image.region());
   }
 
-  /** Returns the imports that an image's disks descend from. Empty for a failed image. */
-  public List<SnapshotId> origins(Image image) {
-    return image.disks(state).map(Snapshot::origin).toList();
+  /** Returns the digests of an image's disks. Empty for a failed image. */
+  public List<DiskDigest> digests(Image image) {
+    return image.disks(state).map(Snapshot::digest).toList();
   }
 
-  /** Whether the version holds the plain bytes of these imports. */
-  public boolean descendsFrom(VersionId version, List<SnapshotId> origins) {
-    return images(version).map(this::origins).anyMatch(origins::equals);
+  /** Whether the version holds disks with these digests. */
+  public boolean holds(VersionId version, List<DiskDigest> digests) {
+    return images(version).map(this::digests).anyMatch(digests::equals);
   }
 }

@@ -3,6 +3,7 @@ package io.sealift.coordinator.state;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.digest.DiskDigest;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,23 +18,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Derived index for scrub and repair: the available and damaged snapshots of each region by age,
- * its damaged snapshots, and the finished copies of each origin.
+ * its damaged snapshots, and the finished snapshots with each digest.
  */
 public final class HealthIndex {
   private static final Comparator<Snapshot> OLDEST_FIRST =
       Comparator.comparing(Snapshot::createdAt).thenComparing(Snapshot::snapshotId);
 
-  private record Origin(SnapshotId id, AccountId account) implements Comparable<Origin> {
-    private static final Comparator<Origin> ORDER =
-        Comparator.comparing(Origin::id).thenComparing(Origin::account);
-
-    static Origin of(Snapshot snapshot) {
-      return new Origin(snapshot.origin(), snapshot.account());
-    }
-
-    @Override
-    public int compareTo(Origin other) {
-      return ORDER.compare(this, other);
+  private record Content(DiskDigest digest, AccountId account) {
+    static Content of(Snapshot snapshot) {
+      return new Content(snapshot.digest(), snapshot.account());
     }
   }
 
@@ -41,11 +34,7 @@ public final class HealthIndex {
   private final Map<RegionId, SortedChunks<Snapshot>> scrubbed = new HashMap<>();
   private final Map<RegionId, NavigableSet<SnapshotId>> damaged = new HashMap<>();
 
-  /**
-   * The copies of each origin. The origin itself is not stored here, because it can be looked up by
-   * its id.
-   */
-  private final Map<Origin, Set<SnapshotId>> copies = new HashMap<>();
+  private final Map<Content, Set<SnapshotId>> copies = new HashMap<>();
 
   HealthIndex(ClusterState state) {
     this.state = state;
@@ -61,14 +50,14 @@ public final class HealthIndex {
   }
 
   private void remove(Snapshot snapshot) {
-    Groups.removeAdded(copies, Origin.of(snapshot), snapshot.snapshotId());
+    Groups.removeAdded(copies, Content.of(snapshot), snapshot.snapshotId());
     Groups.remove(scrubbed, snapshot.region(), snapshot);
     Groups.remove(damaged, snapshot.region(), snapshot.snapshotId());
   }
 
   private void add(Snapshot snapshot) {
-    if (snapshot.committed().isPresent() && !snapshot.origin().equals(snapshot.snapshotId())) {
-      Groups.add(copies, Origin.of(snapshot), snapshot.snapshotId());
+    if (snapshot.committed().isPresent()) {
+      Groups.add(copies, Content.of(snapshot), snapshot.snapshotId());
     }
     if (snapshot.status() == Snapshot.Status.AVAILABLE
         || snapshot.status() == Snapshot.Status.DAMAGED) {
@@ -112,11 +101,9 @@ public final class HealthIndex {
 
   /** Returns the account's other snapshots with this status that have the same plain bytes. */
   public Stream<Snapshot> equalTo(Snapshot snapshot, Snapshot.Status status) {
-    return Stream.concat(
-            Stream.of(snapshot.origin()), Groups.of(copies, Origin.of(snapshot)).stream())
+    return Groups.of(copies, Content.of(snapshot)).stream()
         .filter(id -> !id.equals(snapshot.snapshotId()))
         .flatMap(id -> state.snapshot(id).stream())
-        .filter(other -> other.status() == status)
-        .filter(other -> Origin.of(other).equals(Origin.of(snapshot)));
+        .filter(other -> other.status() == status);
   }
 }

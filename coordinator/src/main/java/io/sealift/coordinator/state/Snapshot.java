@@ -7,6 +7,7 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
+import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.SnapshotPlan;
@@ -25,8 +26,8 @@ import java.util.Optional;
  *     durable
  * @param committed set once the manifest is durable. It takes the place of the snapshot's {@link
  *     SealedSegment}s
- * @param origin the imported snapshot that all copies descend from. Snapshots with the same origin
- *     have the same plain bytes
+ * @param digest names its plain bytes. The importing client fixes it, and every copy inherits it
+ * @param compressed whether the store may compress its blocks. Every copy inherits it, too
  * @param damage set while the status is {@code DAMAGED}. A lost snapshot keeps it, in case it is
  *     found
  */
@@ -46,7 +47,8 @@ public record Snapshot(
     long transferredBytes,
     Optional<CommittedSnapshot> committed,
     Instant createdAt,
-    SnapshotId origin,
+    DiskDigest digest,
+    boolean compressed,
     Optional<Damage> damage)
     implements Entity, SnapshotBuilder.With {
   public static final String KIND = "snapshot/";
@@ -58,7 +60,7 @@ public record Snapshot(
 
   /** Returns the part of the snapshot that agents need for their work. */
   public SnapshotPlan plan() {
-    return new SnapshotPlan(snapshotId, geometry, source);
+    return new SnapshotPlan(snapshotId, geometry, digest, compressed, source);
   }
 
   /** Returns the part that the agents of a copy need. The snapshot must be prepared. */

@@ -57,7 +57,7 @@ public final class FailureAdvice {
       case RIGHT_WITHDRAWN ->
           "Ask the source's owner to share it again, or an administrator to enable the account,"
               + " then %s.";
-      case SOURCE_CORRUPT ->
+      case SOURCE_CORRUPT, DIGEST_MISMATCH ->
           "The source is repaired if a region has a healthy copy. Then %s, or else import the image"
               + " again.";
       case TRANSFER_CORRUPT -> "Check the network between the regions, then %s.";

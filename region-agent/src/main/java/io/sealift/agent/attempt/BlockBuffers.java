@@ -1,8 +1,8 @@
 package io.sealift.agent.attempt;
 
+import io.sealift.disk.CheckedBlock;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Deque;
 
 /**
@@ -15,15 +15,15 @@ public final class BlockBuffers {
   public final class Loan implements AutoCloseable {
     private final ByteBuffer direct;
     private final byte[] cipher;
-    private final byte[] plain;
+    private final CheckedBlock block;
 
     private Loan(int blockBytes) {
       this.direct = ByteBuffer.allocateDirect(blockBytes);
       this.cipher = new byte[blockBytes];
-      this.plain = new byte[blockBytes];
+      this.block = new CheckedBlock(blockBytes);
     }
 
-    /** For ciphertext that is stored unchanged; outside the heap. */
+    /** For ciphertext that arrives; outside the heap. */
     public ByteBuffer direct() {
       return direct;
     }
@@ -33,13 +33,13 @@ public final class BlockBuffers {
       return cipher;
     }
 
-    public byte[] plain() {
-      return plain;
+    public CheckedBlock block() {
+      return block;
     }
 
     @Override
     public void close() {
-      Arrays.fill(plain, (byte) 0);
+      block.close();
       giveBack(this);
     }
   }
@@ -55,7 +55,7 @@ public final class BlockBuffers {
   /** Borrows buffers that each hold at least one block of this size. */
   public synchronized Loan borrow(int blockBytes) {
     for (Loan loan : kept) {
-      if (loan.plain.length >= blockBytes) {
+      if (loan.cipher.length >= blockBytes) {
         kept.remove(loan);
         return loan;
       }

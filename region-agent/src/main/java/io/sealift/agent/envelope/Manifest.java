@@ -5,10 +5,15 @@ import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.SortedLists;
+import io.sealift.disk.Blocks;
+import io.sealift.disk.DiskHashes;
+import io.sealift.protocol.CatalogText;
 import io.sealift.protocol.CommittedSnapshot;
+import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.WrappedKey;
 import io.sealift.signature.Hashes;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,7 +21,9 @@ import java.util.Optional;
  * Describes one sealed snapshot in one region: the file of each segment, and the wrapped data key.
  * Segments without data have no file and are not listed.
  *
+ * @param compressed whether blocks were compressed where that made them shorter
  * @param segments in ascending order, each once
+ * @param hashes the {@link DiskHashes}
  * @param lineage empty for an imported snapshot
  * @param catalog the owner and the image, for a rebuild
  */
@@ -25,9 +32,11 @@ public record Manifest(
     SnapshotId snapshotId,
     SealContext context,
     WrappedKey wrappedKey,
+    boolean compressed,
     List<SegmentReceipt> segments,
+    SealedField hashes,
     Optional<Lineage> lineage,
-    SealedCatalog catalog) {
+    SealedField catalog) {
   public Manifest {
     segments = List.copyOf(segments);
     int next = 0;
@@ -60,6 +69,33 @@ public record Manifest(
     return segments.stream().mapToLong(SegmentReceipt::plainBytes).sum();
   }
 
+  /** Decrypts the entry in the catalogue. Empty if it belongs to another key or snapshot. */
+  public Optional<CatalogText> openCatalog(DataKey dataKey) {
+    return catalog
+        .open(dataKey, SealedField.CATALOG + snapshotId)
+        .map(plain -> new String(plain, StandardCharsets.UTF_8))
+        .filter(text -> text.length() <= CatalogText.MAX_CHARACTERS)
+        .map(CatalogText::new);
+  }
+
+  /** Decrypts the hashes of the segments. The caller must still compare their digest. */
+  public DiskHashes openHashes(DataKey dataKey) throws EnvelopeException {
+    byte[] encoded =
+        hashes
+            .open(dataKey, SealedField.HASHES + snapshotId)
+            .orElseThrow(() -> new EnvelopeException("hashes: not sealed under this data key"));
+    try {
+      DiskHashes opened = DiskHashes.decode(geometry(), encoded);
+      List<Integer> named = opened.dataBlocks().stream().map(Blocks::segment).toList();
+      if (!named.equals(segments.stream().map(SegmentReceipt::segment).toList())) {
+        throw new EnvelopeException("hashes: not those of the manifest's segments");
+      }
+      return opened;
+    } catch (MessageFormatException e) {
+      throw new EnvelopeException("hashes: " + e.getMessage(), e);
+    }
+  }
+
   /** Returns what the journal keeps of the snapshot, once this file is its durable manifest. */
   public CommittedSnapshot committedAs(byte[] file) {
     return CommittedSnapshot.of(
@@ -72,12 +108,13 @@ public record Manifest(
       throw new IllegalArgumentException("segment %d: out of order or range".formatted(segment));
     }
     long blocks = receipt.sealedBlocks();
+    int headLength = SegmentSealer.headLength(geometry, segment);
     if (blocks > geometry.blocksIn(segment)
         || receipt.plainBytes()
             > Math.min(geometry.segmentLength(segment), blocks * geometry.blockSizeBytes())
         || receipt.plainBytes() <= (blocks - 1) * geometry.blockSizeBytes()
-        || receipt.storedBytes()
-            != SegmentSealer.headLength(geometry, segment) + receipt.plainBytes()) {
+        || receipt.storedBytes() <= headLength
+        || receipt.storedBytes() > headLength + receipt.plainBytes()) {
       throw new IllegalArgumentException(
           "segment %d: sizes do not fit the geometry".formatted(segment));
     }

@@ -20,19 +20,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads and writes manifest files, version 1. A file is one JSON object with two fields, {@code
+ * Reads and writes manifest files, version 2. A file is one JSON object with two fields, {@code
  * {"manifest":BODY,"hmac":"HEX"}}, and a line feed.
  *
  * <p>The HMAC covers the exact bytes of BODY in the file, so no canonical form of JSON is needed.
  * The text around BODY has only one valid spelling. {@code docs/formats.md} lists the fields.
  */
 public final class ManifestCodec {
-  /** The longest file that is accepted, in bytes. 32,768 segments need about 7 MiB. */
-  public static final int MAX_LENGTH = 16 << 20;
+  /** The longest file that is accepted, in bytes. 32,768 segments need 9 to 19 MiB. */
+  public static final int MAX_LENGTH = 20 << 20;
 
   public static final int MAX_SEGMENTS = 32_768;
 
-  private static final int VERSION = 1;
+  private static final int VERSION = 2;
   private static final String FORMAT = "sealift-manifest";
   private static final int HMAC_LENGTH = 32;
   private static final byte[] START = ascii("{\"manifest\":");
@@ -127,9 +127,11 @@ public final class ManifestCodec {
       SealId sealId,
       SnapshotGeometry geometry,
       WrappedKey wrappedKey,
+      boolean compressed,
       List<SegmentReceipt> segments,
+      SealedField hashes,
       Optional<Lineage> lineage,
-      SealedCatalog catalog) {
+      SealedField catalog) {
     static Body of(Manifest manifest) {
       return new Body(
           FORMAT,
@@ -139,7 +141,9 @@ public final class ManifestCodec {
           manifest.sealId(),
           manifest.geometry(),
           manifest.wrappedKey(),
+          manifest.compressed(),
           manifest.segments(),
+          manifest.hashes(),
           manifest.lineage(),
           manifest.catalog());
     }
@@ -150,7 +154,16 @@ public final class ManifestCodec {
       }
       try {
         SealContext context = new SealContext(sealId, geometry);
-        return new Manifest(region, snapshotId, context, wrappedKey, segments, lineage, catalog);
+        return new Manifest(
+            region,
+            snapshotId,
+            context,
+            wrappedKey,
+            compressed,
+            segments,
+            hashes,
+            lineage,
+            catalog);
       } catch (IllegalArgumentException e) {
         throw new EnvelopeException("segments: " + e.getMessage(), e);
       }

@@ -5,28 +5,28 @@ import io.sealift.cipher.AeadEngine;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * The cipher of one segment file. Derives its key from data key, salt, context and segment number,
  * and sets the nonce and the associated data of each message. For one thread at a time.
  *
  * <pre>
- *   nonce, 12 bytes:  u32 message kind (0 block, 0xFFFFFFFF table) ‖ u64 index of the block on the disk (0 for the table)
- *   data of a block:  header 64 ‖ u64 index on the disk ‖ u32 length ‖ u64 disk size ‖ u64 block count ‖ u64 segment size
- *   data of the table: all bytes before the table tag ‖ u64 disk size ‖ u64 block count ‖ u64 segment size
+ *   nonce, 12 bytes:  u32 message kind (0 block, 1 table, 2 padding) ‖ u64 index of the block on the disk (else 0)
+ *   data of a block:  header 64 ‖ u64 index on the disk ‖ u32 length of the frame ‖ u64 disk size ‖ u64 block count ‖ u64 segment size
+ *   data of the table: header, salt and commitment ‖ u64 disk size ‖ u64 block count ‖ u64 segment size
  * </pre>
  *
  * <p>GCM is safe only if a key never uses a nonce twice. Each attempt has a new salt and so a new
  * key. Within an attempt, each block is sealed at most once.
  */
 final class SegmentKey implements AutoCloseable {
-  private static final int TABLE_MESSAGE = 0xFFFFFFFF;
-  private static final int NO_MESSAGE = 0xFFFFFFFE;
+  private static final int TABLE_MESSAGE = 1;
+  private static final int PADDING_MESSAGE = 2;
   private static final byte[] SEGMENT_LABEL =
       "sealift/1/segment".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] COMMITMENT_LABEL =
       "sealift/1/commitment".getBytes(StandardCharsets.US_ASCII);
-  private static final byte[] NOTHING = new byte[0];
 
   private final SealContext context;
   private final long firstBlock;
@@ -71,28 +71,31 @@ final class SegmentKey implements AutoCloseable {
     return cipher;
   }
 
-  /**
-   * Allows another comparison with the block that was sealed last. Ciphers refuse to use a nonce
-   * twice in a row, so this seals an empty message under a nonce that nothing else uses.
-   */
-  void allowBlockAgain() {
-    noncePlace.putInt(0, NO_MESSAGE).putLong(Integer.BYTES, 0);
-    cipher.begin(nonce, NOTHING);
-    cipher.seal(NOTHING, 0, 0, NOTHING, 0);
+  /** Returns bytes that nobody without the key can tell from frames. Allowed once for each key. */
+  byte[] padding(int length) {
+    byte[] padding = new byte[length];
+    noncePlace.putInt(0, PADDING_MESSAGE).putLong(Integer.BYTES, 0);
+    cipher.begin(nonce, new byte[0]);
+    cipher.seal(new byte[length], 0, length, padding, 0);
+    return padding;
   }
 
-  /** Computes the table tag of a head and writes it into the head. */
-  void sealTable(byte[] head, int tableEnd) {
-    beginTable(head, tableEnd);
-    cipher.seal(NOTHING, 0, 0, NOTHING, 0);
-    cipher.copyTag(head, tableEnd);
+  /** Encrypts the table into a head that has its header, salt and commitment. */
+  void sealTable(byte[] table, byte[] head) {
+    beginTable(head);
+    cipher.seal(table, 0, table.length, head, SegmentFormat.TABLE_OFFSET);
+    cipher.copyTag(head, head.length - SegmentFormat.TAG_LENGTH);
   }
 
-  /** Whether header, salt, commitment and table are unchanged since they were sealed. */
-  boolean tableIsGenuine(byte[] head, int tableEnd) {
-    beginTable(head, tableEnd);
-    byte[] tag = Arrays.copyOfRange(head, tableEnd, tableEnd + SegmentFormat.TAG_LENGTH);
-    return cipher.open(NOTHING, 0, 0, tag, NOTHING, 0);
+  /** Decrypts the table of a head. Empty if any byte of the head was altered. */
+  Optional<byte[]> openTable(byte[] head) {
+    int end = head.length - SegmentFormat.TAG_LENGTH;
+    byte[] table = new byte[end - SegmentFormat.TABLE_OFFSET];
+    byte[] tag = Arrays.copyOfRange(head, end, head.length);
+    beginTable(head);
+    return cipher.open(head, SegmentFormat.TABLE_OFFSET, table.length, tag, table, 0)
+        ? Optional.of(table)
+        : Optional.empty();
   }
 
   @Override
@@ -100,9 +103,9 @@ final class SegmentKey implements AutoCloseable {
     cipher.close();
   }
 
-  private void beginTable(byte[] head, int tableEnd) {
-    ByteBuffer data = ByteBuffer.allocate(tableEnd + SealContext.GEOMETRY_LENGTH);
-    data.put(head, 0, tableEnd);
+  private void beginTable(byte[] head) {
+    ByteBuffer data = ByteBuffer.allocate(SegmentFormat.TABLE_OFFSET + SealContext.GEOMETRY_LENGTH);
+    data.put(head, 0, SegmentFormat.TABLE_OFFSET);
     context.encodeGeometry(data);
     noncePlace.putInt(0, TABLE_MESSAGE).putLong(Integer.BYTES, 0);
     cipher.begin(nonce, data.array());

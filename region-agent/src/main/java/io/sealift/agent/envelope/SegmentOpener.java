@@ -1,93 +1,70 @@
 package io.sealift.agent.envelope;
 
-import io.sealift.cipher.AeadCipher;
 import io.sealift.cipher.AeadEngine;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Objects;
 
 /**
  * Opens the blocks of one segment file. First proves that the head is authentic: checks the key
- * commitment in constant time, then the table tag. Blocks may be opened in any order and more than
- * once. Used by one thread at a time.
+ * commitment in constant time, then decrypts the table. Blocks may be opened in any order and more
+ * than once. Used by one thread at a time.
  */
 public final class SegmentOpener implements AutoCloseable {
-  private final SegmentHead head;
+  private final int segment;
   private final SegmentKey key;
-  private final byte[] tag = new byte[SegmentFormat.TAG_LENGTH];
+  private final SegmentHead head;
 
   /**
-   * Authenticates the head.
+   * Authenticates a head.
    *
-   * @throws EnvelopeException if the head belongs to another content or geometry, was altered, or
-   *     was sealed under another data key
+   * @param bytes the first {@link SegmentSealer#headLength} bytes of the file
+   * @throws EnvelopeException if the head belongs to another segment, content or geometry, was
+   *     altered, or was sealed under another data key
    */
-  public SegmentOpener(DataKey dataKey, SealContext context, SegmentHead head)
+  public SegmentOpener(DataKey dataKey, SealContext context, int segment, byte[] bytes)
       throws EnvelopeException {
-    this(dataKey, context, head, AeadEngine.best());
+    this(dataKey, context, segment, bytes, AeadEngine.best());
   }
 
-  SegmentOpener(DataKey dataKey, SealContext context, SegmentHead head, AeadEngine engine)
+  SegmentOpener(DataKey dataKey, SealContext context, int segment, byte[] bytes, AeadEngine engine)
       throws EnvelopeException {
-    if (head.segment() >= context.geometry().segmentCount()) {
-      throw new EnvelopeException("segment number: out of range: " + head.segment());
-    }
-    head.requireFits(context, head.segment());
-    this.head = head;
-    this.key = new SegmentKey(dataKey, context, head.segment(), head.salt(), engine);
+    requireHeader(context, segment, bytes);
+    byte[] salt =
+        Arrays.copyOfRange(bytes, SegmentFormat.SALT_OFFSET, SegmentFormat.COMMITMENT_OFFSET);
+    this.segment = segment;
+    this.key = new SegmentKey(dataKey, context, segment, salt, engine);
     try {
-      requireGenuine();
+      this.head = new SegmentHead(context.geometry(), segment, bytes, table(bytes));
     } catch (EnvelopeException e) {
       key.close();
       throw e;
     }
   }
 
+  public SegmentHead head() {
+    return head;
+  }
+
   /**
-   * Opens one sealed block into {@code plain} and returns its length. The ranges must not overlap.
+   * Decrypts the frame of a block that holds data, from the start of one array to the start of
+   * another one. Returns its length.
    *
    * @throws TamperedBlockException if the ciphertext does not belong to the block; the output range
    *     then holds zeros
    */
-  public int open(int block, byte[] ciphertext, int offset, byte[] plain, int plainOffset)
-      throws TamperedBlockException {
-    if (!head.isSealed(block)) {
-      throw new IllegalArgumentException(
-          "block %d of segment %d is a zero block".formatted(block, head.segment()));
-    }
+  public int open(int block, byte[] ciphertext, byte[] frame) throws TamperedBlockException {
     int length = head.storedLength(block);
-    Objects.checkFromIndexSize(offset, length, ciphertext.length);
-    Objects.checkFromIndexSize(plainOffset, length, plain.length);
-    head.copyTag(block, tag);
-    if (!key.forBlock(block, length).open(ciphertext, offset, length, tag, plain, plainOffset)) {
-      throw new TamperedBlockException(head.segment(), block);
+    if (length == 0) {
+      throw new IllegalArgumentException(
+          "block %d of segment %d is a zero block".formatted(block, segment));
+    }
+    Objects.checkFromIndexSize(0, length, Math.min(ciphertext.length, frame.length));
+    if (!key.forBlock(block, length).open(ciphertext, 0, length, head.tag(block), frame, 0)) {
+      throw new TamperedBlockException(segment, block);
     }
     return length;
-  }
-
-  /**
-   * Whether these plain bytes are the block's. If so, {@code ciphertext} receives the block as it
-   * is sealed in the file.
-   *
-   * <p>The bytes are sealed under the segment's key and the block's nonce, and the tags are
-   * compared. If they differ, the ciphertext is wiped: two ciphertexts under one nonce would reveal
-   * both plain texts.
-   */
-  public boolean holds(int block, byte[] plain, int length, byte[] ciphertext) {
-    if (!head.isSealed(block) || head.storedLength(block) != length) {
-      return false;
-    }
-    head.copyTag(block, tag);
-    byte[] sealed = new byte[SegmentFormat.TAG_LENGTH];
-    AeadCipher cipher = key.forBlock(block, length);
-    cipher.seal(plain, 0, length, ciphertext, 0);
-    cipher.copyTag(sealed, 0);
-    if (MessageDigest.isEqual(tag, sealed)) {
-      return true;
-    }
-    Arrays.fill(ciphertext, 0, length, (byte) 0);
-    key.allowBlockAgain();
-    return false;
   }
 
   @Override
@@ -95,17 +72,29 @@ public final class SegmentOpener implements AutoCloseable {
     key.close();
   }
 
-  private void requireGenuine() throws EnvelopeException {
-    byte[] bytes = head.bytes();
+  private static void requireHeader(SealContext context, int segment, byte[] bytes)
+      throws EnvelopeException {
+    byte[] expected = new byte[SegmentFormat.HEADER_LENGTH];
+    SegmentFormat.putHeader(ByteBuffer.wrap(expected), context, segment);
+    if (bytes.length != SegmentSealer.headLength(context.geometry(), segment)
+        || !Arrays.equals(expected, 0, expected.length, bytes, 0, expected.length)) {
+      throw new EnvelopeException(
+          "header is not that of segment %d of %s in format version %d"
+              .formatted(segment, context.sealId(), SegmentFormat.VERSION));
+    }
+  }
+
+  private byte[] table(byte[] bytes) throws EnvelopeException {
     byte[] commitment =
         Arrays.copyOfRange(bytes, SegmentFormat.COMMITMENT_OFFSET, SegmentFormat.TABLE_OFFSET);
     if (!MessageDigest.isEqual(key.commitment(), commitment)) {
       throw new EnvelopeException(
-          "cannot open segment %d: not sealed under this data key".formatted(head.segment()));
+          "cannot open segment %d: not sealed under this data key".formatted(segment));
     }
-    if (!key.tableIsGenuine(bytes, SegmentFormat.tableEnd(head.blockCount()))) {
-      throw new EnvelopeException(
-          "cannot open segment %d: head was altered".formatted(head.segment()));
-    }
+    return key.openTable(bytes)
+        .orElseThrow(
+            () ->
+                new EnvelopeException(
+                    "cannot open segment %d: head was altered".formatted(segment)));
   }
 }

@@ -4,129 +4,118 @@ import io.sealift.cipher.AeadCipher;
 import io.sealift.cipher.AeadEngine;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.disk.BlockHashes;
+import io.sealift.disk.Blocks;
 import io.sealift.protocol.SegmentReceipt;
+import io.sealift.signature.Hashes;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.Objects;
-import java.util.zip.CRC32C;
 
 /**
- * Seals the blocks of one segment for one attempt, and creates the head of its file when all are
- * sealed.
+ * Seals the blocks of one segment for one attempt, and creates the head and the padding of its file
+ * when all are sealed.
  *
  * <p>Each sealer needs a new random salt, created by the process that seals. Nonces are block
  * numbers, so a second sealer with the same salt would use nonces twice. For the same reason, each
  * block is sealed at most once. An attempt that must seal a block again starts over with a new
  * sealer.
  *
- * <p>Blocks that are never sealed are zero blocks. No large memory is allocated per block. Used by
- * one thread at a time.
+ * <p>No large memory is allocated per block. Used by one thread at a time.
  */
 public final class SegmentSealer implements AutoCloseable {
-  private final SnapshotGeometry geometry;
-  private final int segment;
-  private final int blockCount;
+  private final BlockHashes hashes;
+  private final Blocks blocks;
   private final SegmentKey key;
   private final byte[] head;
-  private final CRC32C checksum = new CRC32C();
-  private final BitSet started = new BitSet();
-  private int sealedBlocks;
-  private long plainBytes;
+  private final byte[] table;
+  private final BitSet unsealed;
+  private long frameBytes;
   private boolean finished;
 
-  /** {@code salt} must be 32 new random bytes. */
-  public SegmentSealer(DataKey dataKey, SealContext context, int segment, byte[] salt) {
-    this(dataKey, context, segment, salt, AeadEngine.best());
+  /** The bytes of a segment file before its frames and after them. */
+  @SuppressWarnings("ArrayRecordComponent") // Written once and never compared.
+  public record Ends(byte[] head, byte[] padding, SegmentReceipt receipt) {}
+
+  /**
+   * Prepares to seal exactly the blocks with these hashes. There must be at least one.
+   *
+   * @param salt 32 new random bytes
+   */
+  public SegmentSealer(DataKey dataKey, SealContext context, BlockHashes hashes, byte[] salt) {
+    this(dataKey, context, hashes, salt, AeadEngine.best());
   }
 
-  SegmentSealer(DataKey dataKey, SealContext context, int segment, byte[] salt, AeadEngine engine) {
+  SegmentSealer(
+      DataKey dataKey, SealContext context, BlockHashes hashes, byte[] salt, AeadEngine engine) {
     if (salt.length != SegmentFormat.SALT_LENGTH) {
       throw new IllegalArgumentException("segment salt must have 32 bytes: " + salt.length);
     }
-    this.geometry = context.geometry();
-    this.segment = segment;
-    this.blockCount = geometry.blocksIn(segment);
+    this.hashes = hashes;
+    this.blocks = hashes.blocks();
+    this.unsealed = blocks.toBitSet();
+    int segment = blocks.segment();
     this.key = new SegmentKey(dataKey, context, segment, salt, engine);
-    this.head = new byte[SegmentFormat.headLength(blockCount)];
+    this.head = new byte[headLength(context.geometry(), segment)];
+    this.table = new byte[context.geometry().blocksIn(segment) * SegmentFormat.ENTRY_LENGTH];
     ByteBuffer start = ByteBuffer.wrap(head);
     SegmentFormat.putHeader(start, context, segment);
     start.put(salt).put(key.commitment());
   }
 
-  /** Number of bytes before the first block's ciphertext in this segment's file. */
+  /** Number of bytes before the first frame in this segment's file. */
   public static int headLength(SnapshotGeometry geometry, int segment) {
     return SegmentFormat.headLength(geometry.blocksIn(segment));
   }
 
   /**
-   * Seals one block. The ciphertext is as long as the plain text. The two ranges must not overlap.
+   * Encrypts the frame of a block, from the start of one array to the start of another one.
    *
-   * @param block index within the segment, which was not used before
-   * @param length must be the block's length in the disk's geometry
+   * @param block index within the segment, which was not sealed before
+   * @param length of the frame, and of the ciphertext: 1 to the length of the block
    */
-  public int seal(int block, byte[] plain, int offset, int length, byte[] out, int outOffset) {
-    if (finished || started.get(block)) {
+  public void seal(int block, byte[] frame, int length, byte[] ciphertext) {
+    if (finished || !unsealed.get(block)) {
       throw new IllegalStateException(
-          "cannot seal block %d of segment %d again".formatted(block, segment));
+          "cannot seal block %d of segment %d: it is sealed, or holds no data"
+              .formatted(block, blocks.segment()));
     }
-    if (length != geometry.blockLength(segment, block)) {
+    if (length < 1 || length > blocks.length(block)) {
       throw new IllegalArgumentException(
-          "block %d of segment %d has no %d bytes".formatted(block, segment, length));
+          "block %d of segment %d cannot have %d bytes".formatted(block, blocks.segment(), length));
     }
+    Objects.checkFromIndexSize(0, length, Math.min(frame.length, ciphertext.length));
     // Counted before the cipher runs: even if sealing fails, this nonce must not be used again.
-    started.set(block);
-    Objects.checkFromIndexSize(offset, length, plain.length);
-    Objects.checkFromIndexSize(outOffset, length, out.length);
+    unsealed.clear(block);
     AeadCipher cipher = key.forBlock(block, length);
-    cipher.seal(plain, offset, length, out, outOffset);
-    checksum.reset();
-    checksum.update(out, outOffset, length);
-    int entry = SegmentFormat.entryOffset(block);
-    ByteBuffer.wrap(head)
-        .putInt(entry, SegmentFormat.SEALED_BLOCK << 24 | length)
-        .putInt(entry + SegmentFormat.ENTRY_CRC_OFFSET, (int) checksum.getValue());
-    cipher.copyTag(head, entry + SegmentFormat.ENTRY_TAG_OFFSET);
-    sealedBlocks++;
-    plainBytes += length;
-    return length;
+    cipher.seal(frame, 0, length, ciphertext, 0);
+    int entry = block * SegmentFormat.ENTRY_LENGTH;
+    ByteBuffer.wrap(table)
+        .putInt(entry, length)
+        .put(entry + SegmentFormat.ENTRY_HASH_OFFSET, hashes.of(block));
+    cipher.copyTag(table, entry + SegmentFormat.ENTRY_TAG_OFFSET);
+    frameBytes += length;
   }
 
-  /**
-   * Position in the file of the next block's ciphertext, if blocks are sealed in ascending order.
-   * After the last block, this is the length of the file.
-   */
-  public long nextOffset() {
-    return head.length + plainBytes;
-  }
-
-  /** Number of blocks sealed so far. A segment without sealed blocks has no file. */
-  public int sealedBlocks() {
-    return sealedBlocks;
-  }
-
-  /**
-   * Ends the segment. Returns header, table, table tag and padding, which belong at the start of
-   * the file.
-   */
-  public byte[] finishHead() {
-    if (sealedBlocks == 0) {
+  /** Ends the segment. Allowed once, after all blocks. */
+  public Ends finish(AttemptId attempt) {
+    if (finished || !unsealed.isEmpty()) {
       throw new IllegalStateException(
-          "segment %d holds no data and has no file".formatted(segment));
+          "segment %d lacks blocks, or is finished".formatted(blocks.segment()));
     }
-    if (!finished) {
-      finished = true;
-      key.sealTable(head, SegmentFormat.tableEnd(blockCount));
-    }
-    return head.clone();
-  }
-
-  /** Returns the receipt of the file. Allowed only after {@link #finishHead}. */
-  public SegmentReceipt receipt(AttemptId attempt) {
-    if (!finished) {
-      throw new IllegalStateException("segment %d is not finished".formatted(segment));
-    }
-    String digest = SegmentFormat.digest(head, blockCount);
-    return new SegmentReceipt(segment, attempt, sealedBlocks, plainBytes, nextOffset(), digest);
+    finished = true;
+    key.sealTable(table, head);
+    long padded = SegmentFormat.paddedLength(blocks, frameBytes);
+    return new Ends(
+        head,
+        key.padding((int) (padded - frameBytes)),
+        new SegmentReceipt(
+            blocks.segment(),
+            attempt,
+            blocks.count(),
+            blocks.bytes(),
+            head.length + padded,
+            Hashes.sha256Hex(head)));
   }
 
   @Override

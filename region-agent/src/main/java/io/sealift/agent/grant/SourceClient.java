@@ -43,7 +43,7 @@ public final class SourceClient {
   private static final Logger LOGGER = LoggerFactory.getLogger(SourceClient.class);
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(15);
 
-  /** The manifest of the largest disk has 7 MiB, which take a minute at 1 Mbit/s. */
+  /** The manifest of a full disk of 2 TiB has 9 MiB, which take 75 s at 1 Mbit/s. */
   private static final Duration BODY_TIMEOUT = Duration.ofSeconds(75);
 
   private static final int MAX_GRANT_BYTES = 4096;

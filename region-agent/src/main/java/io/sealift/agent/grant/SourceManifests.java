@@ -1,6 +1,7 @@
 package io.sealift.agent.grant;
 
 import com.github.benmanes.caffeine.cache.AsyncCache;
+import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
@@ -11,7 +12,9 @@ import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StopSignal;
 import io.sealift.copy.TraceParent;
+import io.sealift.disk.DiskHashes;
 import io.sealift.protocol.SourceSnapshot;
+import io.sealift.protocol.TaskMessage;
 import io.sealift.signature.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
@@ -27,8 +30,11 @@ public final class SourceManifests {
   private final SourceClient client;
 
   // Holds futures, so that an attempt can be stopped while it waits for another one's request.
-  private final AsyncCache<SnapshotId, Manifest> known =
-      ManifestCache.<Manifest>limited(manifest -> manifest).buildAsync();
+  private final AsyncCache<SnapshotId, Checked> known =
+      ManifestCache.limited(Checked::manifest).buildAsync();
+
+  /** The manifest of a source, and the hashes in it. */
+  public record Checked(Manifest manifest, DiskHashes hashes) {}
 
   public SourceManifests(SourceAgents agents, SourceClient client) {
     this.agents = agents;
@@ -36,31 +42,38 @@ public final class SourceManifests {
   }
 
   /**
-   * Returns the manifest of a source snapshot.
+   * Returns the manifest of the task's source. Fails with {@code DIGEST_MISMATCH} if it describes
+   * other bytes than the task.
    *
-   * @param digest SHA-256 of the manifest file, from the journal. It authenticates the manifest
+   * @param dataKey seals the source
    * @param ticket the ticket for the snapshot's segments
    */
-  public Manifest get(
-      SourceSnapshot source, String digest, String ticket, TraceParent trace, StopSignal stop)
+  public Checked get(
+      TaskMessage.CopySegment task,
+      DataKey dataKey,
+      String ticket,
+      TraceParent trace,
+      StopSignal stop)
       throws FailureException {
-    CompletableFuture<Manifest> own = new CompletableFuture<>();
-    @Nullable CompletableFuture<Manifest> other =
+    SourceSnapshot source = task.snapshot().source().orElseThrow();
+    CompletableFuture<Checked> own = new CompletableFuture<>();
+    @Nullable CompletableFuture<Checked> other =
         known.asMap().putIfAbsent(source.snapshotId(), own);
-    @Nullable Manifest manifest = other == null ? null : await(other, stop);
+    @Nullable Checked checked = other == null ? null : await(other, stop);
     try {
-      if (manifest == null) {
+      if (checked == null) {
         // Also after another attempt failed, maybe only because its job was paused.
-        manifest = request(source, digest, ticket, trace, stop);
+        checked = open(source, request(source, task.sourceDigest(), ticket, trace, stop), dataKey);
       }
-      return manifest;
+      checked.hashes().require(task.snapshot().digest());
+      return checked;
     } finally {
-      // After a failure, this removes the entry.
-      own.complete(manifest);
+      // After a failed request, this removes the entry.
+      own.complete(checked);
     }
   }
 
-  private static @Nullable Manifest await(CompletableFuture<Manifest> other, StopSignal stop)
+  private static @Nullable Checked await(CompletableFuture<Checked> other, StopSignal stop)
       throws FailureException {
     while (!other.isDone()) {
       stop.check();
@@ -69,7 +82,7 @@ public final class SourceManifests {
     return other.join();
   }
 
-  private Manifest request(
+  private byte[] request(
       SourceSnapshot source, String digest, String ticket, TraceParent trace, StopSignal stop)
       throws FailureException {
     SnapshotId snapshot = source.snapshotId();
@@ -86,12 +99,18 @@ public final class SourceManifests {
           "the manifest of snapshot %s in region %s was altered"
               .formatted(snapshot, source.region()));
     }
+    return file;
+  }
+
+  private static Checked open(SourceSnapshot source, byte[] file, DataKey dataKey)
+      throws FailureException {
     try {
-      return ManifestCodec.parse(file).claims();
+      Manifest manifest = ManifestCodec.parse(file).claims();
+      return new Checked(manifest, manifest.openHashes(dataKey));
     } catch (EnvelopeException e) {
       throw new FailureException(
           FailureCode.SOURCE_CORRUPT,
-          "manifest of snapshot %s: %s".formatted(snapshot, e.getMessage()),
+          "manifest of snapshot %s: %s".formatted(source.snapshotId(), e.getMessage()),
           e);
     }
   }

@@ -3,10 +3,13 @@ package io.sealift.agent.pull;
 import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.snapshot.SealedPart;
 import io.sealift.copy.FailureException;
+import io.sealift.delta.LinkSpeed;
 import io.sealift.delta.PartRequest;
 import io.sealift.delta.SegmentSource;
 import io.sealift.disk.Blocks;
+import io.sealift.disk.CheckedBlock;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /** One thread's connection to the agents that have a segment. Confined to that thread. */
 final class AgentSource implements SegmentSource {
@@ -17,8 +20,8 @@ final class AgentSource implements SegmentSource {
   /**
    * Creates a source.
    *
-   * @param arriving for a block that is not compressed. If it is too small, a larger one is created
-   *     at the first such block: compressed blocks need the memory
+   * @param arriving for a block that is fetched whole. If it is too small, a larger one is created
+   *     at the first such block: parts need the memory
    */
   AgentSource(SegmentPull pull, PulledSegment segment, ByteBuffer arriving) {
     this.pull = pull;
@@ -34,18 +37,22 @@ final class AgentSource implements SegmentSource {
   }
 
   @Override
-  public long fetch(Blocks blocks, Arrivals arrivals) throws FailureException {
-    SegmentHead head = segment.head();
+  public LinkSpeed.Sample fetch(Blocks blocks, Arrivals arrivals) throws FailureException {
+    SegmentHead head = segment.head(pull);
     if (arriving.capacity() < blocks.geometry().blockSizeBytes()) {
       arriving = ByteBuffer.allocate(blocks.geometry().blockSizeBytes());
     }
-    pull.rate().request(blocks.bytes());
+    long bytes = Arrays.stream(blocks.numbers()).mapToLong(head::storedLength).sum();
+    pull.rate().request(bytes);
     pull.need(head, blocks.toBitSet());
+    long nanos = 0;
     for (int block : blocks.numbers()) {
-      ByteBuffer sealed = arriving.clear().limit(blocks.length(block));
-      Opening opening = plain -> segment.open(block, sealed, plain);
-      pull.block(head, block, sealed, () -> arrivals.accept(block, opening));
+      ByteBuffer sealed = arriving.clear().limit(head.storedLength(block));
+      CheckedBlock.Frame frame = into -> segment.open(block, sealed, into);
+      pull.block(head, block, sealed, () -> arrivals.accept(block, frame));
+      nanos += pull.lastReadNanos();
     }
-    return pull.lastReadNanos();
+    pull.skipPadding(head, arriving);
+    return new LinkSpeed.Sample(bytes, nanos);
   }
 }

@@ -3,12 +3,13 @@ package io.sealift.agent.pull;
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.attempt.LinkConnections;
 import io.sealift.agent.attempt.TransferMemory;
+import io.sealift.agent.snapshot.SealingWriter;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
 import io.sealift.delta.OlderVersion;
+import io.sealift.delta.Pages;
 import io.sealift.delta.SegmentReceiver;
 import io.sealift.disk.Blocks;
-import io.sealift.disk.SegmentWriter;
 import io.sealift.schedule.Interrupts;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -39,20 +40,21 @@ public final class ParallelPull {
       SegmentPull pull,
       PulledSegment segment,
       OlderVersion older,
-      SegmentWriter writer) {
+      SealingWriter writer) {
     this.context = context;
     this.pull = pull;
     this.segment = segment;
     this.receiver =
         new SegmentReceiver(
-            segment,
+            writer.hashes(),
+            new Pages(segment.dataKey().pageSeed(context.head().jobId())),
             older,
-            (block, plain, length) -> {
-              writer.write(block, plain, length);
-              doneBytes += length;
+            block -> {
+              writer.write(block);
+              doneBytes += block.length();
               context.done(doneBytes);
             },
-            segment.buffers().plain(),
+            segment.buffers().block(),
             context);
     this.link = pull.link().connections();
     this.threads = new PullThreads(link, context);
@@ -64,7 +66,7 @@ public final class ParallelPull {
       SegmentPull pull,
       PulledSegment segment,
       OlderVersion older,
-      SegmentWriter writer)
+      SealingWriter writer)
       throws FailureException {
     new ParallelPull(context, pull, segment, older, writer).run();
   }

@@ -3,57 +3,63 @@ package io.sealift.agent.pull;
 import io.sealift.agent.attempt.BlockBuffers;
 import io.sealift.agent.attempt.StageTimer;
 import io.sealift.agent.envelope.DataKey;
-import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.envelope.SealContext;
 import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.envelope.SegmentOpener;
 import io.sealift.agent.envelope.TamperedBlockException;
-import io.sealift.agent.store.AttemptFile;
-import io.sealift.copy.CopyJobId;
-import io.sealift.delta.Original;
-import io.sealift.delta.Pages;
-import io.sealift.disk.Blocks;
-import io.sealift.disk.SegmentWriter;
+import io.sealift.copy.FailureException;
+import io.sealift.disk.DiskHashes;
 import java.nio.ByteBuffer;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A segment at its source: its authentic head, and the key that proves and opens its blocks. It
- * keeps the ciphertext of the last block that it proved or opened. Used by one thread at a time.
+ * A segment at its source, and the key that opens its blocks. Its head is fetched when it is first
+ * needed, so a segment that has not changed costs no request.
  */
-public final class PulledSegment implements Original, AutoCloseable {
-  private final SegmentHead head;
-  private final Blocks blocks;
+public final class PulledSegment implements AutoCloseable {
   private final DataKey dataKey;
-  private final SegmentOpener opener;
-  private final Pages pages;
+  private final SealContext content;
+  private final DiskHashes disk;
   private final BlockBuffers.Loan buffers;
   private final StageTimer timer;
-  private ByteBuffer ciphertext = ByteBuffer.allocate(0);
+  private @Nullable SegmentOpener opener;
 
   /**
-   * Authenticates the head.
+   * Fetches nothing yet.
    *
    * @param dataKey seals the source. It stays open
+   * @param disk was checked against the digest
    */
   public PulledSegment(
-      SegmentHead head,
       DataKey dataKey,
       SealContext content,
-      CopyJobId job,
+      DiskHashes disk,
       BlockBuffers.Loan buffers,
-      StageTimer timer)
-      throws EnvelopeException {
-    this.opener = new SegmentOpener(dataKey, content, head);
-    this.head = head;
-    this.blocks = new Blocks(content.geometry(), head.segment(), head.dataBlocks());
+      StageTimer timer) {
     this.dataKey = dataKey;
-    this.pages = new Pages(dataKey.pageSeed(job));
+    this.content = content;
+    this.disk = disk;
     this.buffers = buffers;
     this.timer = timer;
   }
 
-  SegmentHead head() {
-    return head;
+  /**
+   * Returns the head, with hashes that match the digest. Any thread may call it, with its own pull.
+   */
+  public synchronized SegmentHead head(SegmentPull pull) throws FailureException {
+    if (opener == null) {
+      SegmentOpener fetched = new SegmentOpener(dataKey, content, pull.segment(), pull.head());
+      try {
+        disk.require(fetched.head().hashes());
+      } catch (FailureException e) {
+        fetched.close();
+        throw e;
+      }
+      opener = fetched;
+      timer.lap(StageTimer.Stage.OPEN);
+    }
+    return opener.head();
   }
 
   DataKey dataKey() {
@@ -64,45 +70,20 @@ public final class PulledSegment implements Original, AutoCloseable {
     return buffers;
   }
 
-  @Override
-  public Blocks blocks() {
-    return blocks;
-  }
-
-  @Override
-  public Pages pages() {
-    return pages;
-  }
-
-  @Override
-  public boolean matches(int block, byte[] plain, int length) {
-    boolean matches = opener.holds(block, plain, length, buffers.cipher());
-    ciphertext = ByteBuffer.wrap(buffers.cipher(), 0, length);
-    timer.lap(StageTimer.Stage.COMPARE);
-    return matches;
-  }
-
-  /** Opens a block, which is between the start and the limit of the buffer. */
-  void open(int block, ByteBuffer sealed, byte[] plain) throws TamperedBlockException {
-    sealed.get(0, buffers.cipher(), 0, sealed.limit());
-    opener.open(block, buffers.cipher(), 0, plain, 0);
-    ciphertext = sealed.rewind();
-    timer.lap(StageTimer.Stage.OPEN);
-  }
-
   /**
-   * Returns a writer that stores each block as the source has it. It takes only the block that was
-   * just proved or opened.
+   * Decrypts a frame, which is between the start and the limit of the buffer. Returns its length.
    */
-  public SegmentWriter verbatimWriter(AttemptFile file) {
-    return (block, plain, length) -> {
-      file.write(ciphertext, head.offset(block));
-      timer.lap(StageTimer.Stage.WRITE);
-    };
+  synchronized int open(int block, ByteBuffer sealed, byte[] frame) throws TamperedBlockException {
+    sealed.get(0, buffers.cipher(), 0, sealed.limit());
+    int length = Objects.requireNonNull(opener).open(block, buffers.cipher(), frame);
+    timer.lap(StageTimer.Stage.OPEN);
+    return length;
   }
 
   @Override
-  public void close() {
-    opener.close();
+  public synchronized void close() {
+    if (opener != null) {
+      opener.close();
+    }
   }
 }

@@ -2,7 +2,6 @@ package io.sealift.agent.pull;
 
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.attempt.StageTimer;
-import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.envelope.SealedMessage;
 import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.envelope.SegmentSealer;
@@ -17,7 +16,6 @@ import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.StopSignal;
 import io.sealift.delta.LinkSpeed;
-import io.sealift.delta.OlderVersion;
 import io.sealift.delta.PartRequest;
 import io.sealift.disk.Blocks;
 import io.sealift.http.ByteRange;
@@ -25,6 +23,7 @@ import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.Transfer;
+import io.sealift.signature.Hashes;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
@@ -58,13 +57,6 @@ public final class SegmentPull implements AutoCloseable {
     }
   }
 
-  /**
-   * A segment's head, as bytes and parsed. The array is not copied, because it is written to the
-   * file unchanged.
-   */
-  @SuppressWarnings("ArrayRecordComponent")
-  public record PulledHead(byte[] bytes, SegmentHead head) {}
-
   private final Sources sources;
   private final AttemptContext context;
   private final Wanted wanted;
@@ -76,6 +68,7 @@ public final class SegmentPull implements AutoCloseable {
   private @Nullable SegmentBody body;
   private @Nullable AgentName serving;
   private long lastReadNanos;
+  private boolean needsAll;
 
   /** All parts come from the same agent, which reads the segment from its bucket only once. */
   private long order = ThreadLocalRandom.current().nextLong();
@@ -100,7 +93,7 @@ public final class SegmentPull implements AutoCloseable {
     this.stop = stop;
     this.rate = new PullRate(context, wanted.source().region(), timer, stop);
     this.receivedBytes = receivedBytes;
-    this.needed = List.of(new ByteRange(0, wanted.receipt().storedBytes()));
+    this.needed = List.of();
   }
 
   /** Returns a pull of the same segment for another thread. Both count their bytes together. */
@@ -150,29 +143,30 @@ public final class SegmentPull implements AutoCloseable {
     return SegmentSealer.headLength(wanted.geometry(), wanted.receipt().segment());
   }
 
-  /**
-   * Returns the segment's head, checked against the digest in the source's manifest. If all blocks
-   * will follow unchanged, one request gets the whole file.
-   */
-  public PulledHead head(OlderVersion older) throws FailureException {
-    if (older.isPresent()
-        || rate.region().isLimited()
-        || way() != LinkSpeed.Way.UNCHANGED
-        || link().connections().isLong()) {
-      needed = List.of(new ByteRange(0, headLength()));
-    }
+  int segment() {
+    return wanted.receipt().segment();
+  }
+
+  /** Says that there is no older version. One request may then get the head and all blocks. */
+  public void expectAllBlocks() {
+    needsAll = true;
+  }
+
+  /** Returns the segment's head, checked against its hash in the source's manifest. */
+  byte[] head() throws FailureException {
+    boolean isOneRequest =
+        needsAll
+            && !rate.region().isLimited()
+            && way() == LinkSpeed.Way.UNCHANGED
+            && !link().connections().isLong();
     byte[] bytes = new byte[headLength()];
+    needed =
+        List.of(new ByteRange(0, isOneRequest ? wanted.receipt().storedBytes() : bytes.length));
     for (int fetch = 0; fetch < MAX_FETCHES; fetch++) {
       readAt(0, ByteBuffer.wrap(bytes));
-      try {
-        SegmentHead head = SegmentHead.parse(bytes);
-        if (head.digest().equals(wanted.receipt().digest())) {
-          return new PulledHead(bytes, head);
-        }
-      } catch (EnvelopeException e) {
-        LOGGER.atDebug().setCause(e).log("pulled head is malformed");
+      if (Hashes.sha256Hex(bytes).equals(wanted.receipt().digest())) {
+        return bytes;
       }
-
       LOGGER
           .atWarn()
           .addKeyValue("source", wanted.name())
@@ -182,10 +176,16 @@ public final class SegmentPull implements AutoCloseable {
     throw damaged("the head", 0);
   }
 
-  /**
-   * Reads a block's ciphertext into the buffer, and lets the caller open it. Only that proves the
-   * block.
-   */
+  /** Reads the end of a file that was requested whole, so that its connection can be used again. */
+  void skipPadding(SegmentHead head, ByteBuffer buffer) throws FailureException {
+    long offset = head.paddingOffset();
+    if (offset < head.fileLength() && body != null && body.isAt(offset)) {
+      needed = List.of(new ByteRange(offset, head.fileLength()));
+      readAt(offset, buffer.clear().limit((int) (head.fileLength() - offset)));
+    }
+  }
+
+  /** Reads a block's ciphertext into the buffer, and lets the caller open and check it. */
   void block(SegmentHead head, int block, ByteBuffer target, Opener opener)
       throws FailureException {
     for (int fetch = 0; fetch < MAX_FETCHES; fetch++) {

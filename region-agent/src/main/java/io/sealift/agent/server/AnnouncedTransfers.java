@@ -30,7 +30,7 @@ final class AnnouncedTransfers {
    * @param request the path of the only request that may start it
    * @param stop ends the transfer when its ticket is withdrawn
    * @param key seals the bytes of this transfer
-   * @param transfer how the blocks of an upload cross
+   * @param transfer how the blocks cross
    */
   @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
   record Announced(

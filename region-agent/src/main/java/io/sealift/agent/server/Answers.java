@@ -112,6 +112,7 @@ final class Answers {
       case AGENT_STOPPING -> 503;
       case TICKET_REFUSED -> 401;
       case UNSUPPORTED -> 400;
+      case DIGEST_MISMATCH -> 422;
       default -> 409;
     };
   }

@@ -3,19 +3,22 @@ package io.sealift.agent.server;
 import io.sealift.agent.attempt.AttemptMetrics;
 import io.sealift.agent.kms.KeyWork;
 import io.sealift.agent.snapshot.CommittedSnapshots;
+import io.sealift.agent.snapshot.OpenedSnapshot;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotId;
-import io.sealift.copy.StopSignal;
 import io.sealift.copy.TraceParent;
-import io.sealift.delta.BlockMapPage;
 import io.sealift.delta.Pages;
 import io.sealift.delta.ReadRequest;
 import io.sealift.delta.SealedChannel;
 import io.sealift.delta.SegmentSender;
-import io.sealift.disk.Blocks;
+import io.sealift.digest.DiskDigest;
+import io.sealift.disk.BlockHashes;
 import io.sealift.disk.Disk;
+import io.sealift.protocol.SegmentTransfer;
 import io.sealift.ticket.TransferTicket;
+import java.util.Base64;
+import java.util.Optional;
 
 /** Sends blocks of a committed snapshot to a user. Safe for use by many threads. */
 public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metrics) {
@@ -24,8 +27,8 @@ public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metri
     SnapshotId snapshot = transfer.ticket().snapshotId();
     try (Disk disk = open(transfer.ticket(), transfer.trace())) {
       var unused =
-          new SegmentSender(disk, dataBlocks(disk, segment), Pages.of(snapshot))
-              .serve(channel, meter());
+          new SegmentSender(disk, hashes(disk, segment), Pages.of(snapshot))
+              .serve(channel, transfer.transfer(), meter());
     }
   }
 
@@ -34,7 +37,7 @@ public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metri
     session.stop().check();
     metrics.readRequests().increment();
     try (Disk disk = open(session.ticket(), session.trace())) {
-      request.answer(disk, channel, meter());
+      request.answer(disk, channel, session.transfer(), meter());
     }
   }
 
@@ -42,31 +45,33 @@ public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metri
     return (settled, sent) -> metrics.bytes("downloaded").increment((double) sent);
   }
 
-  /** Computes the digest of a segment. Digests of plain bytes are never stored. */
-  String digest(TransferTicket.OfUser ticket, int segment, TraceParent trace, StopSignal stop)
-      throws HttpRefusalException, FailureException {
-    try (Disk disk = open(ticket, trace)) {
-      return disk.digest(dataBlocks(disk, segment), stop);
-    }
-  }
-
-  BlockMapPage blockMap(TransferTicket.OfUser ticket, int first, TraceParent trace, StopSignal stop)
+  /** Returns the list that proves each segment. The client checks it against the digest. */
+  SegmentTransfer.SegmentList segments(TransferTicket.OfUser ticket, TraceParent trace)
       throws FailureException {
-    try (Disk disk = open(ticket, trace)) {
-      return BlockMapPage.of(disk, first, stop);
+    try (OpenedSnapshot opened = snapshot(ticket, trace)) {
+      return new SegmentTransfer.SegmentList(
+          Base64.getEncoder().encodeToString(opened.hashes().encode()));
     }
   }
 
   private Disk open(TransferTicket.OfUser ticket, TraceParent trace) throws FailureException {
-    return snapshots.on(KeyWork.of(ticket).in(trace)).disk(ticket.snapshotId());
+    return snapshots.on(KeyWork.of(ticket).in(trace)).disk(snapshot(ticket, trace));
   }
 
-  private static Blocks dataBlocks(Disk disk, int segment)
+  private OpenedSnapshot snapshot(TransferTicket.OfUser ticket, TraceParent trace)
+      throws FailureException {
+    DiskDigest digest = ((TransferTicket.Download) ticket).digest();
+    return snapshots
+        .on(KeyWork.of(ticket).in(trace))
+        .openToRead(ticket.snapshotId(), Optional.of(digest));
+  }
+
+  private static BlockHashes hashes(Disk disk, int segment)
       throws HttpRefusalException, FailureException {
     if (segment < disk.geometry().segmentCount()) {
-      Blocks blocks = disk.dataBlocks(segment);
-      if (!blocks.isEmpty()) {
-        return blocks;
+      BlockHashes hashes = disk.hashes(segment);
+      if (!hashes.blocks().isEmpty()) {
+        return hashes;
       }
     }
     throw new HttpRefusalException(404, "no such segment with data");

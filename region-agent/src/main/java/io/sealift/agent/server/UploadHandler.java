@@ -7,6 +7,7 @@ import io.sealift.agent.attempt.AttemptMetrics;
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.attempt.StageTimer;
 import io.sealift.agent.attempt.StopPolicy;
+import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.kms.KeyWork;
 import io.sealift.agent.server.AnnouncedTransfers.Announced;
 import io.sealift.agent.snapshot.OlderSnapshots;
@@ -28,8 +29,8 @@ import io.sealift.delta.LinkSpeed;
 import io.sealift.delta.OlderVersion;
 import io.sealift.delta.Pages;
 import io.sealift.delta.SealedChannel;
+import io.sealift.disk.BlockHashes;
 import io.sealift.disk.Blocks;
-import io.sealift.disk.Disk;
 import io.sealift.disk.SegmentWriter;
 import io.sealift.protocol.ReportMessage.SegmentSealed;
 import io.sealift.protocol.SegmentFileName;
@@ -37,7 +38,6 @@ import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.Transfer;
 import io.sealift.ticket.TransferTicket;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -129,11 +129,13 @@ public final class UploadHandler {
 
   private SegmentReceipt seal(Upload upload, UnfinishedSnapshot target, StopSignal working)
       throws HttpRefusalException, FailureException {
-    Blocks blocks = upload.source().blocks();
+    BlockHashes hashes = upload.source().hashes();
+    Blocks blocks = hashes.blocks();
     AttemptId attempt = upload.context().attempt();
     unreported.take(upload.ticket().account(), blocks.bytes(), upload.ticket().roomBytes());
     try (AttemptFile file = target.create(blocks.segment(), attempt, working);
-        SealingWriter writer = target.writer(blocks, file, StageTimer.unreported())) {
+        SealingWriter writer =
+            target.writer(hashes, upload.ticket().compressed(), file, StageTimer.unreported())) {
       receive(upload, writer);
       SegmentReceipt receipt = writer.finish(attempt);
       upload.context().check();
@@ -159,41 +161,22 @@ public final class UploadHandler {
   }
 
   /** Accepts an upload that is repeated, for example because its answer was lost. */
-  private SegmentReceipt compare(Upload upload, UnfinishedSnapshot target, SegmentFileName earlier)
-      throws FailureException {
-    int segment = earlier.segment();
-    byte[] stored = new byte[upload.ticket().geometry().blockSizeBytes()];
-    try (Disk disk = target.disk(earlier)) {
-      requireSame(
-          disk.dataBlocks(segment).bitmap().equals(upload.source().blocks().bitmap()), segment);
-      receive(
-          upload,
-          (block, plain, length) ->
-              requireSame(
-                  Arrays.equals(stored, 0, disk.read(segment, block, stored), plain, 0, length),
-                  segment));
-      return target.receipt(earlier);
-    } finally {
-      Arrays.fill(stored, (byte) 0);
-    }
-  }
-
-  private static void requireSame(boolean isSame, int segment) throws FailureException {
-    if (!isSame) {
+  private static SegmentReceipt compare(
+      Upload upload, UnfinishedSnapshot target, SegmentFileName earlier) throws FailureException {
+    SegmentHead head = target.head(earlier);
+    if (!head.hashes().isSameAs(upload.source().hashes())) {
       throw new FailureException(
           FailureCode.FILE_REFUSED,
           "segment %d was uploaded before with other bytes; cancel the import and start it again"
-              .formatted(segment));
+              .formatted(earlier.segment()));
     }
+    return head.receipt(earlier.attempt());
   }
 
   private void receive(Upload upload, SegmentWriter writer) throws FailureException {
     Transfer transfer = upload.transfer().transfer();
     Optional<SnapshotId> base = upload.ticket().base().filter(id -> transfer != Transfer.FULL);
-    if (base.isPresent()) {
-      // Also if it is not needed: a browser sends its answers in advance.
-      upload.source().askForProofs();
-    }
+
     KeyWork work = KeyWork.of(upload.ticket()).in(upload.context().trace());
     LinkSpeed link = links.get(upload.ticket().head().jobId());
     try (OlderVersion older = bases.on(work).open(base, upload.ticket().geometry())) {
@@ -205,19 +188,6 @@ public final class UploadHandler {
               writer,
               link,
               link.way(transfer, upload.context().rateLimiter().bytesPerSecond()));
-    }
-  }
-
-  /**
-   * Computes the digest of an uploaded file. A client that continues an import compares it with its
-   * disk, which may have changed. Digests of plain bytes are never stored.
-   */
-  String digest(
-      TransferTicket.Upload ticket, SegmentFileName file, TraceParent trace, StopSignal stop)
-      throws HttpRefusalException, FailureException {
-    try (UnfinishedSnapshot target = open(ticket, file.segment(), trace);
-        Disk disk = target.disk(file)) {
-      return disk.digest(disk.dataBlocks(file.segment()), stop);
     }
   }
 

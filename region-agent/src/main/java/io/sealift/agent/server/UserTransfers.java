@@ -6,17 +6,13 @@ import io.sealift.agent.server.AnnouncedTransfers.Announced;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.TicketGate;
 import io.sealift.cipher.TransferCipher;
-import io.sealift.copy.AttemptId;
-import io.sealift.copy.FailureException;
 import io.sealift.copy.Right;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StopSignal;
-import io.sealift.copy.TraceParent;
 import io.sealift.delta.ReadRequest;
 import io.sealift.delta.SealedChannel;
 import io.sealift.protocol.BlockBitmap;
 import io.sealift.protocol.Endpoint;
-import io.sealift.protocol.SegmentFileName;
 import io.sealift.telemetry.TraceScope;
 import io.sealift.telemetry.Traces;
 import io.sealift.ticket.TransferTicket;
@@ -37,10 +33,8 @@ import java.util.regex.Pattern;
  * neither a ticket nor a plain byte crosses the block port, and no user learns a stored data key.
  */
 public final class UserTransfers implements AutoCloseable {
-  private static final Pattern UPLOADED =
-      Pattern.compile("/v1/uploads/(s-[a-z0-9]{1,32})/(\\d{1,9})/(a-[a-z0-9]{1,32})");
-  private static final Pattern DOWNLOAD_FACTS =
-      Pattern.compile("/v1/downloads/(s-[a-z0-9]{1,32})/(\\d{1,9})/(digest|map)");
+
+  private static final Pattern HASHES = Pattern.compile("/v1/downloads/(s-[a-z0-9]{1,32})/hashes");
 
   /**
    * A client takes a minute of silence for a broken connection. So it learns earlier that it must
@@ -56,9 +50,6 @@ public final class UserTransfers implements AutoCloseable {
   private final Traces traces = new Traces();
   private final TransferThreads transfers;
   private final TransferThreads reads;
-
-  /** The answer to a request for a digest. */
-  private record Content(String sha256) {}
 
   /** Runs as many transfers at once as the memory allows. */
   public UserTransfers(
@@ -168,49 +159,30 @@ public final class UserTransfers implements AutoCloseable {
   }
 
   /**
-   * Answers a request at the control port for a digest or a block map. Returns false if the request
-   * is for something else.
+   * Answers a request at the control port for the hashes of a disk's segments. Returns false if the
+   * request is for something else.
    */
   boolean describe(HttpServerRequest request, Answers answers) {
-    String path = String.valueOf(request.path());
-    Matcher upload = UPLOADED.matcher(path);
-    Matcher download = DOWNLOAD_FACTS.matcher(path);
-    if (!request.method().equals(HttpMethod.GET) || !(upload.matches() || download.matches())) {
+    Matcher path = HASHES.matcher(String.valueOf(request.path()));
+    if (!request.method().equals(HttpMethod.GET) || !path.matches()) {
       return false;
     }
-    Matcher named = upload.matches() ? upload : download;
-    SnapshotId snapshot = new SnapshotId(named.group(1));
+    SnapshotId snapshot = new SnapshotId(path.group(1));
     // Anybody can send a request. Without its ticket, it must not take the place of a transfer.
     vertx
-        .executeBlocking(() -> ticket(gate, request, upload.matches(), snapshot), false)
+        .executeBlocking(() -> ticket(gate, request, false, snapshot), false)
         .onSuccess(
             ticket ->
                 run(
-                    named.group(3).equals("map") ? reads : transfers,
+                    reads,
                     ticket,
                     answers,
                     () ->
                         answers.json(
-                            ControlServer.json(
-                                description(request, ticket, named, answers.trace()))),
+                            ControlServer.json(downloads.segments(ticket, answers.trace()))),
                     () -> {}))
         .onFailure(answers::fail);
     return true;
-  }
-
-  private Record description(
-      HttpServerRequest request, TransferTicket.OfUser ticket, Matcher path, TraceParent trace)
-      throws HttpRefusalException, FailureException {
-    int segment = Integer.parseInt(path.group(2));
-    StopSignal stop = gate.untilWithdrawn(request, ticket);
-    if (path.group(3).equals("map")) {
-      return downloads.blockMap(ticket, segment, trace, stop);
-    }
-    return new Content(
-        ticket instanceof TransferTicket.Upload upload
-            ? uploads.digest(
-                upload, new SegmentFileName(segment, new AttemptId(path.group(3))), trace, stop)
-            : downloads.digest(ticket, segment, trace, stop));
   }
 
   /** Returns the request's ticket, which must be for this snapshot. */

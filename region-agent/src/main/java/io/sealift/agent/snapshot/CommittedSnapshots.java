@@ -18,9 +18,11 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.digest.DiskDigest;
 import io.sealift.http.ByteRange;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.SegmentReceipt;
+import io.sealift.protocol.SnapshotCheck;
 import io.sealift.protocol.WrappedKey;
 import io.sealift.signature.Hashes;
 import java.util.HashSet;
@@ -158,7 +160,7 @@ public final class CommittedSnapshots implements NamedFiles {
     StoredSegment segment =
         StoredSegment.open(file, opened.dataKey(), manifest.context(), snapshot, receipt.segment());
     try {
-      segment.requireIs(receipt);
+      segment.requireIs(receipt, opened.hashes());
       return segment;
     } catch (StoreException e) {
       segment.close();
@@ -170,8 +172,25 @@ public final class CommittedSnapshots implements NamedFiles {
    * Opens a snapshot as a disk. If damage may have caused a failed read, the segment is checked.
    */
   public StoredDisk disk(SnapshotId snapshot) throws StoreException, KmsException {
+    return disk(openToRead(snapshot, Optional.empty()));
+  }
+
+  /** Like {@link #disk(SnapshotId)}, for a snapshot that is open. Closing the disk closes it. */
+  public StoredDisk disk(OpenedSnapshot opened) {
+    SnapshotId snapshot = opened.manifest().snapshotId();
+    return disk(opened, (segment, cause) -> readFailed(snapshot, segment, cause));
+  }
+
+  /**
+   * Like {@link #openAgain}. If damage may have caused a failure, the snapshot is checked.
+   *
+   * @param digest the bytes that the snapshot must have, if the caller knows them
+   */
+  public OpenedSnapshot openToRead(SnapshotId snapshot, Optional<DiskDigest> digest)
+      throws StoreException, KmsException {
     try {
-      return disk(openAgain(snapshot), (segment, cause) -> readFailed(snapshot, segment, cause));
+      OpenedSnapshot opened = openAgain(snapshot);
+      return digest.isPresent() ? opened.require(digest.get()) : opened;
     } catch (StoreException | KmsException e) {
       readFailed(snapshot, 0, e);
       throw e;
@@ -277,18 +296,18 @@ public final class CommittedSnapshots implements NamedFiles {
   }
 
   /**
-   * Opens a snapshot. Its manifest file must have this SHA-256. The digest is compared first,
-   * because an altered manifest may name a key that does not exist.
+   * Opens a snapshot that must be as the journal describes it. The manifest's hash is compared
+   * first, because an altered manifest may name a key that does not exist.
    */
-  public OpenedSnapshot open(SnapshotId snapshot, String digest)
-      throws StoreException, KmsException {
+  public OpenedSnapshot open(SnapshotCheck expected) throws StoreException, KmsException {
+    SnapshotId snapshot = expected.snapshotId();
     byte[] file = manifestFile(snapshot);
-    if (!Hashes.sha256Hex(file).equals(digest)) {
+    if (!Hashes.sha256Hex(file).equals(expected.manifestDigest())) {
       throw new StoreException(
           FailureCode.SOURCE_CORRUPT,
           "the manifest of snapshot %s was altered".formatted(snapshot));
     }
-    return open(parse(snapshot, file), keys.uncached());
+    return open(parse(snapshot, file), keys.uncached()).require(expected.digest());
   }
 
   private static OpenedSnapshot open(UnverifiedManifest unverified, KeyWrapper keys)
@@ -296,18 +315,10 @@ public final class CommittedSnapshots implements NamedFiles {
     DataKey dataKey =
         keys.unwrap(unverified.claims().wrappedKey(), EncryptionContext.of(unverified.claims()));
     try {
-      return new OpenedSnapshot(verified(unverified, dataKey), dataKey);
-    } catch (StoreException e) {
-      dataKey.close();
-      throw e;
-    }
-  }
-
-  private static Manifest verified(UnverifiedManifest unverified, DataKey dataKey)
-      throws StoreException {
-    try {
-      return unverified.verify(dataKey);
+      Manifest manifest = unverified.verify(dataKey);
+      return new OpenedSnapshot(manifest, manifest.openHashes(dataKey), dataKey);
     } catch (EnvelopeException e) {
+      dataKey.close();
       throw new StoreException(FailureCode.SOURCE_CORRUPT, String.valueOf(e.getMessage()), e);
     }
   }
@@ -318,14 +329,16 @@ public final class CommittedSnapshots implements NamedFiles {
    * key may come from the cache.
    */
   public OpenedSnapshot openAgain(SnapshotId snapshot) throws StoreException, KmsException {
-    Optional<Manifest> known = manifests.verified(snapshot);
+    Optional<ManifestCache.Entry> known = manifests.verified(snapshot);
     if (known.isPresent()) {
-      Manifest manifest = known.get();
+      Manifest manifest = known.get().manifest();
       return new OpenedSnapshot(
-          manifest, keys.unwrap(manifest.wrappedKey(), EncryptionContext.of(manifest)));
+          manifest,
+          known.get().hashes().orElseThrow(),
+          keys.unwrap(manifest.wrappedKey(), EncryptionContext.of(manifest)));
     }
     OpenedSnapshot opened = open(read(snapshot), keys);
-    manifests.keepVerified(opened.manifest());
+    manifests.keepVerified(opened.manifest(), opened.hashes());
     return opened;
   }
 

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.copy.SnapshotId;
+import io.sealift.disk.DiskHashes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -13,10 +14,11 @@ import java.util.function.Function;
  * cached manifest is correct, unless its snapshot was deleted. Safe for use by many threads.
  */
 public final class ManifestCache {
-  /** The largest disk has 32,768 segments. Each needs about 230 bytes. */
-  private static final int MAX_SEGMENTS = 50_000;
+  /** The largest disk has 32,768 segments. Each needs about 450 bytes. */
+  private static final int MAX_SEGMENTS = 40_000;
 
-  private record Entry(Manifest manifest, boolean isVerified) {}
+  /** Only a manifest that was verified has its hashes. */
+  record Entry(Manifest manifest, Optional<DiskHashes> hashes) {}
 
   private final Cache<SnapshotId, Entry> entries = limited(Entry::manifest).build();
 
@@ -36,17 +38,16 @@ public final class ManifestCache {
   }
 
   /** Returns a manifest that was authenticated before. */
-  Optional<Manifest> verified(SnapshotId snapshot) {
+  Optional<Entry> verified(SnapshotId snapshot) {
     return Optional.ofNullable(entries.getIfPresent(snapshot))
-        .filter(Entry::isVerified)
-        .map(Entry::manifest);
+        .filter(entry -> entry.hashes().isPresent());
   }
 
   void keepClaims(Manifest manifest) {
-    entries.put(manifest.snapshotId(), new Entry(manifest, false));
+    entries.put(manifest.snapshotId(), new Entry(manifest, Optional.empty()));
   }
 
-  void keepVerified(Manifest manifest) {
-    entries.put(manifest.snapshotId(), new Entry(manifest, true));
+  void keepVerified(Manifest manifest, DiskHashes hashes) {
+    entries.put(manifest.snapshotId(), new Entry(manifest, Optional.of(hashes)));
   }
 }

@@ -11,6 +11,7 @@ import io.sealift.delta.Pages;
 import io.sealift.delta.PartRequest;
 import io.sealift.delta.SegmentSender;
 import io.sealift.disk.Blocks;
+import io.sealift.disk.CheckedBlock;
 import io.sealift.protocol.MessageFormatException;
 import io.sealift.signature.Hashes;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +43,7 @@ public record SealedPart(int segment, String header) {
         throw new MessageFormatException("the segment holds no data");
       }
       byte[] answer =
-          new SegmentSender(disk, disk.dataBlocks(segment), new Pages(dataKey.pageSeed(job)))
+          new SegmentSender(disk, disk.hashes(segment), new Pages(dataKey.pageSeed(job)))
               .answer(request, PartRequest.MAX_BYTES, StopSignal.NONE);
       return SealedMessage.seal(dataKey, answerSubject(), Salts.draw(), answer);
     }
@@ -61,10 +62,11 @@ public record SealedPart(int segment, String header) {
         throw new MessageFormatException("the segment holds no data");
       }
       Blocks named = Blocks.parse(disk.geometry(), segment, bitmap).first(1);
-      disk.copy(
-          disk.dataBlocks(segment).and(named.toBitSet()),
-          (block, plain, length) -> {},
-          StopSignal.NONE);
+      try (CheckedBlock buffer = new CheckedBlock(disk.geometry().blockSizeBytes())) {
+        for (int block : disk.dataBlocks(segment).and(named.toBitSet()).numbers()) {
+          disk.check(segment, block, buffer);
+        }
+      }
       return new byte[1];
     }
   }

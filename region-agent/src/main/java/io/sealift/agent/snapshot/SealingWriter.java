@@ -5,62 +5,131 @@ import io.sealift.agent.envelope.SegmentSealer;
 import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.StoreException;
 import io.sealift.copy.AttemptId;
+import io.sealift.disk.BlockHashes;
 import io.sealift.disk.Blocks;
+import io.sealift.disk.CheckedBlock;
+import io.sealift.disk.Frames;
 import io.sealift.disk.SegmentWriter;
 import io.sealift.protocol.SegmentReceipt;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
- * Seals the blocks of one segment into an attempt's file, under a new salt. So two attempts never
- * use the same nonce under the same key. Used by one thread at a time.
+ * Compresses and seals the blocks of one segment into an attempt's file, under a new salt. So two
+ * attempts never use the same nonce under the same key. Used by one thread at a time.
+ *
+ * <p>Frames are stored in order and without gaps, but blocks arrive in any order, and the position
+ * of a frame depends on the lengths of all frames before it. So a frame that comes early waits
+ * where it would be without compression. It moves forward when those before it have arrived.
  */
 public final class SealingWriter implements SegmentWriter, AutoCloseable {
-  private final Blocks blocks;
+  private final BlockHashes hashes;
+  private final int[] numbers;
   private final SegmentSealer sealer;
   private final AttemptFile file;
   private final StageTimer timer;
+  private final boolean compresses;
+  private final int headLength;
   private final byte[] cipher;
+  private byte[] compressed = {};
 
-  /** The position of each block in the file. */
-  private final long[] offsets;
+  /** The length of the frame of each block in {@link #numbers}, or 0 until it arrives. */
+  private final int[] lengths;
 
-  SealingWriter(Blocks blocks, SegmentSealer sealer, AttemptFile file, StageTimer timer) {
-    this.blocks = blocks;
+  // How many frames are at their final positions, and where they end.
+  private int placed;
+  private long end;
+
+  SealingWriter(
+      BlockHashes hashes,
+      boolean compresses,
+      SegmentSealer sealer,
+      AttemptFile file,
+      StageTimer timer) {
+    Blocks blocks = hashes.blocks();
+    this.hashes = hashes;
+    this.numbers = blocks.numbers();
+    this.compresses = compresses;
     this.sealer = sealer;
     this.file = file;
     this.timer = timer;
+    this.headLength = SegmentSealer.headLength(blocks.geometry(), blocks.segment());
     this.cipher = new byte[blocks.geometry().blockSizeBytes()];
-    this.offsets = new long[blocks.geometry().blocksIn(blocks.segment())];
-    long next = SegmentSealer.headLength(blocks.geometry(), blocks.segment());
-    for (int block : blocks.numbers()) {
-      offsets[block] = next;
-      next += blocks.length(block);
-    }
+    this.lengths = new int[numbers.length];
+    this.end = headLength;
+  }
+
+  /** The blocks that this writer takes. */
+  public BlockHashes hashes() {
+    return hashes;
   }
 
   @Override
-  public void write(int block, byte[] plain, int length) throws StoreException {
-    if (!blocks.contains(block)) {
-      throw new IllegalArgumentException("the file has no room for block " + block);
-    }
-    sealer.seal(block, plain, 0, length, cipher, 0);
+  public void write(CheckedBlock block) throws StoreException {
+    timer.lap(StageTimer.Stage.COMPARE);
+    int length = seal(block);
     timer.lap(StageTimer.Stage.SEAL);
-    file.write(ByteBuffer.wrap(cipher, 0, length), offsets[block]);
+    int index = Arrays.binarySearch(numbers, block.number());
+    lengths[index] = length;
+    if (index == placed) {
+      file.write(ByteBuffer.wrap(cipher, 0, length), end);
+      end += length;
+      placed++;
+      moveWaitingFrames();
+    } else {
+      file.write(ByteBuffer.wrap(cipher, 0, length), waitingPlace(index));
+    }
     timer.lap(StageTimer.Stage.WRITE);
   }
 
-  /** Writes the file's head after all blocks. The caller then completes the file. */
-  public SegmentReceipt finish(AttemptId attempt) throws StoreException {
-    if (sealer.sealedBlocks() != blocks.count()) {
-      throw new IllegalStateException("segment %d lacks blocks".formatted(blocks.segment()));
+  /** Fills {@link #cipher}, and returns the length of the frame. */
+  private int seal(CheckedBlock block) {
+    byte[] frame = block.plain();
+    int length = block.length();
+    if (compresses && block.isCompressed()) {
+      frame = block.frame();
+      length = block.frameLength();
+    } else if (compresses) {
+      compressed =
+          compressed.length == 0 ? new byte[Frames.bufferBytes(cipher.length)] : compressed;
+      int shorter = Frames.compress(frame, length, compressed);
+      if (shorter < length) {
+        frame = compressed;
+        length = shorter;
+      }
     }
-    file.write(ByteBuffer.wrap(sealer.finishHead()), 0);
+    sealer.seal(block.number(), frame, length, cipher);
+    return length;
+  }
+
+  private void moveWaitingFrames() throws StoreException {
+    while (placed < numbers.length && lengths[placed] > 0) {
+      if (waitingPlace(placed) != end) {
+        file.read(ByteBuffer.wrap(cipher, 0, lengths[placed]), waitingPlace(placed));
+        file.write(ByteBuffer.wrap(cipher, 0, lengths[placed]), end);
+      }
+      end += lengths[placed];
+      placed++;
+    }
+  }
+
+  private long waitingPlace(int index) {
+    return headLength + (long) index * cipher.length;
+  }
+
+  /** Writes the file's head and padding after all blocks. The caller then completes the file. */
+  public SegmentReceipt finish(AttemptId attempt) throws StoreException {
+    SegmentSealer.Ends ends = sealer.finish(attempt);
+    file.write(ByteBuffer.wrap(ends.padding()), end);
+    file.truncate(ends.receipt().storedBytes());
+    file.write(ByteBuffer.wrap(ends.head()), 0);
     timer.lap(StageTimer.Stage.WRITE);
-    return sealer.receipt(attempt);
+    return ends.receipt();
   }
 
   @Override
   public void close() {
+    Arrays.fill(compressed, (byte) 0);
     sealer.close();
   }
 }

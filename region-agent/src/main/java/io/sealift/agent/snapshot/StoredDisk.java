@@ -1,15 +1,23 @@
 package io.sealift.agent.snapshot;
 
+import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
+import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.disk.BlockHashes;
 import io.sealift.disk.Blocks;
+import io.sealift.disk.CheckedBlock;
 import io.sealift.disk.Disk;
+import io.sealift.disk.Frames;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Optional;
 
-/** A disk in this region's store. Each block is authenticated when it is read. */
+/**
+ * A disk in this region's store. Each block is authenticated when it is read. Its receiver checks
+ * it against the digest.
+ */
 public final class StoredDisk implements Disk {
   /** The segment files of a disk. */
   interface Segments extends AutoCloseable {
@@ -17,13 +25,13 @@ public final class StoredDisk implements Disk {
     Optional<StoredSegment> open(int segment) throws StoreException;
 
     /** Is called before each read. Fails if the data key may no longer be used. */
-    default void confirmKey() throws KmsException {}
+    void confirmKey() throws KmsException;
 
     /** Is called for each read that fails. */
-    default void failed(int segment, StoreException cause) {}
+    void failed(int segment, StoreException cause);
 
     @Override
-    default void close() {}
+    void close();
   }
 
   private final SnapshotGeometry geometry;
@@ -33,6 +41,7 @@ public final class StoredDisk implements Disk {
   private int currentNumber = -1;
   private int failedNumber = -1;
   private byte[] cipher = {};
+  private byte[] frame = {};
 
   StoredDisk(SnapshotGeometry geometry, long dataBytes, Segments segments) {
     this.geometry = geometry;
@@ -52,30 +61,67 @@ public final class StoredDisk implements Disk {
 
   @Override
   public Blocks dataBlocks(int segment) throws StoreException {
+    return hashes(segment).blocks();
+  }
+
+  @Override
+  public BlockHashes hashes(int segment) throws StoreException {
     try {
-      return new Blocks(
-          geometry,
-          segment,
-          segment(segment).map(stored -> stored.head().dataBlocks()).orElseGet(BitSet::new));
+      return segment(segment)
+          .map(stored -> stored.head().hashes())
+          .orElseGet(
+              () -> new BlockHashes(new Blocks(geometry, segment, new BitSet()), new byte[0]));
     } catch (StoreException e) {
       throw failed(segment, e);
     }
   }
 
   @Override
+  public Blocks candidates(BlockHashes wanted) throws StoreException {
+    return wanted.equalIn(hashes(wanted.blocks().segment()));
+  }
+
+  @Override
   public int read(int segment, int block, byte[] into) throws StoreException, KmsException {
+    int length = geometry.blockLength(segment, block);
+    int frameLength = readFrame(segment, block, into);
+    if (frameLength < length) {
+      frame = frame.length == 0 ? new byte[geometry.blockSizeBytes()] : frame;
+      System.arraycopy(into, 0, frame, 0, frameLength);
+      if (!Frames.decompress(frame, frameLength, into, length)) {
+        throw failed(
+            segment,
+            current.orElseThrow().altered(block, new EnvelopeException("its frame is malformed")));
+      }
+    }
+    return length;
+  }
+
+  @Override
+  public int readFrame(int segment, int block, byte[] into) throws StoreException, KmsException {
     segments.confirmKey();
     int length = geometry.blockLength(segment, block);
     try {
       Optional<StoredSegment> stored = segment(segment);
-      if (stored.isEmpty() || !stored.get().head().isSealed(block)) {
+      if (stored.isEmpty() || stored.get().head().storedLength(block) == 0) {
         Arrays.fill(into, 0, length, (byte) 0);
         return length;
       }
       cipher = cipher.length == 0 ? new byte[geometry.blockSizeBytes()] : cipher;
-      return stored.get().openBlock(block, cipher, into);
+      return stored.get().openFrame(block, cipher, into);
     } catch (StoreException e) {
       throw failed(segment, e);
+    }
+  }
+
+  /**
+   * Reads a block that holds data. Fails with {@code SOURCE_CORRUPT} unless it matches its hash.
+   */
+  public void check(int segment, int block, CheckedBlock buffer) throws FailureException {
+    if (!buffer.tryLoad(hashes(segment), block, into -> readFrame(segment, block, into))) {
+      throw failed(
+          segment,
+          current.orElseThrow().altered(block, new EnvelopeException("it has another hash")));
     }
   }
 
@@ -106,6 +152,7 @@ public final class StoredDisk implements Disk {
   @Override
   public void close() {
     closeSegment();
+    Arrays.fill(frame, (byte) 0);
     segments.close();
   }
 }

@@ -11,6 +11,7 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoredFile;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.SnapshotId;
+import io.sealift.disk.DiskHashes;
 import io.sealift.protocol.SegmentReceipt;
 import java.nio.ByteBuffer;
 
@@ -44,14 +45,15 @@ public final class StoredSegment implements AutoCloseable {
     boolean opened = false;
     try {
       file.read(ByteBuffer.wrap(bytes), 0);
-      SegmentHead head = SegmentHead.parse(bytes);
-      head.requireFits(content, segment);
+      SegmentOpener opener = new SegmentOpener(dataKey, content, segment, bytes);
+      SegmentHead head = opener.head();
       if (head.fileLength() != file.lengthBytes()) {
+        opener.close();
         throw new EnvelopeException(
             "segment %d has %d bytes, not %d"
                 .formatted(segment, file.lengthBytes(), head.fileLength()));
       }
-      SegmentOpener opener = new SegmentOpener(dataKey, content, head);
+
       opened = true;
       return new StoredSegment(file, name, head, opener);
     } catch (EnvelopeException e) {
@@ -69,29 +71,33 @@ public final class StoredSegment implements AutoCloseable {
   }
 
   /** Refuses the segment if it is not the one that its manifest names. */
-  void requireIs(SegmentReceipt receipt) throws StoreException {
-    if (!head.matches(receipt)) {
+  void requireIs(SegmentReceipt receipt, DiskHashes hashes) throws StoreException {
+    if (!head.matches(receipt) || !hashes.contains(head.hashes())) {
       throw new StoreException(
           FailureCode.SOURCE_CORRUPT, name + " is not the one that the manifest names");
     }
   }
 
   /**
-   * Opens one block into {@code plain}, and returns its length. {@code cipher} receives the sealed
-   * block.
+   * Decrypts the frame of a block that holds data, and returns its length. {@code cipher} receives
+   * the sealed frame.
    *
    * @throws StoreException with {@code SOURCE_CORRUPT} if the block was altered
    */
-  public int openBlock(int block, byte[] cipher, byte[] plain) throws StoreException {
+  int openFrame(int block, byte[] cipher, byte[] frame) throws StoreException {
     file.read(ByteBuffer.wrap(cipher, 0, head.storedLength(block)), head.offset(block));
     try {
-      return opener.open(block, cipher, 0, plain, 0);
+      return opener.open(block, cipher, frame);
     } catch (TamperedBlockException e) {
-      throw new StoreException(
-          FailureCode.SOURCE_CORRUPT,
-          "block %d of %s does not open: it was altered".formatted(block, name),
-          e);
+      throw altered(block, e);
     }
+  }
+
+  StoreException altered(int block, EnvelopeException cause) {
+    return new StoreException(
+        FailureCode.SOURCE_CORRUPT,
+        "block %d of %s does not open: it was altered".formatted(block, name),
+        cause);
   }
 
   @Override

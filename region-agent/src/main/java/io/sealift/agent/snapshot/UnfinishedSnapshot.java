@@ -4,6 +4,7 @@ import io.sealift.agent.attempt.StageTimer;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.Salts;
 import io.sealift.agent.envelope.SealContext;
+import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.envelope.SegmentSealer;
 import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.SegmentStore;
@@ -13,10 +14,8 @@ import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StopSignal;
-import io.sealift.disk.Blocks;
+import io.sealift.disk.BlockHashes;
 import io.sealift.protocol.SegmentFileName;
-import io.sealift.protocol.SegmentReceipt;
-import java.util.Optional;
 
 /** A snapshot that is prepared but not committed, with its data key. Closing wipes the key. */
 public final class UnfinishedSnapshot implements AutoCloseable {
@@ -56,28 +55,18 @@ public final class UnfinishedSnapshot implements AutoCloseable {
   }
 
   /** Returns a writer that takes exactly these blocks, and seals them into the file. */
-  public SealingWriter writer(Blocks blocks, AttemptFile file, StageTimer timer) {
+  public SealingWriter writer(
+      BlockHashes hashes, boolean compresses, AttemptFile file, StageTimer timer) {
     return new SealingWriter(
-        blocks, new SegmentSealer(dataKey, content, blocks.segment(), Salts.draw()), file, timer);
+        hashes, compresses, new SegmentSealer(dataKey, content, hashes, Salts.draw()), file, timer);
   }
 
-  /** Returns the receipt of a complete file, after its head was proven authentic. */
-  public SegmentReceipt receipt(SegmentFileName name) throws StoreException {
-    try (StoredSegment segment = open(name)) {
-      return segment.head().receipt(name.attempt());
+  /** Returns the head of a complete file, after it was proven authentic. */
+  public SegmentHead head(SegmentFileName name) throws StoreException {
+    try (StoredSegment segment =
+        StoredSegment.open(store.open(id, name), dataKey, content, id, name.segment())) {
+      return segment.head();
     }
-  }
-
-  /** Returns a disk that has only the segment in this complete file. */
-  public StoredDisk disk(SegmentFileName name) {
-    return new StoredDisk(
-        content.geometry(),
-        content.geometry().segmentLength(name.segment()),
-        segment -> segment == name.segment() ? Optional.of(open(name)) : Optional.empty());
-  }
-
-  private StoredSegment open(SegmentFileName name) throws StoreException {
-    return StoredSegment.open(store.open(id, name), dataKey, content, id, name.segment());
   }
 
   @Override

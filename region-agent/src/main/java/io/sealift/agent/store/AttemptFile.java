@@ -2,7 +2,10 @@ package io.sealift.agent.store;
 
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
+import java.io.EOFException;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 
 /** The segment file that one attempt writes, in any order. Used by one thread at a time. */
 public interface AttemptFile extends AutoCloseable {
@@ -16,6 +19,12 @@ public interface AttemptFile extends AutoCloseable {
   /** Writes all remaining bytes of the buffer at this position. */
   void write(ByteBuffer bytes, long position) throws StoreException;
 
+  /** Fills the buffer with bytes that were written at this position. */
+  void read(ByteBuffer into, long position) throws StoreException;
+
+  /** Drops all bytes from this position on. */
+  void truncate(long lengthBytes) throws StoreException;
+
   /**
    * Makes the file durable, and then visible. Nothing may be written afterwards. If this fails, the
    * attempt must not report the file.
@@ -25,4 +34,14 @@ public interface AttemptFile extends AutoCloseable {
   /** Deletes the file, unless it became visible. */
   @Override
   void close();
+
+  /** Fills the buffer from this position of a file, for {@link #read}. */
+  static void readFully(FileChannel file, ByteBuffer into, long position) throws IOException {
+    long end = position + into.remaining();
+    while (into.hasRemaining()) {
+      if (file.read(into, end - into.remaining()) < 0) {
+        throw new EOFException("the file is too short");
+      }
+    }
+  }
 }

@@ -7,7 +7,8 @@ import io.sealift.agent.envelope.Lineage;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.agent.envelope.Salts;
-import io.sealift.agent.envelope.SealedCatalog;
+import io.sealift.agent.envelope.SealedField;
+import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.UnfinishedSnapshot;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
@@ -15,6 +16,7 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotId;
+import io.sealift.disk.DiskHashes;
 import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.ReportMessage.TargetCommitted;
 import io.sealift.protocol.SegmentFileName;
@@ -27,7 +29,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Writes the manifests of a target's snapshots, after checking every file that they will name. */
+/**
+ * Writes the manifests of a target's snapshots, after checking that their files together match the
+ * digests.
+ */
 public record CommitTarget(UnfinishedSnapshots unfinished)
     implements Task<TaskMessage.CommitTarget> {
 
@@ -51,10 +56,16 @@ public record CommitTarget(UnfinishedSnapshots unfinished)
     try (UnfinishedSnapshot opened = unfinished.open(commit.prepared(), commit.plan().geometry())) {
       DataKey dataKey = opened.dataKey();
       List<SegmentReceipt> receipts = new ArrayList<>();
+      List<DiskHashes.Segment> segments = new ArrayList<>();
       for (SegmentFileName name : commit.segments()) {
         context.check();
-        receipts.add(receipt(snapshot, name, opened));
+        SegmentHead head = head(snapshot, name, opened);
+        receipts.add(head.receipt(name.attempt()));
+        segments.add(DiskHashes.Segment.of(head.hashes()));
       }
+      // Only this proves an import, and that the source of a copy has left out no segment.
+      DiskHashes hashes = new DiskHashes(commit.plan().geometry(), segments);
+      hashes.require(commit.plan().digest());
       Optional<Lineage> lineage =
           commit.plan().source().map(source -> new Lineage(source, context.head().jobId()));
       return ManifestCodec.encode(
@@ -63,18 +74,20 @@ public record CommitTarget(UnfinishedSnapshots unfinished)
               snapshot,
               opened.content(),
               commit.prepared().wrappedKey(),
+              commit.plan().compressed(),
               receipts,
+              SealedField.of(hashes, dataKey, snapshot, Salts.draw()),
               lineage,
-              SealedCatalog.seal(commit.catalog(), dataKey, snapshot, Salts.draw())),
+              SealedField.of(commit.catalog(), dataKey, snapshot, Salts.draw())),
           dataKey);
     }
   }
 
-  private static SegmentReceipt receipt(
+  private static SegmentHead head(
       SnapshotId snapshot, SegmentFileName name, UnfinishedSnapshot opened)
       throws FailureException {
     try {
-      return opened.receipt(name);
+      return opened.head(name);
     } catch (StoreException e) {
       if (e.code().isOutage()) {
         throw e;

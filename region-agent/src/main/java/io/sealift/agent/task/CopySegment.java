@@ -6,8 +6,9 @@ import io.sealift.agent.attempt.BlockBuffers;
 import io.sealift.agent.attempt.CopySlots;
 import io.sealift.agent.attempt.StageTimer;
 import io.sealift.agent.envelope.DataKey;
+import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.SealContext;
-import io.sealift.agent.envelope.SegmentHead;
+import io.sealift.agent.grant.SourceManifests;
 import io.sealift.agent.pull.ParallelPull;
 import io.sealift.agent.pull.PulledSegment;
 import io.sealift.agent.pull.SegmentPull;
@@ -17,23 +18,22 @@ import io.sealift.agent.snapshot.SealingWriter;
 import io.sealift.agent.snapshot.UnfinishedSnapshot;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
 import io.sealift.agent.store.AttemptFile;
-import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
-import io.sealift.copy.SnapshotId;
 import io.sealift.delta.OlderVersion;
-import io.sealift.disk.Blocks;
-import io.sealift.protocol.CopyMode;
+import io.sealift.disk.BlockHashes;
+import io.sealift.disk.DiskHashes;
 import io.sealift.protocol.ReportMessage.SegmentSealed;
 import io.sealift.protocol.SegmentReceipt;
+import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.TaskMessage;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Copies one segment into this region's store, either unchanged or resealed.
+ * Copies one segment into this region's store. Each block is checked against the digest in the
+ * task, and sealed under the copy's own data key.
  *
  * @param slots shared by all attempts that copy segments
  */
@@ -45,52 +45,23 @@ public record CopySegment(
     BlockBuffers buffers,
     AttemptMetrics metrics)
     implements Task<TaskMessage.CopySegment> {
-  /** One attempt, and where it writes. */
+
+  /** The snapshot to read, with hashes that match the digest. */
+  private record Source(SourceSnapshot snapshot, DataKey dataKey, DiskHashes hashes) {}
+
+  /** One attempt, where it reads, and where it writes. */
   private record Work(
       AttemptContext context,
       TaskMessage.CopySegment task,
-      SegmentPull.Wanted wanted,
+      Source source,
       UnfinishedSnapshot target,
       AttemptFile file,
-      StageTimer timer) {
-    SealingWriter sealing(Blocks blocks) {
-      return target.writer(blocks, file, timer);
-    }
-  }
+      StageTimer timer) {}
 
   @Override
   public SegmentSealed run(AttemptContext context, TaskMessage.CopySegment task)
       throws FailureException {
-    SnapshotId snapshot = task.snapshot().snapshotId();
-    SnapshotGeometry geometry = task.snapshot().geometry();
-    unfinished.store().requireUnfinished(snapshot);
-    StageTimer timer = metrics.startTimer();
-    SegmentPull.Wanted wanted = wanted(context, task);
-    timer.lap(StageTimer.Stage.SOURCE);
-    try (UnfinishedSnapshot target = unfinished.open(task.prepared(), geometry);
-        AttemptFile file = target.create(task.segment(), context.attempt(), context);
-        SegmentPull pull = new SegmentPull(sources, context, wanted, timer)) {
-      timer.lap(StageTimer.Stage.KEY_SERVICE);
-      SegmentReceipt receipt = inTurn(new Work(context, task, wanted, target, file, timer), pull);
-      context.check();
-      file.complete();
-      timer.lap(StageTimer.Stage.SYNC);
-      metrics.written(
-          task.mode() == CopyMode.VERBATIM ? "verbatim" : "resealed", receipt, geometry);
-      return new SegmentSealed(
-          context.head(),
-          context.attempt(),
-          context.agentId(),
-          snapshot,
-          receipt,
-          pull.receivedBytes(),
-          Optional.of(timer.times()));
-    }
-  }
-
-  /** Finds the segment's file in the source's manifest. */
-  private SegmentPull.Wanted wanted(AttemptContext context, TaskMessage.CopySegment task)
-      throws FailureException {
+    unfinished.store().requireUnfinished(task.snapshot().snapshotId());
     SourceSnapshot source =
         task.snapshot()
             .source()
@@ -98,20 +69,62 @@ public record CopySegment(
                 () ->
                     new FailureException(
                         FailureCode.UNSUPPORTED, "a segment to copy has no source"));
+    StageTimer timer = metrics.startTimer();
+    String grant = context.usable(task.grantTicket());
     String ticket = context.usable(task.pullTicket());
-    SegmentReceipt receipt =
-        sources
-            .manifests()
-            .get(source, task.sourceDigest(), ticket, context.trace(), context)
-            .segment(task.segment())
-            .orElseThrow(
-                () ->
-                    new FailureException(
-                        FailureCode.SOURCE_CORRUPT,
-                        "segment %d of snapshot %s holds no data"
-                            .formatted(task.segment(), source.snapshotId())));
-    return new SegmentPull.Wanted(
-        source, task.snapshot().geometry(), receipt, ticket, task.transfer());
+    try (DataKey sourceKey = sources.grants().get(source, grant, context.trace(), context)) {
+      timer.lap(StageTimer.Stage.KEY_SERVICE);
+      SourceManifests.Checked checked =
+          sources.manifests().get(task, sourceKey, ticket, context.trace(), context);
+      timer.lap(StageTimer.Stage.SOURCE);
+      SegmentPull.Wanted wanted =
+          new SegmentPull.Wanted(
+              source,
+              task.snapshot().geometry(),
+              receipt(checked.manifest(), task.segment()),
+              ticket,
+              task.transfer());
+      return copy(context, task, new Source(source, sourceKey, checked.hashes()), wanted, timer);
+    }
+  }
+
+  private static SegmentReceipt receipt(Manifest source, int segment) throws FailureException {
+    return source
+        .segment(segment)
+        .orElseThrow(
+            () ->
+                new FailureException(
+                    FailureCode.SOURCE_CORRUPT,
+                    "segment %d of snapshot %s holds no data"
+                        .formatted(segment, source.snapshotId())));
+  }
+
+  private SegmentSealed copy(
+      AttemptContext context,
+      TaskMessage.CopySegment task,
+      Source source,
+      SegmentPull.Wanted wanted,
+      StageTimer timer)
+      throws FailureException {
+    SnapshotGeometry geometry = task.snapshot().geometry();
+    try (UnfinishedSnapshot target = unfinished.open(task.prepared(), geometry);
+        AttemptFile file = target.create(task.segment(), context.attempt(), context);
+        SegmentPull pull = new SegmentPull(sources, context, wanted, timer)) {
+      timer.lap(StageTimer.Stage.KEY_SERVICE);
+      SegmentReceipt receipt = inTurn(new Work(context, task, source, target, file, timer), pull);
+      context.check();
+      file.complete();
+      timer.lap(StageTimer.Stage.SYNC);
+      metrics.written("copied", receipt, geometry);
+      return new SegmentSealed(
+          context.head(),
+          context.attempt(),
+          context.agentId(),
+          task.snapshot().snapshotId(),
+          receipt,
+          pull.receivedBytes(),
+          Optional.of(timer.times()));
+    }
   }
 
   // An attempt needs a copy slot to move bytes and to borrow buffers. It syncs the file after that,
@@ -121,7 +134,7 @@ public record CopySegment(
     SnapshotGeometry geometry = task.snapshot().geometry();
     // On a long link, attempts mostly wait. The next one starts before this one has its last
     // blocks.
-    boolean hasTurn = !sources.links().isLong(work.wanted().source().region());
+    boolean hasTurn = !sources.links().isLong(work.source().snapshot().region());
     if (hasTurn) {
       slots.begin(task.head().jobId(), work.context());
     }
@@ -131,12 +144,7 @@ public record CopySegment(
         OlderVersion older = bases.open(task.base(), geometry)) {
       older.useFor(task.transfer());
       work.timer().lap(StageTimer.Stage.KEY_SERVICE);
-      if (task.mode() == CopyMode.VERBATIM) {
-        return verbatim(work, pull, older, loan);
-      }
-      Optional<SegmentReceipt> intact =
-          task.repairsBase() ? fromOlder(work, older, loan.plain()) : Optional.empty();
-      return intact.isPresent() ? intact.get() : resealed(work, pull, older, loan);
+      return receive(work, pull, older, loan);
     } finally {
       if (hasTurn) {
         slots.end(task.head().jobId(), work.context());
@@ -144,72 +152,30 @@ public record CopySegment(
     }
   }
 
-  // The target uses the source's data key, wrapped for the target region. Each block is still
-  // opened, and its plain bytes are dropped: checksums alone would let an attacker on the network
-  // create a copy that can never be opened.
-  private static SegmentReceipt verbatim(
+  private static SegmentReceipt receive(
       Work work, SegmentPull pull, OlderVersion older, BlockBuffers.Loan loan)
       throws FailureException {
-    SegmentPull.PulledHead pulled = pull.head(older);
-    UnfinishedSnapshot target = work.target();
-    CopyJobId job = work.task().head().jobId();
+    Source source = work.source();
+    SnapshotPlan plan = work.task().snapshot();
+    SealContext content = new SealContext(source.snapshot().sealId(), plan.geometry());
+    if (!older.isPresent()) {
+      pull.expectAllBlocks();
+    }
+    // If the segment has not changed, its list is here already. A repair then asks the source only
+    // for damaged blocks, so it also works if the source is damaged elsewhere.
+    Optional<BlockHashes> known =
+        older.hashes(work.task().segment()).filter(source.hashes()::contains);
     try (PulledSegment segment =
-        new PulledSegment(
-            pulled.head(), target.dataKey(), target.content(), job, loan, work.timer())) {
-      work.timer().lap(StageTimer.Stage.OPEN);
-      ParallelPull.run(work.context(), pull, segment, older, segment.verbatimWriter(work.file()));
-    }
-    work.file().write(ByteBuffer.wrap(pulled.bytes()), 0);
-    work.timer().lap(StageTimer.Stage.WRITE);
-    return pulled.head().receipt(work.context().attempt());
-  }
-
-  private SegmentReceipt resealed(
-      Work work, SegmentPull pull, OlderVersion older, BlockBuffers.Loan loan)
-      throws FailureException {
-    AttemptContext context = work.context();
-    SourceSnapshot source = work.wanted().source();
-    SealContext content = new SealContext(source.sealId(), work.wanted().geometry());
-    SegmentHead head = pull.head(older).head();
-    String ticket = context.usable(work.task().grantTicket().orElseThrow());
-    try (DataKey sourceKey = sources.grants().get(source, ticket, context.trace(), context);
-        PulledSegment segment =
-            new PulledSegment(
-                head, sourceKey, content, context.head().jobId(), loan, work.timer());
-        SealingWriter writer = work.sealing(segment.blocks())) {
-      work.timer().lap(StageTimer.Stage.KEY_SERVICE);
-      ParallelPull.run(context, pull, segment, older, writer);
-      return writer.finish(context.attempt());
-    }
-  }
-
-  /**
-   * Reseals the segment of the damaged snapshot, so that a repair transfers nothing for it. Empty
-   * if a block does not open. The file is then written again, with another salt.
-   */
-  private static Optional<SegmentReceipt> fromOlder(Work work, OlderVersion older, byte[] plain)
-      throws FailureException {
-    SegmentReceipt wanted = work.wanted().receipt();
-    int segment = wanted.segment();
-    Blocks blocks = new Blocks(work.wanted().geometry(), segment, older.dataBlocks(segment));
-    if (blocks.bytes() > wanted.plainBytes()) {
-      throw new FailureException(
-          FailureCode.SOURCE_CORRUPT,
-          "segment %d of the source has less data than the damaged snapshot".formatted(segment));
-    }
-    if (blocks.bytes() < wanted.plainBytes()) {
-      return Optional.empty();
-    }
-    try (SealingWriter writer = work.sealing(blocks)) {
-      for (int block : blocks.numbers()) {
-        work.context().check();
-        if (older.read(segment, block, plain) != blocks.length(block)) {
-          return Optional.empty();
-        }
-        writer.write(block, plain, blocks.length(block));
-      }
-      work.context().done(blocks.bytes());
-      return Optional.of(writer.finish(work.context().attempt()));
+            new PulledSegment(source.dataKey(), content, source.hashes(), loan, work.timer());
+        SealingWriter writer =
+            work.target()
+                .writer(
+                    known.isPresent() ? known.get() : segment.head(pull).hashes(),
+                    plan.compressed(),
+                    work.file(),
+                    work.timer())) {
+      ParallelPull.run(work.context(), pull, segment, older, writer);
+      return writer.finish(work.context().attempt());
     }
   }
 }

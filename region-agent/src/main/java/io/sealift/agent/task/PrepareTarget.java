@@ -1,7 +1,6 @@
 package io.sealift.agent.task;
 
 import io.sealift.agent.attempt.AttemptContext;
-import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.grant.GrantedKeys;
 import io.sealift.agent.kms.DataKeyPair;
 import io.sealift.agent.kms.EncryptionContext;
@@ -13,13 +12,10 @@ import io.sealift.copy.FailureException;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SealId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage.TargetPrepared;
 import io.sealift.protocol.SnapshotPlan;
-import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.TaskMessage;
-import io.sealift.protocol.WrappedKey;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,7 +31,7 @@ public record PrepareTarget(
   @Override
   public TargetPrepared run(AttemptContext context, TaskMessage.PrepareTarget task)
       throws FailureException {
-    boolean copies = task.mode() != CopyMode.IMPORTED;
+    boolean copies = task.snapshots().stream().anyMatch(plan -> plan.source().isPresent());
     if (copies && task.grantTickets().size() != task.snapshots().size()) {
       throw new FailureException(
           FailureCode.UNSUPPORTED, "the task does not have a grant ticket for each snapshot");
@@ -46,10 +42,12 @@ public record PrepareTarget(
       context.check();
       SnapshotPlan plan = task.snapshots().get(i);
       store.requireUnfinished(plan.snapshotId());
-      prepared.add(
-          copies
-              ? copied(context, task, plan, context.usable(task.grantTickets().get(i)))
-              : drawn(task, plan));
+      if (plan.source().isPresent()) {
+        // So a refusal of the source's key is found now, and not by the first segment.
+        String ticket = context.usable(task.grantTickets().get(i));
+        grants.grant(plan.source().get(), ticket, context.trace(), context).close();
+      }
+      prepared.add(withNewDataKey(task, plan));
     }
     for (PreparedSnapshot snapshot : prepared) {
       context.check();
@@ -68,47 +66,16 @@ public record PrepareTarget(
     }
   }
 
-  private PreparedSnapshot copied(
-      AttemptContext context, TaskMessage.PrepareTarget task, SnapshotPlan plan, String grantTicket)
-      throws FailureException {
-    SourceSnapshot source =
-        plan.source()
-            .orElseThrow(
-                () ->
-                    new FailureException(
-                        FailureCode.UNSUPPORTED, "a snapshot to copy has no source"));
-    // Both modes request the source's key, so that a refusal is found now and not by the first
-    // segment.
-    try (DataKey sourceKey = grants.grant(source, grantTicket, context.trace(), context)) {
-      return task.mode() == CopyMode.VERBATIM
-          ? rewrapped(task, plan, source.sealId(), sourceKey)
-          : drawn(task, plan);
-    }
-  }
-
-  private PreparedSnapshot rewrapped(
-      TaskMessage.PrepareTarget task, SnapshotPlan plan, SealId sealId, DataKey dataKey)
-      throws KmsException {
-    EncryptionContext keyContext = new EncryptionContext(region, plan.snapshotId(), sealId);
-    WrappedKey wrapped = keys.wrap(task.key(), task.account(), keyContext, dataKey);
-    return proven(plan, sealId, wrapped, keyContext);
-  }
-
-  private PreparedSnapshot drawn(TaskMessage.PrepareTarget task, SnapshotPlan plan)
+  private PreparedSnapshot withNewDataKey(TaskMessage.PrepareTarget task, SnapshotPlan plan)
       throws KmsException {
     SealId sealId = new SealId(SealId.PREFIX + ids.next());
     EncryptionContext keyContext = new EncryptionContext(region, plan.snapshotId(), sealId);
     try (DataKeyPair pair = keys.generateDataKey(task.key(), task.account(), keyContext)) {
-      return proven(plan, sealId, pair.wrapped(), keyContext);
+      // Without this check, a key that wraps but does not unwrap would be noticed only when the
+      // user
+      // needs the image.
+      keys.unwrap(pair.wrapped(), keyContext).close();
+      return new PreparedSnapshot(plan.snapshotId(), sealId, pair.wrapped());
     }
-  }
-
-  // Without this check, a key that wraps but does not unwrap would be noticed only when the user
-  // needs the image.
-  private PreparedSnapshot proven(
-      SnapshotPlan plan, SealId sealId, WrappedKey wrapped, EncryptionContext keyContext)
-      throws KmsException {
-    keys.unwrap(wrapped, keyContext).close();
-    return new PreparedSnapshot(plan.snapshotId(), sealId, wrapped);
   }
 }

@@ -96,14 +96,18 @@ public record ReadManifests(SegmentStore store, KeyCatalog catalog, CommittedSna
             "key %s is new".formatted(manifest.wrappedKey().keyId()));
       }
       return new FoundSnapshot(
-          new SnapshotPlan(snapshot, manifest.geometry(), manifest.lineage().map(Lineage::source)),
+          new SnapshotPlan(
+              snapshot,
+              manifest.geometry(),
+              opened.hashes().digest(),
+              manifest.compressed(),
+              manifest.lineage().map(Lineage::source)),
           new PreparedSnapshot(snapshot, manifest.sealId(), manifest.wrappedKey()),
           referenceTo(key),
           key.owner(),
           manifest.committedAs(file),
           manifest
-              .catalog()
-              .open(opened.dataKey(), snapshot)
+              .openCatalog(opened.dataKey())
               .orElseThrow(
                   () ->
                       new StoreException(

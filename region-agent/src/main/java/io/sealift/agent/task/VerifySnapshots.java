@@ -7,25 +7,25 @@ import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.rate.RateLimiter;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.OpenedSnapshot;
+import io.sealift.agent.snapshot.StoredDisk;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotId;
 import io.sealift.disk.Blocks;
-import io.sealift.disk.Disk;
+import io.sealift.disk.CheckedBlock;
 import io.sealift.protocol.ReportMessage.SnapshotsVerified;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SnapshotCheck;
 import io.sealift.protocol.SnapshotProblem;
 import io.sealift.protocol.TaskMessage;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
- * One attempt to check snapshots for damage. It reads each manifest from the store, and opens every
- * block of the task's segments. Confined to the attempt's thread.
+ * One attempt to check snapshots for damage. It reads each manifest from the store, and checks
+ * every block of the task's segments against the digest. Confined to the attempt's thread.
  */
 public final class VerifySnapshots {
   private final SegmentStore store;
@@ -74,8 +74,8 @@ public final class VerifySnapshots {
 
   private void snapshot(SnapshotCheck check) throws FailureException {
     SnapshotId id = check.snapshotId();
-    try (OpenedSnapshot opened = twice(() -> snapshots.open(id, check.manifestDigest()));
-        Disk disk = snapshots.disk(opened, (segment, cause) -> {})) {
+    try (OpenedSnapshot opened = twice(() -> snapshots.open(check));
+        StoredDisk disk = snapshots.disk(opened, (segment, cause) -> {})) {
       for (SegmentReceipt receipt : opened.manifest().segments()) {
         if (check.covers(receipt.segment())) {
           segment(id, disk, receipt.segment());
@@ -91,18 +91,21 @@ public final class VerifySnapshots {
     }
   }
 
-  private void segment(SnapshotId id, Disk disk, int segment) throws FailureException {
+  private void segment(SnapshotId id, StoredDisk disk, int segment) throws FailureException {
     try {
       Blocks data = twice(() -> disk.dataBlocks(segment));
-      byte[] plain = new byte[disk.geometry().blockSizeBytes()];
-      try {
+      try (CheckedBlock buffer = new CheckedBlock(disk.geometry().blockSizeBytes())) {
         for (int block : data.numbers()) {
           context.check();
           rate.acquire(data.length(block), context);
-          block(id, block, () -> disk.read(segment, block, plain));
+          block(
+              id,
+              block,
+              () -> {
+                disk.check(segment, block, buffer);
+                return buffer.length();
+              });
         }
-      } finally {
-        Arrays.fill(plain, (byte) 0);
       }
     } catch (StoreException e) {
       problem(id, e, "");

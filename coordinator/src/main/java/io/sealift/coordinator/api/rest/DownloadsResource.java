@@ -17,7 +17,6 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.Right;
-import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.signature.Hashes;
 import java.time.InstantSource;
 import java.util.HashSet;
@@ -94,7 +93,7 @@ public record DownloadsResource(ClusterView view, TransferOffers offers, Instant
 
   /** A hash, because the receiver of a share must not learn the ids of other snapshots. */
   private static String contentId(Snapshot disk) {
-    return Hashes.sha256Hex(disk.origin().value().getBytes(UTF_8));
+    return Hashes.sha256Hex(disk.digest().value().getBytes(UTF_8));
   }
 
   private static Optional<String> notice(Image image, Image source) {
@@ -146,16 +145,11 @@ public record DownloadsResource(ClusterView view, TransferOffers offers, Instant
         image.region(),
         source
             .disks(state)
-            .flatMap(snapshot -> snapshot.committed().map(data -> disk(snapshot, data)).stream())
+            .filter(disk -> disk.committed().isPresent())
+            .map(
+                disk ->
+                    new TransferOffers.Download(disk.snapshotId(), disk.geometry(), disk.digest()))
             .toList(),
         rights);
-  }
-
-  private static TransferOffers.Download disk(Snapshot snapshot, CommittedSnapshot data) {
-    return new TransferOffers.Download(
-        snapshot.snapshotId(),
-        snapshot.geometry(),
-        data.segments().stream().boxed().toList(),
-        data.plainBytes());
   }
 }

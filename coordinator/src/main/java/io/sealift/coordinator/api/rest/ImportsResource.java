@@ -139,6 +139,7 @@ public record ImportsResource(
             .orElseThrow(() -> new IllegalStateException("a target's snapshot is missing"));
     return new TransferOffers.Upload(
         snapshot.geometry(),
+        snapshot.compressed(),
         snapshot
             .prepared()
             .orElseThrow(

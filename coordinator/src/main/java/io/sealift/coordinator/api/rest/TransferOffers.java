@@ -20,6 +20,7 @@ import io.sealift.copy.Right;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
+import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.SegmentFileName;
@@ -51,17 +52,13 @@ public record TransferOffers(
    */
   record Upload(
       SnapshotGeometry geometry,
+      boolean compressed,
       PreparedSnapshot prepared,
       Optional<SnapshotId> base,
       Optional<Long> roomBytes,
       List<SegmentFileName> sealedSegments) {}
 
-  /** A disk to download. Segments that are not in the list contain only zeros. */
-  record Download(
-      SnapshotId snapshotId,
-      SnapshotGeometry geometry,
-      List<Integer> dataSegments,
-      long dataBytes) {}
+  record Download(SnapshotId snapshotId, SnapshotGeometry geometry, DiskDigest digest) {}
 
   /** The disks of an image in one region, for a reader in the same or another region. */
   record Downloads(RegionId from, RegionId to, List<Download> disks, Set<Right> rights) {}
@@ -101,6 +98,7 @@ public record TransferOffers(
                                 account,
                                 head,
                                 disk.geometry(),
+                                disk.compressed(),
                                 disk.prepared(),
                                 disk.base(),
                                 disk.roomBytes(),
@@ -130,11 +128,15 @@ public record TransferOffers(
                     new DownloadDiskJson(
                         disk.snapshotId(),
                         disk.geometry(),
+                        disk.digest(),
                         tickets.sign(
                             new TransferTicket.Download(
-                                account, region, disk.snapshotId(), wanted.rights(), expires)),
-                        disk.dataSegments(),
-                        disk.dataBytes()))
+                                account,
+                                region,
+                                disk.snapshotId(),
+                                disk.digest(),
+                                wanted.rights(),
+                                expires))))
             .toList();
     return new DownloadJson(
         agent.controlEndpoint(),

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.job.lifecycle;
 
 import io.sealift.api.ImageStatus;
+import io.sealift.api.ImportRequest;
 import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
 import io.sealift.api.Reason;
@@ -31,6 +32,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
+import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.Transfer;
 import java.util.ArrayList;
@@ -145,7 +147,7 @@ public record JobFactory(DecisionContext context) implements Decider {
                 job,
                 broken.region(),
                 broken.name(),
-                source.geometry(),
+                Content.of(broken),
                 broken.keyReference(),
                 Optional.of(source))),
         source.committed().orElseThrow().plainBytes());
@@ -257,16 +259,23 @@ public record JobFactory(DecisionContext context) implements Decider {
     for (Snapshot source : sources) {
       made.add(
           addSnapshot(
-              job, region, source.name(), source.geometry(), keyReference, Optional.of(source)));
+              job, region, source.name(), Content.of(source), keyReference, Optional.of(source)));
     }
     return made;
+  }
+
+  /** What a new snapshot will hold. */
+  private record Content(SnapshotGeometry geometry, DiskDigest digest, boolean compressed) {
+    static Content of(Snapshot other) {
+      return new Content(other.geometry(), other.digest(), other.compressed());
+    }
   }
 
   private SnapshotId addSnapshot(
       CopyJob job,
       RegionId region,
       String name,
-      SnapshotGeometry geometry,
+      Content content,
       KeyReference key,
       Optional<Snapshot> source) {
     SnapshotId id = new SnapshotId(SnapshotId.PREFIX + ids().next());
@@ -277,7 +286,7 @@ public record JobFactory(DecisionContext context) implements Decider {
                 region,
                 job.account(),
                 name,
-                geometry,
+                content.geometry(),
                 key,
                 Snapshot.Status.CREATING,
                 job.jobId(),
@@ -287,7 +296,8 @@ public record JobFactory(DecisionContext context) implements Decider {
                 0,
                 Optional.empty(),
                 now(),
-                source.map(Snapshot::origin).orElse(id),
+                content.digest(),
+                content.compressed(),
                 Optional.empty()));
     return id;
   }
@@ -312,13 +322,16 @@ public record JobFactory(DecisionContext context) implements Decider {
             plan.version());
     accept(job, request);
     List<SnapshotId> snapshots = new ArrayList<>();
-    for (SnapshotGeometry geometry : plan.geometries()) {
+    for (ImportRequest.Disk disk : plan.disks()) {
       snapshots.add(
           addSnapshot(
               job,
               plan.region(),
               plan.attributes().name(),
-              geometry,
+              new Content(
+                  SnapshotGeometry.ofSize(disk.sizeBytes()),
+                  disk.digest(),
+                  plan.transfer().allowsCompression()),
               plan.keyReference(),
               Optional.empty()));
     }
@@ -330,7 +343,7 @@ public record JobFactory(DecisionContext context) implements Decider {
         target,
         Optional.of(image.imageId()),
         snapshots,
-        plan.geometries().stream().mapToLong(SnapshotGeometry::sizeBytes).sum());
+        plan.disks().stream().mapToLong(ImportRequest.Disk::sizeBytes).sum());
     return job;
   }
 

@@ -10,12 +10,10 @@ import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RateLimit;
 import io.sealift.coordinator.state.RegionSettings;
-import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CommittedSnapshot;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.SnapshotCheck;
 import io.sealift.protocol.SnapshotCommit;
@@ -87,8 +85,10 @@ public record TaskMessages(ClusterState state, TaskTickets tickets) {
     Operation.Verification verification = (Operation.Verification) operation.kind();
     List<SnapshotCheck> checks =
         verification.snapshots().stream()
-            .flatMap(id -> state.snapshot(id).flatMap(Snapshot::committed).stream())
-            .map(SnapshotCheck::of)
+            .flatMap(id -> state.snapshot(id).stream())
+            .flatMap(
+                disk ->
+                    disk.committed().map(data -> SnapshotCheck.of(data, disk.digest())).stream())
             .toList();
     return new TaskMessage.VerifySnapshots(task.head(), checks, Optional.empty());
   }
@@ -107,7 +107,7 @@ public record TaskMessages(ClusterState state, TaskTickets tickets) {
       }
     }
     return new TaskMessage.PrepareTarget(
-        task.head(), target.mode(), target.account(), target.keyReference(), space, plans, grants);
+        task.head(), target.account(), target.keyReference(), space, plans, grants);
   }
 
   private TaskMessage copySegment(CopyTask task, TargetCopy target, CopyTask.Segment work) {
@@ -117,19 +117,15 @@ public record TaskMessages(ClusterState state, TaskTickets tickets) {
     CommittedSnapshot manifest = snapshot(source.snapshotId()).committed().orElseThrow();
     return new TaskMessage.CopySegment(
         task.head(),
-        target.mode(),
         snapshot.plan(),
         snapshot.prepared().orElseThrow(),
         work.segment(),
         manifest.manifestDigest(),
         tickets.pull(task, source, work.segment(), limitedTime(task, segmentBytes)),
-        target.mode() == CopyMode.RESEALED
-            ? Optional.of(tickets.grant(task, source))
-            : Optional.empty(),
+        tickets.grant(task, source),
         target.transfer(),
         // After a stall, the older version is left out: one of its files may have caused it.
-        snapshot.base().filter(base -> target.transfer() != Transfer.FULL && !task.hasStalled()),
-        Repair.replacedBy(state, snapshot).isPresent());
+        snapshot.base().filter(base -> target.transfer() != Transfer.FULL && !task.hasStalled()));
   }
 
   private Duration limitedTime(CopyTask task, long segmentBytes) {

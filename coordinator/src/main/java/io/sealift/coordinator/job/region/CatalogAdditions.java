@@ -24,6 +24,7 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.FoundSnapshot;
 import io.sealift.protocol.MessageFormatException;
 import java.util.List;
@@ -56,7 +57,7 @@ record CatalogAdditions(DecisionContext context, RegionId region, Consumer<Strin
     }
     if (state()
         .snapshot(found.snapshotId())
-        .filter(lost -> !isOwn(lost, entry, entry.origin()))
+        .filter(lost -> !isOwn(lost, entry, entry.digest()))
         .isPresent()) {
       return Optional.of("its manifest does not fit the catalogue");
     }
@@ -111,7 +112,8 @@ record CatalogAdditions(DecisionContext context, RegionId region, Consumer<Strin
         0,
         Optional.of(found.committed()),
         entry.createdAt(),
-        entry.origin(),
+        entry.digest(),
+        found.plan().compressed(),
         Optional.empty());
   }
 
@@ -136,7 +138,7 @@ record CatalogAdditions(DecisionContext context, RegionId region, Consumer<Strin
           .skip(position)
           .findFirst()
           .flatMap(state()::snapshot)
-          .filter(current -> current.origin().equals(snapshot.origin()))
+          .filter(current -> current.digest().equals(snapshot.digest()))
           .ifPresent(current -> keepNewer(described.imageId(), current, snapshot));
     } else if (described.disks().stream().allMatch(disk -> isFree(disk, entry))) {
       addImage(snapshot, described);
@@ -231,18 +233,18 @@ record CatalogAdditions(DecisionContext context, RegionId region, Consumer<Strin
    */
   private VersionId freeVersion(CatalogEntry.OfImage described) {
     FamilyVersions family = new FamilyVersions(state(), described.version().family());
-    List<SnapshotId> origins = described.disks().stream().map(CatalogEntry.Disk::origin).toList();
+    List<DiskDigest> digests = described.disks().stream().map(CatalogEntry.Disk::digest).toList();
     boolean isTaken =
         family
                 .images(described.version())
                 .anyMatch(image -> image.status() != ImageStatus.CREATE_FAILED)
-            && !family.descendsFrom(described.version(), origins);
+            && !family.holds(described.version(), digests);
     return !isTaken
         ? described.version()
         : family
             .newestFirst()
             .map(Version::id)
-            .filter(id -> family.descendsFrom(id, origins))
+            .filter(id -> family.holds(id, digests))
             .findFirst()
             .orElseGet(() -> Numbering.next(state(), family.id()));
   }
@@ -263,7 +265,8 @@ record CatalogAdditions(DecisionContext context, RegionId region, Consumer<Strin
         0,
         Optional.empty(),
         sibling.createdAt(),
-        disk.origin(),
+        disk.digest(),
+        sibling.compressed(),
         Optional.empty());
   }
 
@@ -274,14 +277,14 @@ record CatalogAdditions(DecisionContext context, RegionId region, Consumer<Strin
     return !isGarbage(disk.snapshotId())
         && state()
             .snapshot(disk.snapshotId())
-            .filter(known -> !isOwn(known, entry, disk.origin()))
+            .filter(known -> !isOwn(known, entry, disk.digest()))
             .isEmpty();
   }
 
-  private boolean isOwn(Snapshot known, CatalogEntry entry, SnapshotId origin) {
+  private boolean isOwn(Snapshot known, CatalogEntry entry, DiskDigest digest) {
     return known.region().equals(region)
         && known.account().equals(entry.owner())
-        && known.origin().equals(origin)
+        && known.digest().equals(digest)
         && known.status() != Snapshot.Status.CREATING;
   }
 

@@ -112,7 +112,7 @@ public record Scrubs(DecisionContext context) implements Decider {
       } else if (snapshot.damage().isPresent()) {
         // A damaged snapshot is checked in one step, because only a check of all its files can
         // clear the damage.
-        checks.add(SnapshotCheck.of(snapshot.committed().orElseThrow()));
+        checks.add(SnapshotCheck.of(snapshot.committed().orElseThrow(), snapshot.digest()));
         bytes += snapshot.committed().orElseThrow().plainBytes();
       } else {
         CommittedSnapshot committed = snapshot.committed().orElseThrow();
@@ -127,7 +127,7 @@ public record Scrubs(DecisionContext context) implements Decider {
           segment = data.nextSetBit(segment + 1);
         }
         end = segment < 0 ? end : segment;
-        checks.add(SnapshotCheck.of(committed, first, end));
+        checks.add(SnapshotCheck.of(committed, snapshot.digest(), first, end));
       }
       next = Scrub.Position.of(snapshot, end);
     }

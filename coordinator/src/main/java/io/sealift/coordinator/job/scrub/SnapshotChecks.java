@@ -73,7 +73,12 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
     }
     var check =
         new CopyTask.Check(
-            List.of(SnapshotCheck.of(committed.get(), segment, segment + 1)),
+            List.of(
+                SnapshotCheck.of(
+                    committed.get(),
+                    state().snapshot(id).orElseThrow().digest(),
+                    segment,
+                    segment + 1)),
             Optional.empty(),
             Optional.empty());
     TargetId queue = new TargetId(SUSPICION, region);
@@ -145,8 +150,7 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
 
   private boolean isWhole(SnapshotCheck part) {
     return finished(part.snapshotId())
-        .flatMap(Snapshot::committed)
-        .map(SnapshotCheck::of)
+        .flatMap(found -> found.committed().map(data -> SnapshotCheck.of(data, found.digest())))
         .filter(part::equals)
         .isPresent();
   }

@@ -38,7 +38,10 @@ final class PartFile implements AttemptFile {
     this.disk = disk;
     disk.require();
     this.channel =
-        FileChannel.open(part, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
+        FileChannel.open(
+            part,
+            Set.of(
+                StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE));
   }
 
   @Override
@@ -55,6 +58,24 @@ final class PartFile implements AttemptFile {
       }
     } catch (IOException e) {
       throw StoreException.of("write segment file " + path.getFileName(), e);
+    }
+  }
+
+  @Override
+  public void read(ByteBuffer into, long position) throws StoreException {
+    try {
+      AttemptFile.readFully(channel, into, position);
+    } catch (IOException e) {
+      throw StoreException.of("read segment file " + path.getFileName(), e);
+    }
+  }
+
+  @Override
+  public void truncate(long length) throws StoreException {
+    try {
+      channel.truncate(length);
+    } catch (IOException e) {
+      throw StoreException.of("shorten segment file " + path.getFileName(), e);
     }
   }
 

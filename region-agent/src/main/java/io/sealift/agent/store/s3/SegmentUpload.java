@@ -66,6 +66,25 @@ final class SegmentUpload implements AttemptFile, ScratchSpace.User {
     lengthBytes = Math.max(lengthBytes, end);
   }
 
+  @Override
+  public void read(ByteBuffer into, long position) throws StoreException {
+    try {
+      AttemptFile.readFully(file, into, position);
+    } catch (IOException e) {
+      throw ScratchSpace.failed(e);
+    }
+  }
+
+  @Override
+  public void truncate(long length) throws StoreException {
+    try {
+      file.truncate(length);
+    } catch (IOException e) {
+      throw ScratchSpace.failed(e);
+    }
+    lengthBytes = Math.min(lengthBytes, length);
+  }
+
   /**
    * In an outage, tries as long as it took to get the segment. So a slow link rarely carries it
    * twice.
