@@ -32,6 +32,8 @@ public final class TransferApi {
       ApiRoute.get("/v1/images/:imageId/read", ReadPlace.class);
   public static final ApiRoute<Empty, DownloadJson> READ_IMAGE =
       ApiRoute.post("/v1/images/:imageId/read", DownloadJson.class);
+  public static final ApiRoute<MismatchReport, Empty> REPORT_MISMATCH =
+      ApiRoute.post("/v1/images/:imageId/mismatch", Empty.class);
 
   /**
    * The started import.
@@ -79,6 +81,13 @@ public final class TransferApi {
       List<SnapshotId> snapshotIds,
       List<String> contentIds,
       Optional<String> notice) {}
+
+  /**
+   * A reader received bytes that do not match the digest.
+   *
+   * @param snapshotId the disk as the download named it
+   */
+  public record MismatchReport(SnapshotId snapshotId) {}
 
   /** The segments of an uploaded disk that contain data. */
   public record UploadedDisk(SnapshotId snapshotId, List<Integer> dataSegments) {
