@@ -20,6 +20,7 @@ import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.TestRegions;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
@@ -95,7 +96,8 @@ class AdmissionDryRunTest {
         0,
         Optional.of(new CommittedSnapshot(id, "0".repeat(64), "80", plainBytes, plainBytes + 100)),
         NOW,
-        id,
+        TestDigests.of(id),
+        true,
         Optional.empty());
   }
 

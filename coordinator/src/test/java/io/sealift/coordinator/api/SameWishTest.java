@@ -13,6 +13,7 @@ import io.sealift.coordinator.state.ImageProfile.Status;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
@@ -254,7 +255,8 @@ final class SameWishTest {
             0,
             like.committed(),
             like.createdAt(),
-            OLD_DISK,
+            TestDigests.of(OLD_DISK),
+            true,
             Optional.empty()));
     api.cluster.put(
         new Image(

@@ -14,6 +14,7 @@ import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.AccountId;
@@ -111,7 +112,8 @@ final class TestCluster {
                 new CommittedSnapshot(
                     new SnapshotId(id), "0".repeat(64), "90", 2 * MIB, 100 * MIB)),
         NOW,
-        new SnapshotId(id),
+        TestDigests.of(new SnapshotId(id)),
+        true,
         Optional.empty());
   }
 

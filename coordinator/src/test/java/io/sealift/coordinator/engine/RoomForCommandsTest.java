@@ -9,6 +9,7 @@ import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.SubmitImport;
 import io.sealift.coordinator.state.CommandOutcome;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.TraceParent;
 import java.time.Instant;
@@ -25,7 +26,7 @@ class RoomForCommandsTest {
               "a",
               "web",
               Optional.empty(),
-              List.of(new ImportRequest.Disk(1)),
+              List.of(TestDigests.disk(1, "disk")),
               Optional.empty(),
               Optional.empty(),
               Optional.empty(),

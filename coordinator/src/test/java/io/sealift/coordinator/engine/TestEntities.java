@@ -28,6 +28,7 @@ import io.sealift.coordinator.state.Stack;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AttemptId;
@@ -241,7 +242,8 @@ final class TestEntities {
         copied ? 12_345 : 0,
         made.map(id -> new CommittedSnapshot(id, "ab".repeat(32), "c0", 1 << 20, (1 << 20) + 8192)),
         AT,
-        TARGET,
+        TestDigests.of(TARGET),
+        true,
         Optional.empty());
   }
 

@@ -7,6 +7,7 @@ import static io.sealift.coordinator.engine.TestEntities.TARGET;
 
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Scrub;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.TaskId;
 import io.sealift.protocol.SnapshotCheck;
@@ -30,7 +31,7 @@ final class TestTasks {
         "task-check",
         task(
             new CopyTask.Check(
-                List.of(new SnapshotCheck(TARGET, "ab".repeat(32), 0, 8)),
+                List.of(new SnapshotCheck(TARGET, "ab".repeat(32), TestDigests.of(TARGET), 0, 8)),
                 Optional.of(1L << 20),
                 Optional.of(new Scrub.Pass(AT, new Scrub.Position(AT, TARGET, 8), 0)))));
     all.put(

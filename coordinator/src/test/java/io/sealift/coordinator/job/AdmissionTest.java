@@ -17,6 +17,7 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
@@ -360,11 +361,11 @@ class AdmissionTest {
   void anImportsFieldsAreChecked() {
     assertThat(refusedImport("web", "north-1", List.of()))
         .isEqualTo("INVALID disks: must be 1 to 17, each of them once, not 0");
-    assertThat(refusedImport("web", "north-1", List.of(new ImportRequest.Disk(0))))
+    assertThat(refusedImport("web", "north-1", List.of(TestDigests.disk(0, "disk"))))
         .startsWith("INVALID disks[0].sizeBytes: ");
-    assertThat(refusedImport("w", "north-1", List.of(new ImportRequest.Disk(1))))
+    assertThat(refusedImport("w", "north-1", List.of(TestDigests.disk(1, "disk"))))
         .startsWith("INVALID name: ");
-    assertThat(refusedImport("web", "east-1", List.of(new ImportRequest.Disk(1))))
+    assertThat(refusedImport("web", "east-1", List.of(TestDigests.disk(1, "disk"))))
         .startsWith("NOT_FOUND region: ");
     assertThat(
             cluster.refusal(

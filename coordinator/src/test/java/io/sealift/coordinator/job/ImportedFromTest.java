@@ -13,6 +13,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import java.util.List;
@@ -31,12 +32,13 @@ class ImportedFromTest {
   private final TestFamily web = new TestFamily();
 
   private ImportRequest request(String architecture, ImportedFrom file) {
+    String token = "t-" + web.cluster.next();
     return new ImportRequest(
-        "t-" + web.cluster.next(),
+        token,
         NORTH.value(),
         "web",
         empty(),
-        List.of(new ImportRequest.Disk(200L << 20)),
+        List.of(TestDigests.disk(200L << 20, token)),
         empty(),
         empty(),
         empty(),

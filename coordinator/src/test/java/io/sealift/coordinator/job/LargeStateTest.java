@@ -20,6 +20,7 @@ import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.SnapshotGeometry;
@@ -172,7 +173,7 @@ class LargeStateTest {
                     one.region(),
                     one.name(),
                     one.description(),
-                    Collections.nCopies(disks, new ImportRequest.Disk(DISK_BYTES)),
+                    Collections.nCopies(disks, TestDigests.disk(DISK_BYTES, one.requestToken())),
                     one.encrypt(),
                     one.keyId(),
                     one.resourceGroup(),

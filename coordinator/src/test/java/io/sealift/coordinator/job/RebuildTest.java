@@ -127,8 +127,8 @@ class RebuildTest {
 
     assertThat(cluster.state.all(Image.class, Image.KIND)).containsExactly(ofAcme, ofBold, copy);
     assertThat(copy.attributes().tags()).containsEntry("team", "web");
-    assertThat(cluster.state.snapshot(copy.snapshots().get(1)).orElseThrow().origin())
-        .isEqualTo(ofAcme.snapshots().get(1));
+    assertThat(cluster.state.snapshot(copy.snapshots().get(1)).orElseThrow().digest())
+        .isEqualTo(cluster.state.snapshot(ofAcme.snapshots().get(1)).orElseThrow().digest());
     assertThat(cluster.state.account(BOLD).orElseThrow().accessKeys()).isEmpty();
     assertThat(north.result())
         .contains("snapshots: 4 added, 0 known, 0 lost, 0 skipped; keys: 0 added");

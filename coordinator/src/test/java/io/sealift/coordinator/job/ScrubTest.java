@@ -218,7 +218,13 @@ class ScrubTest {
     VerifySnapshots check = cluster.take(VerifySnapshots.class);
     assertThat(check.head().region()).isEqualTo(NORTH);
     assertThat(check.snapshots())
-        .containsExactly(new SnapshotCheck(image.snapshots().get(0), "ab".repeat(32), 2, 3));
+        .containsExactly(
+            new SnapshotCheck(
+                image.snapshots().get(0),
+                "ab".repeat(32),
+                cluster.state.snapshot(image.snapshots().get(0)).orElseThrow().digest(),
+                2,
+                3));
   }
 
   @Test

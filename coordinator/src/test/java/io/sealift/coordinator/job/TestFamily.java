@@ -28,6 +28,7 @@ import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.view.JobReader;
 import io.sealift.copy.AccountId;
@@ -128,12 +129,13 @@ final class TestFamily {
       Optional<Boolean> encrypt,
       Optional<String> label,
       Optional<Integer> afterVersion) {
+    String token = "t-" + cluster.next();
     return new ImportRequest(
-        "t-" + cluster.next(),
+        token,
         NORTH.value(),
         name,
         empty(),
-        List.of(new ImportRequest.Disk(200L << 20)),
+        List.of(TestDigests.disk(200L << 20, token)),
         encrypt,
         empty(),
         empty(),

@@ -6,6 +6,7 @@ import io.sealift.coordinator.command.CatalogCommand.CreateSnapshotRequest;
 import io.sealift.coordinator.rules.DiskIds;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
@@ -61,8 +62,9 @@ final class TestImages {
             like.createdAt(),
             source
                 .flatMap(from -> cluster.state.snapshot(from.snapshotId()))
-                .map(Snapshot::origin)
-                .orElse(id),
+                .map(Snapshot::digest)
+                .orElse(TestDigests.of(id)),
+            like.compressed(),
             Optional.empty());
     cluster.state.apply(twin.key(), twin);
     return twin.snapshotId();
@@ -108,7 +110,7 @@ final class TestImages {
         TestCluster.NORTH.value(),
         "web",
         Optional.empty(),
-        List.of(new ImportRequest.Disk(200L << 20)),
+        List.of(TestDigests.disk(200L << 20, token)),
         encrypt,
         key,
         Optional.empty(),

@@ -12,6 +12,7 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
@@ -145,17 +146,19 @@ final class TestStores {
 
   /** Starts an import of two disks into the north, and uploads them. */
   TargetCopy uploaded(AccountId account) {
-    ImportRequest.Disk disk = new ImportRequest.Disk(200L << 20);
+    String token = "t-" + cluster.next();
     CopyJobId job =
         cluster.accepted(
             account,
             new Command.SubmitImport(
                 new ImportRequest(
-                    "t-" + cluster.next(),
+                    token,
                     TestCluster.NORTH.value(),
                     "web",
                     Optional.of("the shop"),
-                    List.of(disk, disk),
+                    List.of(
+                        TestDigests.disk(200L << 20, token),
+                        TestDigests.disk(200L << 20, token + " data")),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),

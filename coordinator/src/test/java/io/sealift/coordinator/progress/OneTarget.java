@@ -7,6 +7,7 @@ import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
@@ -81,7 +82,8 @@ abstract class OneTarget {
         0,
         Optional.empty(),
         NOW,
-        id,
+        TestDigests.of(id),
+        true,
         Optional.empty());
   }
 

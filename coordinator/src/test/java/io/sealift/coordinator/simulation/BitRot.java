@@ -178,7 +178,7 @@ final class BitRot {
         .anyMatch(
             other ->
                 other.status() == Snapshot.Status.AVAILABLE
-                    && other.origin().equals(snapshot.origin())
+                    && other.digest().equals(snapshot.digest())
                     && other.account().equals(snapshot.account())
                     && !isRotten(other.snapshotId())
                     && view.unusable(other.keyReference()).isEmpty());

@@ -12,6 +12,7 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
@@ -57,7 +58,7 @@ final class SimulatedCrowd {
                   source().value(),
                   "crowd",
                   Optional.empty(),
-                  List.of(new ImportRequest.Disk(1 << 20)),
+                  List.of(TestDigests.disk(1 << 20, "crowd")),
                   Optional.empty(),
                   Optional.empty(),
                   Optional.empty(),

@@ -14,6 +14,7 @@ import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
@@ -170,7 +171,7 @@ final class SimulatedUsers {
   private void importImage(AccountId account) {
     List<ImportRequest.Disk> disks = new ArrayList<>();
     for (int i = scheduler.between(1, 2); i > 0; i--) {
-      disks.add(new ImportRequest.Disk((long) scheduler.between(1, 200) << 20));
+      disks.add(TestDigests.disk((long) scheduler.between(1, 200) << 20, cluster.ids.next()));
     }
     boolean encrypt = scheduler.chance(30);
     RegionId region = scheduler.pick(cluster.size.regions());

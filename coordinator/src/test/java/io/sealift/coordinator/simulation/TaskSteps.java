@@ -7,7 +7,6 @@ import io.sealift.copy.KeyId;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CommittedSnapshot;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.FoundSnapshot;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage;
@@ -79,12 +78,9 @@ final class TaskSteps {
 
   private PreparedSnapshot dataKey(TaskMessage.PrepareTarget task, SnapshotPlan plan)
       throws SimulatedFailure {
-    SealId sealId =
-        task.mode() == CopyMode.VERBATIM
-            ? grant(plan.source().orElseThrow())
-            : new SealId(SealId.PREFIX + cluster.ids.next());
-    if (task.mode() == CopyMode.RESEALED) {
-      SealId unused = grant(plan.source().orElseThrow());
+    SealId sealId = new SealId(SealId.PREFIX + cluster.ids.next());
+    if (plan.source().isPresent()) {
+      SealId unused = grant(plan.source().get());
     }
     return new PreparedSnapshot(
         plan.snapshotId(), sealId, agent.region.keys.wrap(task.key(), sealId));
@@ -165,11 +161,7 @@ final class TaskSteps {
     String plain = equal.orElse(content.plain());
     long transferredBytes = equal.isPresent() ? 0 : PLAIN_BYTES;
     long now = cluster.scheduler.millis();
-    if (task.mode() == CopyMode.VERBATIM) {
-      return new Pulled(
-          new SimulatedStore.Content(content.dataKey(), plain, content.salt(), false, now),
-          transferredBytes);
-    }
+
     if (!grant(source).equals(content.dataKey())) {
       throw new SimulatedFailure(FailureCode.SOURCE_CORRUPT);
     }

@@ -19,6 +19,7 @@ import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.FoundSnapshot;
 import io.sealift.protocol.MessageFormatException;
 import java.time.Instant;
@@ -52,7 +53,7 @@ final class VersionModel {
   private final Cluster cluster;
   private final List<FamilyId> families;
   private final List<RegionId> regions;
-  private final Map<VersionId, SnapshotId> contents = new HashMap<>();
+  private final Map<VersionId, DiskDigest> contents = new HashMap<>();
   private final Map<FamilyId, Integer> highest = new HashMap<>();
   private final Set<SnapshotId> known = new HashSet<>();
   private boolean knowsOfRestore;
@@ -238,12 +239,12 @@ final class VersionModel {
     for (Image image : images) {
       VersionId version = image.version();
       view.snapshot(image.snapshots().get(0))
-          .map(Snapshot::origin)
+          .map(Snapshot::digest)
           .ifPresent(
-              origin -> {
-                SnapshotId first = contents.putIfAbsent(version, origin);
+              digest -> {
+                DiskDigest first = contents.putIfAbsent(version, digest);
                 require(
-                    first == null || first.equals(origin),
+                    first == null || first.equals(digest),
                     "a number was given twice",
                     image,
                     FamilyFacts.of(view, version.family()));

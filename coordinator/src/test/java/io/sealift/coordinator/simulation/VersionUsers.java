@@ -16,6 +16,7 @@ import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.Version;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
@@ -108,7 +109,7 @@ final class VersionUsers {
                 Optional.empty(),
                 Collections.nCopies(
                     scheduler.chance(15) ? 2 : 1,
-                    new ImportRequest.Disk((long) scheduler.between(1, 100) << 20)),
+                    TestDigests.disk((long) scheduler.between(1, 100) << 20, cluster.ids.next())),
                 Optional.of(scheduler.chance(20)),
                 Optional.empty(),
                 Optional.empty(),

@@ -14,6 +14,7 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
@@ -98,7 +99,8 @@ class PageCostTest {
             0,
             empty(),
             at,
-            disk,
+            TestDigests.of(disk),
+            true,
             Optional.empty()));
     put(
         new Image(

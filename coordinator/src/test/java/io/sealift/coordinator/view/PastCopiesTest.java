@@ -12,6 +12,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
@@ -114,7 +115,8 @@ class PastCopiesTest {
             50,
             Optional.of(new CommittedSnapshot(disk, "0".repeat(64), "80", 900, 1_000)),
             at(110),
-            disk,
+            TestDigests.of(disk),
+            true,
             Optional.empty());
     state.apply(snapshot.key(), snapshot);
     TargetCopy target =
