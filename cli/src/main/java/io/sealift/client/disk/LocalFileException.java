@@ -26,13 +26,6 @@ public sealed class LocalFileException extends IOException {
         : new IOException(failure.getMessage(), failure);
   }
 
-  /** The file has other bytes than an image that it was compared with. */
-  public static final class Differs extends LocalFileException {
-    public Differs(String message) {
-      super(message);
-    }
-  }
-
   /** A VM, a file system or a loop device uses the file. */
   public static final class InUse extends LocalFileException {
     InUse(String message) {

@@ -31,7 +31,6 @@ public final class InspectedFiles implements AutoCloseable {
 
   private final FileRules rules;
   private final Workspace workspace;
-  private final List<DiskFile.Identity> identities = new ArrayList<>();
   private final List<RawDisk> raw = new ArrayList<>();
   private final List<LocalDisk> disks = new ArrayList<>();
   private Optional<String> bootMode = Optional.empty();
@@ -78,10 +77,6 @@ public final class InspectedFiles implements AutoCloseable {
     return List.copyOf(raw);
   }
 
-  public List<DiskFile.Identity> identities() {
-    return List.copyOf(identities);
-  }
-
   /** {@code BIOS} or {@code UEFI}, if the first file is an OVA that states it. */
   public Optional<String> bootMode() {
     return bootMode;
@@ -115,7 +110,6 @@ public final class InspectedFiles implements AutoCloseable {
         return;
       }
       DiskFile.Identity identity = DiskFile.Identity.of(file);
-      identities.add(identity);
       VmLock.requireUnwritten(file);
       if (DiskSource.isBlockDevice(file) && BlockDevice.isMounted(file)) {
         workspace.note(

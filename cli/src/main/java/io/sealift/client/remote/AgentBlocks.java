@@ -9,14 +9,11 @@ import io.sealift.client.transfer.TransferRefusedException;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotId;
-import io.sealift.delta.BlockMapPage;
-import io.sealift.delta.SegmentSource;
 import io.sealift.disk.Blocks;
-import io.sealift.protocol.Transfer;
+import io.sealift.disk.DiskHashes;
+import io.sealift.disk.SegmentWriter;
 import io.sealift.schedule.Backoff;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -37,8 +34,7 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
    */
   private static final long CACHE_TRUSTED_NANOS = TimeUnit.SECONDS.toNanos(45);
 
-  private record Route(
-      AgentClient agent, TransferOffer.OfferedDisk disk, Transfer transfer, ReadSession session) {}
+  private record Route(AgentClient agent, TransferOffer.OfferedDisk disk, ReadSession session) {}
 
   private final ImageAccess image;
   private final int number;
@@ -47,6 +43,7 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
   private final Lock routing = new ReentrantLock();
   private final AtomicReference<@Nullable Route> route = new AtomicReference<>();
   private volatile long answeredAtNanos = System.nanoTime();
+  private volatile Optional<DiskHashes> hashes = Optional.empty();
   private volatile Optional<RemoteDisk> disk = Optional.empty();
 
   AgentBlocks(ImageAccess image, int number, BlockCache cache) {
@@ -55,7 +52,7 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
     this.cache = cache;
   }
 
-  /** Returns the disk. Waits and fails like a read. The first call reads the block map. */
+  /** Returns the disk. Waits and fails like a read. The first call reads the list of segments. */
   RemoteDisk disk() throws FailureException, InterruptedException {
     for (int tries = 1; ; tries++) {
       awaitRight();
@@ -71,24 +68,14 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
     opening.lockInterruptibly();
     try {
       if (disk.isEmpty()) {
-        use(
-            way ->
-                disk =
-                    Optional.of(new RemoteDisk(way.disk().geometry(), blockMap(way), this, cache)));
+        use(way -> hashes = Optional.of(way.agent().hashes(way.disk())));
+        DiskHashes list = hashes.orElseThrow();
+        disk = Optional.of(new RemoteDisk(list.geometry(), list.dataBlocks(), this, cache));
       }
       return disk.orElseThrow();
     } finally {
       opening.unlock();
     }
-  }
-
-  private static List<Blocks> blockMap(Route way) throws IOException, InterruptedException {
-    List<Blocks> map = new ArrayList<>();
-    for (int page : BlockMapPage.containing(way.disk().dataSegments())) {
-      map.addAll(way.agent().blockMap(way.disk(), page));
-    }
-    way.disk().requireFits(map);
-    return map;
   }
 
   @Override
@@ -107,7 +94,7 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
   /** Drops the cached blocks, unless an agent can still open the disk. */
   private void confirmCache() throws InterruptedException {
     try {
-      use(way -> way.agent().blockMap(way.disk(), way.disk().geometry().segmentCount() - 1));
+      use(way -> way.agent().hashes(way.disk()));
     } catch (IOException e) {
       disk.ifPresent(RemoteDisk::forget);
       answeredAtNanos = System.nanoTime();
@@ -115,15 +102,8 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
   }
 
   @Override
-  public void fetch(Blocks blocks, SegmentSource.Arrivals arrivals)
-      throws IOException, InterruptedException {
-    use(
-        way -> {
-          if (!way.disk().geometry().equals(blocks.geometry())) {
-            throw new TransferRefusedException("the copy has other blocks than its source");
-          }
-          way.session().read(blocks, way.transfer(), arrivals);
-        });
+  public void fetch(Blocks blocks, SegmentWriter writer) throws IOException, InterruptedException {
+    use(way -> way.session().read(hashes.orElseThrow(), blocks, writer));
   }
 
   private interface Work {
@@ -173,7 +153,7 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
     TransferOffer.OfferedDisk offered = offer.disks().get(number);
     try {
       return new Route(
-          agent, offered, TransferOffer.transferOf(answer.transfer()), agent.read(offered));
+          agent, offered, agent.read(offered, TransferOffer.transferOf(answer.transfer())));
     } catch (IOException e) {
       throw new IOException(
           "cannot use the agent at %s: %s".formatted(offer.endpoint(), e.getMessage()), e);

@@ -1,7 +1,6 @@
 package io.sealift.client.remote;
 
-import io.sealift.copy.FailureException;
-import io.sealift.delta.SegmentSource;
+import io.sealift.disk.CheckedBlock;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -101,9 +100,9 @@ final class BlockCache {
   }
 
   /** Stores a block that has arrived, in an array of this size. */
-  void fill(Entry entry, int size, SegmentSource.Opening block) throws FailureException {
+  void fill(Entry entry, int size, CheckedBlock block) {
     byte[] plain = makeRoom(size);
-    block.into(plain);
+    System.arraycopy(block.plain(), 0, plain, 0, block.length());
     synchronized (this) {
       if (entries.get(entry.key) == entry) {
         bytes += size - entry.swap(plain).length;

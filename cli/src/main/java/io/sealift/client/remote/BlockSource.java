@@ -1,8 +1,8 @@
 package io.sealift.client.remote;
 
 import io.sealift.copy.FailureException;
-import io.sealift.delta.SegmentSource;
 import io.sealift.disk.Blocks;
+import io.sealift.disk.SegmentWriter;
 import java.io.IOException;
 
 interface BlockSource {
@@ -10,8 +10,7 @@ interface BlockSource {
   void awaitRight() throws FailureException, InterruptedException;
 
   /** Tries once to get up to {@link PartRequest#MAX_BYTES} of blocks, in ascending order. */
-  void fetch(Blocks blocks, SegmentSource.Arrivals arrivals)
-      throws IOException, InterruptedException;
+  void fetch(Blocks blocks, SegmentWriter writer) throws IOException, InterruptedException;
 
   /**
    * Waits until another try makes sense, or throws if it never will.

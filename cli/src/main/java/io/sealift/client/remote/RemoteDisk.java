@@ -209,11 +209,11 @@ public final class RemoteDisk implements FileDisk.Bytes {
     try {
       source.fetch(
           blocks,
-          (block, opening) -> {
+          block -> {
             if (System.nanoTime() - began < NEAR_NANOS) {
               isNear = true;
             }
-            cache.fill(missing.element(), blockBytes, opening);
+            cache.fill(missing.element(), blockBytes, block);
             missing.remove();
           });
     } catch (IOException e) {

@@ -1,22 +1,19 @@
 package io.sealift.client.transfer;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.cipher.TransferCipher;
 import io.sealift.client.ApiJson;
 import io.sealift.client.HttpCall;
 import io.sealift.client.Proxies;
+import io.sealift.client.disk.LocalFileException;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
-import io.sealift.delta.BlockMapPage;
-import io.sealift.delta.Pages;
 import io.sealift.delta.ReadRequest;
 import io.sealift.delta.RefusedByPeerException;
 import io.sealift.delta.SealedChannel;
 import io.sealift.delta.SegmentSender;
-import io.sealift.disk.Blocks;
-import io.sealift.disk.Disk;
+import io.sealift.disk.DiskHashes;
 import io.sealift.http.BlockConnection;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.MessageFormatException;
@@ -30,7 +27,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
@@ -49,11 +45,13 @@ public final class AgentClient {
 
   private static final int MAX_REASON_BYTES = 1000;
   private static final int MAX_ANSWER_BYTES = 256 << 10;
+  private static final int MAX_LIST_BYTES = DiskHashes.MAX_BYTES / 3 * 4 + MAX_ANSWER_BYTES;
   private static final int OK = 200;
   private static final int UNAUTHORIZED = 401;
   private static final int REQUEST_TIMEOUT = 408;
   private static final int CONFLICT = 409;
 
+  private static final int MISMATCH = 422;
   private static final int TOO_MANY = 429;
   private static final int FIRST_SERVER_ERROR = 500;
   private static final int NO_SPACE = 507;
@@ -63,8 +61,6 @@ public final class AgentClient {
   private final SSLSocketFactory trust;
   private final Endpoint endpoint;
   private final Duration stallLimit;
-
-  private record Digest(String sha256) {}
 
   private record CodedReason(String code, String message) {}
 
@@ -83,36 +79,32 @@ public final class AgentClient {
     void on(SealedChannel channel) throws FailureException;
   }
 
-  /**
-   * Sends the blocks of one segment that the agent asks for. Returns the id of the attempt, once
-   * the agent has stored all blocks durably.
-   */
-  String upload(
+  /** Sends the blocks of one segment that the agent asks for, until it has stored all durably. */
+  void upload(
       TransferOffer.OfferedDisk disk,
-      Disk file,
-      Blocks data,
+      SegmentSender sender,
       Transfer transfer,
       SegmentSender.Meter meter)
       throws IOException, InterruptedException, FailureException {
-    StringBuilder attempt = new StringBuilder();
-    SegmentSender sender = new SegmentSender(file, data, Pages.of(disk.snapshotId()));
     transfer(
         disk,
-        path("uploads", disk, Integer.toString(data.segment())),
-        Optional.of(transfer),
-        channel -> attempt.append(new String(sender.serve(channel, meter), US_ASCII)));
-    return attempt.toString();
+        path("uploads", disk, Integer.toString(sender.hashes().blocks().segment())),
+        transfer,
+        channel -> {
+          var unused = sender.serve(channel, transfer, meter);
+        });
   }
 
   /** Starts the download of one segment that holds data, and lets the caller receive it. */
-  void download(TransferOffer.OfferedDisk disk, int segment, Conversation receiver)
+  void download(
+      TransferOffer.OfferedDisk disk, int segment, Transfer transfer, Conversation receiver)
       throws IOException, InterruptedException, FailureException {
-    transfer(disk, path("downloads", disk, Integer.toString(segment)), Optional.empty(), receiver);
+    transfer(disk, path("downloads", disk, Integer.toString(segment)), transfer, receiver);
   }
 
   /** Announces the transfer of one segment with a new key, and runs it. */
   private void transfer(
-      TransferOffer.OfferedDisk disk, String path, Optional<Transfer> transfer, Conversation work)
+      TransferOffer.OfferedDisk disk, String path, Transfer transfer, Conversation work)
       throws IOException, InterruptedException, FailureException {
     byte[] key = new byte[TransferCipher.KEY_LENGTH];
     try (AgentWire wire = AgentWire.open(announce(disk, path, transfer, key), path, timeouts());
@@ -125,21 +117,24 @@ public final class AgentClient {
     }
   }
 
-  public ReadSession read(TransferOffer.OfferedDisk disk) throws IOException, InterruptedException {
+  public ReadSession read(TransferOffer.OfferedDisk disk, Transfer transfer)
+      throws IOException, InterruptedException {
     byte[] key = new byte[TransferCipher.KEY_LENGTH];
     return new ReadSession(
-        announce(disk, ReadRequest.PREFIX + disk.snapshotId(), Optional.empty(), key), key);
+        announce(disk, ReadRequest.PREFIX + disk.snapshotId(), transfer, key), key);
   }
 
   /** Fills the array with a new key, and gives it to the agent. */
   private SegmentTransfer.Ready announce(
-      TransferOffer.OfferedDisk disk, String path, Optional<Transfer> transfer, byte[] key)
+      TransferOffer.OfferedDisk disk, String path, Transfer transfer, byte[] key)
       throws IOException, InterruptedException {
     random.nextBytes(key);
     SegmentTransfer.Start start =
         new SegmentTransfer.Start(
-            Optional.of(Base64.getEncoder().encodeToString(key)), Optional.empty(), transfer);
-    return ready(call("POST", path, disk, ApiJson.encode(start)));
+            Optional.of(Base64.getEncoder().encodeToString(key)),
+            Optional.empty(),
+            Optional.of(transfer));
+    return ready(call("POST", path, disk, ApiJson.encode(start), MAX_ANSWER_BYTES));
   }
 
   private BlockConnection.Timeouts timeouts() {
@@ -162,34 +157,31 @@ public final class AgentClient {
     }
   }
 
-  /**
-   * Returns the digest of a segment that was uploaded earlier, as defined in {@link Disk#digest}.
-   */
-  String uploadedDigest(TransferOffer.OfferedDisk disk, int segment, String attempt)
+  /** Returns the list of a disk's segments, after checking it against the coordinator's digest. */
+  public DiskHashes hashes(TransferOffer.OfferedDisk disk)
       throws IOException, InterruptedException {
-    return digest(disk, path("uploads", disk, segment + "/" + attempt));
-  }
-
-  /** Returns the digest of a segment of an available image, as defined in {@link Disk#digest}. */
-  String digest(TransferOffer.OfferedDisk disk, int segment)
-      throws IOException, InterruptedException {
-    return digest(disk, path("downloads", disk, segment + "/digest"));
-  }
-
-  /** Returns the segments with data in the {@link BlockMapPage} that starts at this segment. */
-  public List<Blocks> blockMap(TransferOffer.OfferedDisk disk, int first)
-      throws IOException, InterruptedException {
-    byte[] page = call("GET", path("downloads", disk, first + "/map"), disk, new byte[0]);
+    byte[] answer =
+        call("GET", path("downloads", disk, "hashes"), disk, new byte[0], MAX_LIST_BYTES);
+    DiskHashes hashes;
     try {
-      return decode(page, BlockMapPage.class).blocks(disk.geometry(), first);
-    } catch (MessageFormatException e) {
-      throw new IOException("the agent's answer is malformed", e);
+      String encoded = decode(answer, SegmentTransfer.SegmentList.class).hashes();
+      hashes = DiskHashes.decode(disk.geometry(), Base64.getDecoder().decode(encoded));
+    } catch (IOException | IllegalArgumentException | MessageFormatException e) {
+      throw new DigestMismatchException("the list of segments is malformed", e);
     }
+    try {
+      hashes.require(disk.digest().orElseThrow());
+    } catch (FailureException e) {
+      throw failure(e);
+    }
+    return hashes;
   }
 
-  private String digest(TransferOffer.OfferedDisk disk, String path)
-      throws IOException, InterruptedException {
-    return decode(call("GET", path, disk, new byte[0]), Digest.class).sha256();
+  /** Converts a failure of a transfer, so that its type says whether a retry can help. */
+  static IOException failure(FailureException e) {
+    return e.code() == FailureCode.DIGEST_MISMATCH
+        ? new DigestMismatchException(String.valueOf(e.getMessage()), e)
+        : LocalFileException.of(e);
   }
 
   private static <T> T decode(byte[] answer, Class<T> type) throws IOException {
@@ -200,7 +192,8 @@ public final class AgentClient {
     }
   }
 
-  private byte[] call(String method, String path, TransferOffer.OfferedDisk disk, byte[] body)
+  private byte[] call(
+      String method, String path, TransferOffer.OfferedDisk disk, byte[] body, int maxBytes)
       throws IOException, InterruptedException {
     Map<String, String> headers =
         Map.of(
@@ -215,7 +208,7 @@ public final class AgentClient {
             stallLimit);
     HttpCall.Answer answer;
     try {
-      answer = call.send(body, MAX_ANSWER_BYTES);
+      answer = call.send(body, maxBytes);
     } catch (IOException e) {
       if (call.isConnected() || e instanceof SSLException) {
         throw e;
@@ -245,6 +238,9 @@ public final class AgentClient {
     String words = reason.isEmpty() ? "the agent answered with status " + status : inWords(reason);
     if (status == NO_SPACE) {
       return new RegionFullException(words);
+    }
+    if (status == MISMATCH) {
+      return new DigestMismatchException(words);
     }
     if (status == TOO_MANY) {
       return new AgentBusyException(words);

@@ -5,8 +5,6 @@ import io.sealift.client.disk.LocalFileException;
 import io.sealift.client.disk.OutputDevice;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
-import io.sealift.copy.StopSignal;
-import io.sealift.delta.BlockMapPage;
 import io.sealift.delta.ChannelSource;
 import io.sealift.delta.LinkSpeed;
 import io.sealift.delta.OlderVersion;
@@ -14,6 +12,7 @@ import io.sealift.delta.PageIndexes;
 import io.sealift.delta.Pages;
 import io.sealift.disk.Blocks;
 import io.sealift.disk.Disk;
+import io.sealift.disk.DiskHashes;
 import io.sealift.disk.FileDisk;
 import io.sealift.disk.SegmentWriter;
 import io.sealift.disk.image.ImageFormat;
@@ -29,9 +28,7 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -42,7 +39,7 @@ import java.util.stream.IntStream;
  */
 public final class DiskDownload {
   private final int number;
-  private final TransferOffer.OfferedDisk disk;
+
   private final SnapshotGeometry geometry;
   private final Route route;
   private final SegmentTransfers transfers;
@@ -50,8 +47,7 @@ public final class DiskDownload {
   private final AtomicLong done = new AtomicLong();
   private final AtomicLong received = new AtomicLong();
 
-  /** The blocks of the segments with data, as far as they are known. */
-  private final Map<Integer, Blocks> map = new ConcurrentHashMap<>();
+  private volatile Optional<DiskHashes> list = Optional.empty();
 
   private Supplier<OlderVersion> older = OlderVersion::none;
   private boolean continues;
@@ -73,8 +69,7 @@ public final class DiskDownload {
   public DiskDownload(Route route, int number) {
     this.route = route;
     this.number = number;
-    this.disk = route.first().disks().get(number);
-    this.geometry = disk.geometry();
+    this.geometry = route.first().disks().get(number).geometry();
     this.transfers =
         new SegmentTransfers(route.first(), route.offers(), route.connections(), route.timeout());
   }
@@ -83,36 +78,33 @@ public final class DiskDownload {
     return number;
   }
 
-  public TransferOffer.OfferedDisk disk() {
-    return disk;
+  public long sizeBytes() {
+    return geometry.sizeBytes();
   }
 
-  /** Returns the layout of a raw or qcow2 file. For qcow2, it asks the agent for the block map. */
+  /** Returns the checked list of segments. Only this list says where the disk has zeros. */
+  public DiskHashes hashes(TransferProgress progress) throws IOException, InterruptedException {
+    if (list.isEmpty()) {
+      transfers.run(
+          List.of(new SegmentTransfers.Piece(number, 0)),
+          (agent, offered, piece) -> list = Optional.of(agent.hashes(offered)),
+          done::get,
+          progress::retrying);
+    }
+    return list.orElseThrow();
+  }
+
+  /** Returns the layout of a raw or qcow2 file. */
   public DiskLayout layout(ImageFormat format, TransferProgress progress)
       throws IOException, InterruptedException {
-    if (format == ImageFormat.RAW) {
-      return new DiskLayout.Raw(geometry.sizeBytes());
-    }
-    readMap(progress);
-    return new Qcow2Layout(geometry.sizeBytes(), map.values());
-  }
-
-  private void readMap(TransferProgress progress) throws IOException, InterruptedException {
-    run(
-        BlockMapPage.containing(
-            disk.dataSegments().stream().filter(segment -> !map.containsKey(segment)).toList()),
-        progress,
-        (agent, offered, piece) -> {
-          for (Blocks blocks : agent.blockMap(offered, piece.segment())) {
-            map.put(blocks.segment(), blocks);
-          }
-        });
-    disk.requireFits(map.values());
+    return format == ImageFormat.RAW
+        ? new DiskLayout.Raw(geometry.sizeBytes())
+        : new Qcow2Layout(geometry.sizeBytes(), hashes(progress).dataBlocks());
   }
 
   /**
-   * Completes a file, and makes it durable. Bytes of an earlier export stay only if the agent
-   * reports an equal digest for their segment.
+   * Completes a file, and makes it durable. Bytes of an earlier export stay only if their segment
+   * matches the digest.
    *
    * @param replaced if this file exists, equal blocks and pages are taken from it
    */
@@ -131,12 +123,12 @@ public final class DiskDownload {
       // A continued export checks all segments, because the file may also be damaged where the
       // image is empty.
       run(
-          continues ? allSegments() : disk.dataSegments(),
+          continues ? allSegments() : dataSegments(progress),
           progress,
           (agent, offered, piece) -> {
             int segment = piece.segment();
-            boolean kept = present != null && keepOrErase(agent, offered, part, present, segment);
-            if (!kept && disk.dataSegments().contains(segment)) {
+            boolean kept = present != null && keepOrErase(part, present, segment);
+            if (!kept && !dataBlocks(segment).isEmpty()) {
               part.add(segment, fetch(agent, offered, segment, part::write));
             }
           });
@@ -155,7 +147,7 @@ public final class DiskDownload {
     try (DiskFile old = DiskFile.open(device.path(), geometry.sizeBytes())) {
       compareWith(old);
       run(
-          disk.dataSegments(),
+          dataSegments(progress),
           progress,
           (agent, offered, piece) -> fetch(agent, offered, piece.segment(), device::update));
     }
@@ -167,7 +159,7 @@ public final class DiskDownload {
   }
 
   private void eraseGaps(OutputDevice device, int segment) throws LocalFileException {
-    BitSet data = map.containsKey(segment) ? map.get(segment).toBitSet() : new BitSet();
+    BitSet data = dataBlocks(segment).toBitSet();
     int count = geometry.blocksIn(segment);
     data.set(count);
     for (int block = data.nextClearBit(0); block < count; ) {
@@ -188,16 +180,24 @@ public final class DiskDownload {
     if (route.connections() != 1) {
       throw new IllegalStateException("a stream needs its segments in order");
     }
-    readMap(progress);
     OrderedOutput output = new OrderedOutput(stream, layout(format, progress));
     run(
-        disk.dataSegments(),
+        dataSegments(progress),
         progress,
         (agent, offered, piece) -> {
-          output.expect(Objects.requireNonNull(map.get(piece.segment())));
+          output.expect(dataBlocks(piece.segment()));
           fetch(agent, offered, piece.segment(), output::write);
         });
     output.finish();
+  }
+
+  private Blocks dataBlocks(int segment) {
+    return list.orElseThrow().dataBlocks(segment);
+  }
+
+  private List<Integer> dataSegments(TransferProgress progress)
+      throws IOException, InterruptedException {
+    return hashes(progress).dataBlocks().stream().map(Blocks::segment).toList();
   }
 
   private List<Integer> allSegments() {
@@ -207,7 +207,8 @@ public final class DiskDownload {
   private void run(
       Collection<Integer> segments, TransferProgress progress, SegmentTransfers.Mover mover)
       throws IOException, InterruptedException {
-    long total = isErasing ? geometry.sizeBytes() - disk.dataBytes() : disk.dataBytes();
+    long dataBytes = hashes(progress).dataBytes();
+    long total = isErasing ? geometry.sizeBytes() - dataBytes : dataBytes;
     transfers.run(
         segments.stream().map(segment -> new SegmentTransfers.Piece(number, segment)).toList(),
         mover,
@@ -219,21 +220,16 @@ public final class DiskDownload {
   }
 
   /** Returns true if the file contains the correct segment. Otherwise, leaves only zeros there. */
-  private boolean keepOrErase(
-      AgentClient agent,
-      TransferOffer.OfferedDisk offered,
-      PartialDisk part,
-      Disk present,
-      int segment)
-      throws IOException, InterruptedException, FailureException {
-    Blocks blocks = present.dataBlocks(segment);
-    if (part.contains(segment) && disk.dataSegments().contains(segment)) {
-      if (present.digest(blocks, StopSignal.NONE).equals(agent.digest(offered, segment))) {
-        done.addAndGet(blocks.bytes());
+  private boolean keepOrErase(PartialDisk part, Disk present, int segment)
+      throws IOException, FailureException {
+    if (part.contains(segment)) {
+      if (list.orElseThrow().contains(present.hashes(segment))) {
+        done.addAndGet(dataBlocks(segment).bytes());
         return true;
       }
       damaged = true;
     }
+    Blocks blocks = present.dataBlocks(segment);
     for (int block : blocks.numbers()) {
       part.write(ByteBuffer.allocate(blocks.length(block)), geometry.blockOffset(segment, block));
     }
@@ -271,14 +267,16 @@ public final class DiskDownload {
       throws IOException, InterruptedException, FailureException {
     AtomicLong shown = new AtomicLong();
     SegmentWriter writer =
-        (block, plain, length) -> {
+        block -> {
           try {
-            sink.write(ByteBuffer.wrap(plain, 0, length), geometry.blockOffset(segment, block));
+            sink.write(
+                ByteBuffer.wrap(block.plain(), 0, block.length()),
+                geometry.blockOffset(segment, block.number()));
           } catch (LocalFileException e) {
             throw e.asFailure();
           }
-          shown.addAndGet(length);
-          done.addAndGet(length);
+          shown.addAndGet(block.length());
+          done.addAndGet(block.length());
         };
     boolean complete = false;
     try (OlderVersion version = older.get()) {
@@ -286,14 +284,16 @@ public final class DiskDownload {
       agent.download(
           offered,
           segment,
+          route.transfer(),
           channel -> {
             ChannelSource source =
                 new ChannelSource(
-                    channel, geometry, segment, Pages.of(disk.snapshotId()), received::addAndGet);
-            Blocks known = map.putIfAbsent(segment, source.blocks());
-            if (known != null && !known.toBitSet().equals(source.blocks().toBitSet())) {
-              throw new LocalFileException(TransferOffer.WRONG_MAP).asFailure();
-            }
+                    channel,
+                    geometry,
+                    segment,
+                    Pages.of(offered.snapshotId()),
+                    received::addAndGet);
+            list.orElseThrow().require(source.hashes());
             source.receive(version, writer, link, link.way(route.transfer(), Long.MAX_VALUE));
             source.done(new byte[0]);
           });

@@ -8,7 +8,7 @@ import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.copy.FailureException;
-import io.sealift.copy.SnapshotGeometry;
+import io.sealift.disk.DiskHashes;
 import io.sealift.disk.FileDisk;
 import io.sealift.disk.layout.DiskLayout;
 import io.sealift.file.AtomicFile;
@@ -37,10 +37,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The file of an unfinished export, with a text file next to it. The first line of the text file
- * names the format and the snapshot. Each other line names a segment that is on disk, and the
- * number of bytes that it holds. Both files may be damaged, so these lines only say which segments
- * to check. The text file is locked, so that two exports cannot write to the same file.
- * Thread-safe.
+ * names the format and the digest. Each other line names a segment that is on disk, and the number
+ * of bytes that it holds. Both files may be damaged, so these lines only say which segments to
+ * check. The text file is locked, so that two exports cannot write to the same file. Thread-safe.
  */
 public final class PartialDisk implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(PartialDisk.class);
@@ -49,7 +48,7 @@ public final class PartialDisk implements AutoCloseable {
 
   private final Path file;
   private final Path stateFile;
-  private final TransferOffer.OfferedDisk disk;
+  private final DiskHashes disk;
   private final DiskLayout layout;
   private final FileChannel state;
   private final FileChannel data;
@@ -57,8 +56,7 @@ public final class PartialDisk implements AutoCloseable {
   private final Optional<Object> identity;
   private boolean published;
 
-  private PartialDisk(
-      Path file, TransferOffer.OfferedDisk disk, DiskLayout layout, FileChannel state)
+  private PartialDisk(Path file, DiskHashes disk, DiskLayout layout, FileChannel state)
       throws IOException, CommandFailure {
     this.file = file;
     this.stateFile = stateFile(file);
@@ -111,8 +109,8 @@ public final class PartialDisk implements AutoCloseable {
     return FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
   }
 
-  /** Continues an earlier export of the same snapshot, or starts a new one. */
-  public static PartialDisk open(Path file, TransferOffer.OfferedDisk disk, DiskLayout layout)
+  /** Continues an earlier export of the same bytes, or starts a new one. */
+  public static PartialDisk open(Path file, DiskHashes disk, DiskLayout layout)
       throws IOException, CommandFailure {
     requireOwn(stateFile(file));
     requireOwn(file);
@@ -200,14 +198,7 @@ public final class PartialDisk implements AutoCloseable {
   }
 
   private String head() {
-    SnapshotGeometry geometry = disk.geometry();
-    return "sealift-export 1 %s %s %d %d %d"
-        .formatted(
-            isRaw() ? "raw" : "qcow2",
-            disk.snapshotId(),
-            geometry.sizeBytes(),
-            geometry.blockSizeBytes(),
-            geometry.segmentSizeBytes());
+    return "sealift-export 1 %s %s".formatted(isRaw() ? "raw" : "qcow2", disk.digest());
   }
 
   private Map<Integer, Long> readState() throws IOException {

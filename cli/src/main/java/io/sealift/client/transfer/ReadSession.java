@@ -3,16 +3,15 @@ package io.sealift.client.transfer;
 import io.sealift.cipher.TransferCipher;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
-import io.sealift.delta.LinkSpeed;
 import io.sealift.delta.ReadRequest;
 import io.sealift.delta.RefusedByPeerException;
 import io.sealift.delta.SealedChannel;
-import io.sealift.delta.SegmentSource;
 import io.sealift.disk.Blocks;
+import io.sealift.disk.DiskHashes;
+import io.sealift.disk.SegmentWriter;
 import io.sealift.http.BlockConnection;
 import io.sealift.protocol.BlockBitmap;
 import io.sealift.protocol.SegmentTransfer;
-import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -32,7 +31,6 @@ public final class ReadSession implements AutoCloseable {
   private final SegmentTransfer.Ready ready;
   private final byte[] key;
   private final AtomicLong requests = new AtomicLong();
-  private final LinkSpeed link = new LinkSpeed();
 
   // The newest connection is reused first, because its TCP window is the widest.
   private final Deque<Idle> idle = new ArrayDeque<>();
@@ -46,19 +44,14 @@ public final class ReadSession implements AutoCloseable {
   /**
    * Gets up to {@link PartRequest#MAX_BYTES} of blocks, in ascending order.
    *
-   * @throws TransferRefusedException if the agent cannot open the next block
+   * @throws TransferRefusedException if the agent cannot open the next block, or sends a wrong one
    * @throws AgentBusyException if this session may succeed later. Any other failure needs a new
    *     session
    */
-  public void read(Blocks blocks, Transfer transfer, SegmentSource.Arrivals arrivals)
-      throws IOException {
+  public void read(DiskHashes disk, Blocks blocks, SegmentWriter writer) throws IOException {
     ReadRequest request =
         new ReadRequest(
-            ready.transferId(),
-            requests.incrementAndGet(),
-            blocks.segment(),
-            blocks.bitmap(),
-            link.way(transfer, Long.MAX_VALUE) == LinkSpeed.Way.COMPRESSED);
+            ready.transferId(), requests.incrementAndGet(), blocks.segment(), blocks.bitmap());
     try {
       BlockConnection connection = connection();
       boolean isReusable = false;
@@ -77,7 +70,7 @@ public final class ReadSession implements AutoCloseable {
                 BlockBitmap.HEADER,
                 request.bitmap()),
             StopSignal.NONE);
-        request.receive(blocks.geometry(), channel, link, arrivals);
+        request.receive(disk, channel, writer);
         connection.endChunks(StopSignal.NONE);
         isReusable = !connection.hasUnreadBytes();
       } finally {
@@ -86,7 +79,7 @@ public final class ReadSession implements AutoCloseable {
     } catch (RefusedByPeerException e) {
       throw AgentClient.refusal(e);
     } catch (FailureException e) {
-      throw new IOException(e.getMessage(), e);
+      throw AgentClient.failure(e);
     }
   }
 

@@ -215,7 +215,7 @@ final class SegmentTransfers {
       try {
         mover.move(agent, offer.disks().get(piece.disk()), piece);
       } catch (FailureException e) {
-        throw LocalFileException.of(e);
+        throw AgentClient.failure(e);
       }
     }
   }

@@ -7,16 +7,14 @@ import io.sealift.client.ApiClient;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
-import io.sealift.disk.Blocks;
+import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,7 +25,6 @@ import java.util.stream.Stream;
  * @param certificateSha256 SHA-256 of the agent's certificate, 64 hexadecimal digits
  */
 public record TransferOffer(Endpoint endpoint, String certificateSha256, List<OfferedDisk> disks) {
-  static final String WRONG_MAP = "the agent's block map does not fit the image; verify the image";
 
   private static final int MAX_DISKS = 64;
 
@@ -48,32 +45,15 @@ public record TransferOffer(Endpoint endpoint, String certificateSha256, List<Of
   /**
    * One disk of the offer.
    *
-   * @param dataSegments for a download: the segments that hold data
-   * @param dataBytes for a download: the bytes of the blocks that are not empty
-   * @param uploads for an upload: the segments that the image already has, with their attempts
+   * @param digest for a download: what the agent must send
+   * @param uploaded for an upload: the segments that the image already has
    */
   public record OfferedDisk(
       SnapshotId snapshotId,
       SnapshotGeometry geometry,
       String ticket,
-      SortedSet<Integer> dataSegments,
-      long dataBytes,
-      Map<Integer, String> uploads) {
-    public OfferedDisk {
-      if (!dataSegments.isEmpty()
-          && (dataSegments.first() < 0 || dataSegments.last() >= geometry.segmentCount())) {
-        throw new IllegalArgumentException("the offer has a segment outside of its disk");
-      }
-    }
-
-    /** Refuses an agent's block map that lacks data or has too much. */
-    public void requireFits(Collection<Blocks> map) throws TransferRefusedException {
-      if (map.stream().mapToLong(Blocks::bytes).sum() != dataBytes
-          || !map.stream().map(Blocks::segment).collect(Collectors.toSet()).equals(dataSegments)) {
-        throw new TransferRefusedException(WRONG_MAP);
-      }
-    }
-  }
+      Optional<DiskDigest> digest,
+      Set<Integer> uploaded) {}
 
   /** Asks a coordinator where to download an image. */
   public static Source ofDownload(ApiClient client, ImageId image) {
@@ -96,9 +76,8 @@ public record TransferOffer(Endpoint endpoint, String certificateSha256, List<Of
                         disk.snapshotId(),
                         disk.geometry(),
                         disk.ticket(),
-                        new TreeSet<>(disk.dataSegments()),
-                        disk.dataBytes(),
-                        Map.of())));
+                        Optional.of(disk.digest()),
+                        Set.of())));
   }
 
   private static TransferOffer of(UploadJson answer) throws IOException {
@@ -112,12 +91,10 @@ public record TransferOffer(Endpoint endpoint, String certificateSha256, List<Of
                         disk.snapshotId(),
                         disk.geometry(),
                         disk.ticket(),
-                        new TreeSet<>(),
-                        0,
+                        Optional.empty(),
                         disk.sealedSegments().stream()
-                            .collect(
-                                Collectors.toMap(
-                                    SegmentFileName::segment, file -> file.attempt().value())))));
+                            .map(SegmentFileName::segment)
+                            .collect(Collectors.toSet()))));
   }
 
   private static TransferOffer of(Endpoint agent, String certificate, Stream<OfferedDisk> disks)

@@ -11,6 +11,7 @@ import io.sealift.client.input.Workspace;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.transfer.HashedDisk;
 import io.sealift.disk.image.ImageFormat;
 import io.sealift.disk.nbd.NbdAddress;
 import java.io.IOException;
@@ -130,6 +131,16 @@ final class FileOptions {
         new FileRules(format(), allowsTruncated),
         new Workspace(temporary(), maxUnpackedBytes, display, notes),
         Optional.of(new PipedDisk(input, Optional.ofNullable(sizeBytes), origin.pipedChecksum())));
+  }
+
+  /** Reads the disks once, for their digests. */
+  static List<HashedDisk> hash(
+      InspectedFiles source, ProgressDisplay display, Consumer<String> notes)
+      throws IOException, InterruptedException {
+    List<HashedDisk> disks =
+        HashedDisk.of(source.disks(), new ShownTransfer(display, "digest", () -> "reading", notes));
+    display.remove("digest");
+    return disks;
   }
 
   private Path temporary() {

@@ -23,7 +23,7 @@ import io.sealift.client.transfer.TransferOffer;
 import io.sealift.client.transfer.TransferRefusedException;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
-import io.sealift.disk.layout.DiskLayout;
+import io.sealift.disk.DiskHashes;
 import io.sealift.file.CompanionFile;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -114,7 +114,7 @@ public final class ImageExport extends ClientCommand {
           "%s: size %s, received %s (%s)"
               .formatted(
                   isStream ? "standard output" : output.file(n),
-                  Amounts.bytes(downloads.get(n).disk().geometry().sizeBytes()),
+                  Amounts.bytes(downloads.get(n).sizeBytes()),
                   downloads.size() == 1
                       ? Amounts.moved(received, elapsed)
                       : Amounts.bytes(received),
@@ -171,8 +171,10 @@ public final class ImageExport extends ClientCommand {
     DiskDownload download = downloads.get(complete.size());
     Path target = output.file(complete.size());
     Path file = CompanionFile.of(target, ".part");
-    DiskLayout layout = download.layout(output.format(), shown(ProgressDisplay.SILENT, download));
-    try (PartialDisk part = PartialDisk.open(file, download.disk(), layout)) {
+    ShownTransfer silent = shown(ProgressDisplay.SILENT, download);
+    DiskHashes hashes = download.hashes(silent);
+    try (PartialDisk part =
+        PartialDisk.open(file, hashes, download.layout(output.format(), silent))) {
       // The export that had the file until now may have finished it.
       output.checkFile(target);
       resumable();
@@ -215,7 +217,7 @@ public final class ImageExport extends ClientCommand {
 
   private void toDevice(DiskDownload download)
       throws IOException, InterruptedException, CommandFailure {
-    long needed = download.disk().geometry().sizeBytes();
+    long needed = download.sizeBytes();
     try (OutputDevice device = OutputDevice.open(output.path())) {
       long size = device.sizeBytes();
       if (size < needed) {

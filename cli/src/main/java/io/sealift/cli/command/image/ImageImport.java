@@ -14,22 +14,22 @@ import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
-import io.sealift.client.disk.LocalDisk;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.client.input.InspectedFiles;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.transfer.HashedDisk;
 import io.sealift.client.transfer.ImageUpload;
 import io.sealift.client.transfer.TransferRefusedException;
 import io.sealift.copy.ImageId;
-import io.sealift.protocol.Transfer;
 import io.sealift.protocol.VersionNumbers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -47,8 +47,6 @@ import picocli.CommandLine.Parameters;
           + " same command again to continue."
     })
 public final class ImageImport extends FollowingCommand {
-  /** How long a comparison with the newest version tries one region. */
-  private static final Duration COMPARE_TIMEOUT = Duration.ofSeconds(20);
 
   private static final String ANOTHER_TOKEN = "a new import needs another --request-token";
 
@@ -84,11 +82,6 @@ public final class ImageImport extends FollowingCommand {
   @Mixin private Connections connections = new Connections();
 
   private final InputStream input;
-
-  /**
-   * Whether this run may join the job of another client, and leaves its job to one with other data.
-   */
-  private boolean yieldsJob;
 
   /**
    * Creates a command that finds its cluster in this environment, and reads {@code -} from the
@@ -169,54 +162,37 @@ public final class ImageImport extends FollowingCommand {
   private ImportResult importDisks(
       ApiClient client, Printout printout, InspectedFiles source, ImportRequest typed)
       throws IOException, InterruptedException, CommandFailure {
+    List<HashedDisk> disks;
+    try (ProgressDisplay display = progress()) {
+      disks = FileOptions.hash(source, display, this::note);
+    }
     ImportState state =
         requestToken == null
-            ? ImportState.of(file, typed, source.identities())
+            ? ImportState.of(file, typed, HashedDisk.digest(disks))
                 .current(client, file, this::note, program())
             : ImportState.ofToken(requestToken);
     Optional<ImportRequest> earlier = state.request();
     if (earlier.isPresent()) {
       return send(
-          client, printout, source, start(client, earlier.get(), state, Optional.empty()), state);
+          client, printout, disks, start(client, earlier.get(), state, Optional.empty()), state);
     }
     ImportRequest request = options.resolved(client, typed, requestToken != null, this::note);
     if (source.bootMode().isPresent()) {
       request = MachineOptions.withBootMode(request, source.bootMode().get(), this::note);
     }
-    request =
-        request.withDisks(
-            source.disks().stream().map(disk -> new ImportRequest.Disk(disk.sizeBytes())).toList());
-    yieldsJob = requestToken == null;
-    try {
-      return importIfNew(client, printout, source, request, state);
-    } catch (LocalFileException.Differs e) {
-      note("another client has put other data into this import; starting again as a new version");
-      yieldsJob = false;
-      return importIfNew(client, printout, source, request, state.renewed());
-    }
+    request = request.withDisks(disks.stream().map(HashedDisk::description).toList());
+    return importIfNew(client, printout, disks, request, state);
   }
 
   private ImportResult importIfNew(
       ApiClient client,
       Printout printout,
-      InspectedFiles source,
+      List<HashedDisk> disks,
       ImportRequest request,
       ImportState state)
       throws IOException, InterruptedException, CommandFailure {
-    NewestVersion.Verdict verdict;
-    try (ProgressDisplay display = progress()) {
-      verdict =
-          new NewestVersion(
-                  client.withTimeout(COMPARE_TIMEOUT),
-                  request,
-                  () ->
-                      new ImageUpload(
-                          source.disks(), connections.count, COMPARE_TIMEOUT, Transfer.AUTO),
-                  display,
-                  this::note)
-              .compare(yieldsJob);
-      display.remove(NewestVersion.WORK);
-    }
+    NewestVersion.Verdict verdict =
+        new NewestVersion(client, request, this::note).compare(requestToken == null);
     if (verdict instanceof NewestVersion.IsSame same) {
       state.delete();
       return upToDate(client, printout, request, same);
@@ -224,7 +200,7 @@ public final class ImageImport extends FollowingCommand {
     if (verdict instanceof NewestVersion.Continues unfinished) {
       note("continuing " + ImageNames.version(unfinished.image()));
       resumable();
-      return send(client, printout, source, unfinished.accepted(), state);
+      return send(client, printout, disks, unfinished.accepted(), state);
     }
     ImportAccepted accepted;
     try {
@@ -235,9 +211,9 @@ public final class ImageImport extends FollowingCommand {
         throw e;
       }
       // Another client was faster, perhaps with the same file.
-      return importIfNew(client, printout, source, request, state);
+      return importIfNew(client, printout, disks, request, state);
     }
-    return send(client, printout, source, accepted, state);
+    return send(client, printout, disks, accepted, state);
   }
 
   private ImportResult upToDate(
@@ -284,15 +260,14 @@ public final class ImageImport extends FollowingCommand {
   private ImportResult send(
       ApiClient client,
       Printout printout,
-      InspectedFiles source,
+      List<HashedDisk> disks,
       ImportAccepted accepted,
       ImportState state)
       throws IOException, InterruptedException, CommandFailure {
     UsedCluster cluster = UsedCluster.announce(client, clusterSource(), this::note);
     long started = System.nanoTime();
     ImageUpload upload =
-        new ImageUpload(
-            source.disks(), connections.count, JobWatcher.TIMEOUT, options.transfer(accepted));
+        new ImageUpload(disks, connections.count, JobWatcher.TIMEOUT, options.transfer(accepted));
     JobJson job = upload(new ImportJob(client, accepted.jobId().value(), program()), upload, state);
     state.delete();
     notResumable();
@@ -321,7 +296,7 @@ public final class ImageImport extends FollowingCommand {
             cluster.endpoint(),
             cluster.accountId());
     printId(printout, result.imageId());
-    long sizeBytes = source.disks().stream().mapToLong(LocalDisk::sizeBytes).sum();
+    long sizeBytes = disks.stream().mapToLong(disk -> disk.description().sizeBytes()).sum();
     note(
         "Imported as %s: %ssent %s"
             .formatted(
@@ -383,7 +358,7 @@ public final class ImageImport extends FollowingCommand {
           !(e instanceof LocalFileException
               || e instanceof TransferRefusedException
               || (e instanceof RestFailure refusal && refusal.refused()));
-      if (passing || (yieldsJob && e instanceof LocalFileException.Differs)) {
+      if (passing) {
         throw e;
       }
       notResumable();

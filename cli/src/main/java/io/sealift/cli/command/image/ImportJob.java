@@ -5,8 +5,6 @@ import io.sealift.api.JobJson;
 import io.sealift.api.Remedy;
 import io.sealift.api.TargetStateName;
 import io.sealift.api.TransferApi;
-import io.sealift.api.TransferApi.UploadComplete;
-import io.sealift.api.TransferApi.UploadedDisk;
 import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.ProgramName;
@@ -21,9 +19,6 @@ import io.sealift.client.transfer.RegionFullException;
 import io.sealift.client.transfer.TransferOffer;
 import io.sealift.client.transfer.TransferProgress;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.List;
 
 /** Runs the job of an import to its end. */
 final class ImportJob {
@@ -33,7 +28,6 @@ final class ImportJob {
   private final ApiClient client;
   private final String jobId;
   private final ProgramName program;
-  private boolean uploaded;
 
   ImportJob(ApiClient client, String jobId, ProgramName program) {
     this.program = program;
@@ -48,17 +42,12 @@ final class ImportJob {
     for (int conflicts = 1; ; conflicts++) {
       JobJson job = watcher.untilStarted();
       if (!job.targets().get(0).state().is(TargetStateName.CREATING)) {
-        JobJson ended = watcher.untilEnd(ProgressDisplay.SILENT);
-        if (!uploaded && JobWatcher.exitCode(ended) == ExitCode.DONE) {
-          // An earlier run completed the image, and the files may have changed since.
-          upload.compare(
-              TransferOffer.ofDownload(client, ended.targets().get(0).imageId().orElseThrow()),
-              progress);
-        }
-        return ended;
+        return watcher.untilEnd(ProgressDisplay.SILENT);
       }
       try {
-        upload(upload, progress);
+        client.call(
+            TransferApi.COMPLETE_IMPORT.of(jobId),
+            upload.run(TransferOffer.ofUpload(client, jobId), progress));
       } catch (RegionFullException e) {
         throw new Advised.IoFailure(
             "region %s is full".formatted(job.targets().get(0).region()),
@@ -71,22 +60,6 @@ final class ImportJob {
         }
       }
     }
-  }
-
-  private void upload(ImageUpload upload, TransferProgress progress)
-      throws IOException, InterruptedException {
-    TransferOffer.Source offers = TransferOffer.ofUpload(client, jobId);
-    TransferOffer offer = offers.fetch();
-    List<BitSet> dataSegments = upload.run(offer, offers, progress);
-
-    List<UploadedDisk> disks = new ArrayList<>();
-    for (BitSet segments : dataSegments) {
-      disks.add(
-          new UploadedDisk(
-              offer.disks().get(disks.size()).snapshotId(), segments.stream().boxed().toList()));
-    }
-    client.call(TransferApi.COMPLETE_IMPORT.of(jobId), new UploadComplete(disks));
-    uploaded = true;
   }
 
   /** Whether the job has ended without an image, because it timed out or was cancelled. */

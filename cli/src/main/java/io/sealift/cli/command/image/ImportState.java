@@ -5,7 +5,7 @@ import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
 import io.sealift.client.RestFailure;
-import io.sealift.client.disk.DiskFile;
+import io.sealift.digest.ImageDigest;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.CompanionFile;
 import java.io.IOException;
@@ -13,7 +13,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -28,10 +27,13 @@ final class ImportState {
   /**
    * The content of the file.
    *
-   * @param files identifies the disk images, so that a change is noticed
+   * @param digest of the disks, so that a change is noticed
    */
   private record Saved(
-      String requestToken, String files, Optional<ImportRequest> request, Optional<String> jobId) {}
+      String requestToken,
+      String digest,
+      Optional<ImportRequest> request,
+      Optional<String> jobId) {}
 
   private final Optional<Path> file;
   private Saved state;
@@ -71,21 +73,20 @@ final class ImportState {
    *
    * @param typed the request with the names that the user typed
    */
-  static ImportState of(Path image, ImportRequest typed, List<DiskFile.Identity> files)
-      throws IOException {
+  static ImportState of(Path image, ImportRequest typed, ImageDigest digest) throws IOException {
     Optional<Path> file = fileOf(image, typed);
     if (file.isEmpty()) {
       return new ImportState(file, newState(""), false, Optional.empty());
     }
     Optional<Saved> earlier = read(file.get());
-    if (earlier.isPresent() && earlier.get().files().equals(files.toString())) {
+    if (earlier.isPresent() && earlier.get().digest().equals(digest.value())) {
       return new ImportState(file, earlier.get(), true, Optional.empty());
     }
-    return new ImportState(file, newState(files.toString()), false, earlier.flatMap(Saved::jobId));
+    return new ImportState(file, newState(digest.value()), false, earlier.flatMap(Saved::jobId));
   }
 
-  private static Saved newState(String files) {
-    return new Saved("import-" + UUID.randomUUID(), files, Optional.empty(), Optional.empty());
+  private static Saved newState(String digest) {
+    return new Saved("import-" + UUID.randomUUID(), digest, Optional.empty(), Optional.empty());
   }
 
   private static Optional<Saved> read(Path file) throws IOException {
@@ -145,7 +146,7 @@ final class ImportState {
 
   /** The state for a new import of the same files. */
   ImportState renewed() {
-    return new ImportState(file, newState(state.files()), false, Optional.empty());
+    return new ImportState(file, newState(state.digest()), false, Optional.empty());
   }
 
   /**
@@ -158,7 +159,7 @@ final class ImportState {
     if (file.isEmpty()) {
       return false;
     }
-    state = new Saved(token(), state.files(), Optional.of(request), jobId.or(state::jobId));
+    state = new Saved(token(), state.digest(), Optional.of(request), jobId.or(state::jobId));
     try {
       AtomicFile.writePrivate(file.get(), ApiJson.encode(state));
       return true;

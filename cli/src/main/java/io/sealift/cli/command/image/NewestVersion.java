@@ -10,6 +10,7 @@ import io.sealift.api.ImportedFrom;
 import io.sealift.api.JobApi;
 import io.sealift.api.JobJson;
 import io.sealift.api.Open;
+import io.sealift.api.TransferApi;
 import io.sealift.api.TransferApi.ImportAccepted;
 import io.sealift.api.VersionJson;
 import io.sealift.api.VersionJson.VersionCopy;
@@ -20,11 +21,6 @@ import io.sealift.cli.command.version.Families;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
-import io.sealift.client.disk.LocalFileException;
-import io.sealift.client.report.ProgressDisplay;
-import io.sealift.client.transfer.ImageUpload;
-import io.sealift.client.transfer.TransferOffer;
-import io.sealift.client.transfer.TransferProgress;
 import io.sealift.copy.CopyJobId;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
@@ -33,28 +29,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
- * Compares the disks of an import with the newest version of its name. Agents compute digests for
- * this command only, so the cluster keeps no fingerprint of a disk.
+ * Compares the disks of an import with the newest version of its name.
  *
  * @param request the import's request, with its disks
- * @param uploads creates an upload of the disks that gives up soon
  * @param notes takes lines for people
  */
-record NewestVersion(
-    ApiClient client,
-    ImportRequest request,
-    Supplier<ImageUpload> uploads,
-    ProgressDisplay display,
-    Consumer<String> notes) {
+record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> notes) {
 
   /** How many failed and unfinished versions may hide the newest one. */
   private static final int VERSIONS = 20;
-
-  /** The name of the comparison in the display. */
-  static final String WORK = "newest version";
 
   /** An import without progress for this time has lost its client. */
   private static final Duration ABANDONED = Duration.ofSeconds(10);
@@ -202,14 +187,18 @@ record NewestVersion(
         if (image.isPresent()) {
           boolean isSame =
               mayBeSame(image.get())
-                  && uploads
-                      .get()
-                      .equalsImage(
-                          TransferOffer.ofDownload(client, image.get().imageId()), shown());
+                  && client
+                      .call(TransferApi.DOWNLOAD_IMAGE.of(image.get().imageId()))
+                      .disks()
+                      .stream()
+                      .map(
+                          disk ->
+                              new ImportRequest.Disk(disk.geometry().sizeBytes(), disk.digest()))
+                      .toList()
+                      .equals(request.disks());
           return isSame ? Optional.of(new IsSame(version, image.get())) : Optional.empty();
         }
-      } catch (LocalFileException e) {
-        throw e;
+
       } catch (IOException e) {
         problem = String.valueOf(e.getMessage());
       }
@@ -240,22 +229,11 @@ record NewestVersion(
     return false;
   }
 
-  private boolean continues(ImageJson image) throws IOException, InterruptedException {
-    boolean isSameRequest =
-        image.region().value().equals(request.region())
-            && image.label().equals(request.label())
-            && image.importedFrom().equals(request.importedFrom())
-            && hasKey(image, request);
-    try {
-      return isSameRequest
-          && uploads
-              .get()
-              .continues(
-                  TransferOffer.ofUpload(client, image.jobId().orElseThrow().value()), shown());
-    } catch (RestFailure e) {
-      // It is paused, or has ended just now.
-      return false;
-    }
+  private boolean continues(ImageJson image) {
+    return image.region().value().equals(request.region())
+        && image.label().equals(request.label())
+        && image.importedFrom().equals(request.importedFrom())
+        && hasKey(image, request);
   }
 
   /** Whether an image uses the key that a request asks for, if it asks for one. */
@@ -265,9 +243,5 @@ record NewestVersion(
     }
     return MachineOptions.allows(
         request.encrypt().map(own -> own ? "service" : KeyChoice.DEFAULT), image.keyName());
-  }
-
-  private TransferProgress shown() {
-    return new ShownTransfer(display, WORK, () -> "comparing", notes);
   }
 }

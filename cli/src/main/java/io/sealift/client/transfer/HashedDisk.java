@@ -1,0 +1,153 @@
+package io.sealift.client.transfer;
+
+import io.sealift.api.ImportRequest;
+import io.sealift.cipher.BlockHash;
+import io.sealift.client.disk.LocalDisk;
+import io.sealift.client.disk.LocalFileException;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.SnapshotGeometry;
+import io.sealift.delta.Pages;
+import io.sealift.delta.SegmentSender;
+import io.sealift.digest.ImageDigest;
+import io.sealift.disk.BlockHashes;
+import io.sealift.disk.DiskHashes;
+import io.sealift.disk.FileDisk;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+
+/**
+ * A local disk that was read once for its digest. It keeps the hashes of its blocks as far as the
+ * memory allows, and computes the others again. Thread-safe.
+ */
+public final class HashedDisk {
+  private static final long SHOW_MILLIS = 200;
+
+  /** A disk of 1 TiB needs about 80 MiB. */
+  private static final long KEPT_BYTES = Runtime.getRuntime().maxMemory() / 8;
+
+  private final LocalDisk file;
+  private final DiskHashes hashes;
+  private final Map<Integer, BlockHashes> kept;
+
+  private HashedDisk(LocalDisk file, DiskHashes hashes, Map<Integer, BlockHashes> kept) {
+    this.file = file;
+    this.hashes = hashes;
+    this.kept = kept;
+  }
+
+  /** Reads the disks with all processors. Fails if one of them changes meanwhile. */
+  public static List<HashedDisk> of(List<LocalDisk> files, TransferProgress progress)
+      throws IOException, InterruptedException {
+    return of(files, KEPT_BYTES, progress);
+  }
+
+  static List<HashedDisk> of(List<LocalDisk> files, long keptBytes, TransferProgress progress)
+      throws IOException, InterruptedException {
+    long total = files.stream().mapToLong(file -> raw(file).maxDataBytes()).sum();
+    AtomicLong done = new AtomicLong();
+    AtomicLong room = new AtomicLong(keptBytes);
+    ExecutorService workers =
+        Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
+    try {
+      List<HashedDisk> disks = new ArrayList<>();
+      for (LocalDisk file : files) {
+        FileDisk disk = raw(file);
+        Map<Integer, BlockHashes> kept = new ConcurrentHashMap<>();
+        List<Future<DiskHashes.Segment>> running =
+            IntStream.range(0, disk.geometry().segmentCount())
+                .mapToObj(segment -> workers.submit(() -> hash(disk, segment, kept, room, done)))
+                .toList();
+        List<DiskHashes.Segment> segments = new ArrayList<>();
+        for (Future<DiskHashes.Segment> segment : running) {
+          segments.add(await(segment, () -> progress.report(done.get(), total)));
+        }
+        disks.add(new HashedDisk(file, new DiskHashes(disk.geometry(), segments), kept));
+      }
+      for (LocalDisk file : files) {
+        file.requireIntactAtEnd();
+      }
+      return disks;
+    } finally {
+      workers.shutdownNow();
+    }
+  }
+
+  private static DiskHashes.Segment hash(
+      FileDisk disk, int segment, Map<Integer, BlockHashes> kept, AtomicLong room, AtomicLong done)
+      throws FailureException {
+    BlockHashes hashes = disk.hashes(segment);
+    long bytes = (long) hashes.blocks().count() * BlockHash.LENGTH;
+    if (bytes > 0 && room.addAndGet(-bytes) >= 0) {
+      kept.put(segment, hashes);
+    }
+    done.addAndGet(disk.writtenBlocks(segment).bytes());
+    return DiskHashes.Segment.of(hashes);
+  }
+
+  private static <T> T await(Future<T> result, Runnable show)
+      throws IOException, InterruptedException {
+    while (true) {
+      try {
+        return result.get(SHOW_MILLIS, TimeUnit.MILLISECONDS);
+      } catch (TimeoutException e) {
+        // Only the progress is shown.
+      } catch (ExecutionException e) {
+        if (e.getCause() instanceof FailureException failure) {
+          throw LocalFileException.of(failure);
+        }
+        throw new IllegalStateException("hashing failed: " + e.getCause(), e);
+      } finally {
+        show.run();
+      }
+    }
+  }
+
+  private static FileDisk raw(LocalDisk file) {
+    return new FileDisk(file, SnapshotGeometry.ofSize(file.sizeBytes()));
+  }
+
+  /** Returns the digest of an image with these disks. */
+  public static ImageDigest digest(List<HashedDisk> disks) {
+    return ImageDigest.of(disks.stream().map(disk -> disk.hashes.digest()).toList());
+  }
+
+  public ImportRequest.Disk description() {
+    return new ImportRequest.Disk(file.sizeBytes(), hashes.digest());
+  }
+
+  LocalDisk file() {
+    return file;
+  }
+
+  DiskHashes hashes() {
+    return hashes;
+  }
+
+  /** Returns the sender of a segment that holds data. */
+  SegmentSender sender(int segment, Pages pages) throws LocalFileException, FailureException {
+    BlockHashes known = kept.get(segment);
+    return new SegmentSender(raw(file), known == null ? readAgain(segment) : known, pages);
+  }
+
+  /**
+   * Hashes a segment again, and fails if it has changed. A file's time does not always show that.
+   */
+  BlockHashes readAgain(int segment) throws LocalFileException, FailureException {
+    BlockHashes now = raw(file).hashes(segment);
+    if (!hashes.contains(now)) {
+      throw new LocalFileException("%s changed during the import".formatted(file.shown()));
+    }
+    return now;
+  }
+}
