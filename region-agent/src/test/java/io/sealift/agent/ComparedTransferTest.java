@@ -7,11 +7,9 @@ import io.sealift.agent.UserCalls.Message;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.SegmentReceipt;
-import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.Transfer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -37,7 +35,7 @@ class ComparedTransferTest {
   private static final SnapshotGeometry GEOMETRY = new SnapshotGeometry(2 * BLOCK, BLOCK, 16_384);
   private static final SnapshotId OLDER = new SnapshotId("s-older");
   private static final SnapshotId NEWER = new SnapshotId("s-newer");
-  private static final SnapshotPlan PLAN = new SnapshotPlan(NEWER, GEOMETRY, Optional.empty());
+
   private static final String UPLOAD = "/v1/uploads/s-newer/0";
   private static final byte[] KEY = UserCalls.key(7);
   @TempDir Path directory;
@@ -54,7 +52,11 @@ class ComparedTransferTest {
     cluster = new TestCluster(directory);
     cluster.imported(cluster.north, OLDER.value(), GEOMETRY, older);
     prepared =
-        cluster.prepare(cluster.north, CopyMode.IMPORTED, KeyReference.DEFAULT, PLAN, List.of());
+        cluster.prepare(
+            cluster.north,
+            KeyReference.DEFAULT,
+            new TestDisk(GEOMETRY, newer).plan(NEWER),
+            List.of());
   }
 
   @AfterEach
@@ -66,13 +68,10 @@ class ComparedTransferTest {
     return Arrays.copyOfRange(disk, number * BLOCK, (number + 1) * BLOCK);
   }
 
-  /** Sends the list and the proofs of the newer disk, and then these blocks. */
+  /** Sends the hashes of the newer disk, and then these blocks. */
   private Answer upload(Message... blocks) throws Exception {
     List<Message> messages = new ArrayList<>();
-    messages.add(Message.of(UserCalls.BLOCK_LIST, "c0"));
-    if (cluster.base.isPresent()) {
-      messages.add(UserCalls.proofs(KEY, block(newer, 0), block(newer, 1)));
-    }
+    messages.add(Message.list(new TestDisk(GEOMETRY, newer).hashes(0)));
     messages.addAll(List.of(blocks));
     String ticket = cluster.uploadTicket(cluster.north, GEOMETRY, prepared);
     return UserCalls.run(
@@ -100,7 +99,8 @@ class ComparedTransferTest {
         TestCluster.expect(cluster.north.reporter.last(), ReportMessage.SegmentSealed.class)
             .receipt();
     assertThat(answer.text()).isEqualTo(receipt.attempt().value());
-    cluster.commit(cluster.north, PLAN, prepared, List.of(receipt));
+    cluster.commit(
+        cluster.north, new TestDisk(GEOMETRY, newer).plan(NEWER), prepared, List.of(receipt));
     cluster.north.services.store().delete(OLDER);
     assertThat(cluster.exported(cluster.north, NEWER, GEOMETRY)).isEqualTo(newer);
   }

@@ -8,7 +8,6 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.DirectiveMessage.JobDirectives;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage.AttemptFailed;
@@ -27,8 +26,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Copies over a slow link: their blocks arrive compressed. */
 @Tag("slow")
@@ -38,23 +35,13 @@ class CompressedCopyTest {
   private static final SnapshotId COPY = new SnapshotId("s-copy");
 
   @TempDir Path directory;
-  private final byte[] disk = disk();
+  private final byte[] disk = TestDisk.words(3_000_100, 5);
 
   @SuppressWarnings("NullAway.Init") // Each test chooses when its links are compressed.
   private TestCluster cluster;
 
   @SuppressWarnings("NullAway.Init")
   private SourceSnapshot source;
-
-  /** Random words, so the disk becomes much smaller when it is compressed. */
-  private static byte[] disk() {
-    byte[] bytes = new byte[3_000_100];
-    Random random = new Random(5);
-    for (int i = 0; i < bytes.length; i++) {
-      bytes[i] = (byte) ('a' + random.nextInt(4));
-    }
-    return bytes;
-  }
 
   private void start(Transfer transfer) throws Exception {
     cluster = new TestCluster(directory);
@@ -74,11 +61,11 @@ class CompressedCopyTest {
   }
 
   private SnapshotPlan plan() {
-    return new SnapshotPlan(COPY, GEOMETRY, Optional.of(source));
+    return cluster.copyPlan(COPY, source);
   }
 
-  private long transferred(CopyMode mode) throws Exception {
-    cluster.copied(cluster.south, mode, KeyReference.SERVICE, plan(), receipts());
+  private long transferred() throws Exception {
+    cluster.copied(cluster.south, KeyReference.SERVICE, plan(), receipts());
     assertThat(cluster.exported(cluster.south, COPY, GEOMETRY)).isEqualTo(disk);
     long transferred =
         cluster.south.reporter.published(SegmentSealed.class).stream()
@@ -88,18 +75,17 @@ class CompressedCopyTest {
     return transferred;
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"VERBATIM", "RESEALED"})
-  void aCopyIsEqualAndCrossesInAThirdOfItsSize(CopyMode mode) throws Exception {
+  @Test
+  void aCopyIsEqualAndCrossesInAThirdOfItsSize() throws Exception {
     start(Transfer.COMPACT);
 
-    assertThat(transferred(mode)).isLessThan(disk.length / 3);
+    assertThat(transferred()).isLessThan(disk.length / 3);
+    assertThat(cluster.north.bytes("compressed")).isPositive();
   }
 
   /** A new build of an image has most of its files, but at other places. */
-  @ParameterizedTest
-  @EnumSource(names = {"VERBATIM", "RESEALED"})
-  void pagesThatMovedDoNotCrossAgainUnlessTheyAreDamaged(CopyMode mode) throws Exception {
+  @Test
+  void pagesThatMovedDoNotCrossAgainUnlessTheyAreDamaged() throws Exception {
     cluster = new TestCluster(directory);
     cluster.transfer = Transfer.COMPACT;
     new Random(9).nextBytes(disk);
@@ -117,7 +103,7 @@ class CompressedCopyTest {
         70_000);
     int reported = cluster.south.reporter.published(SegmentSealed.class).size();
 
-    cluster.copied(cluster.south, mode, KeyReference.SERVICE, plan(), receipts());
+    cluster.copied(cluster.south, KeyReference.SERVICE, plan(), receipts());
 
     assertThat(cluster.exported(cluster.south, COPY, GEOMETRY)).isEqualTo(disk);
     assertThat(
@@ -139,7 +125,8 @@ class CompressedCopyTest {
         .directives()
         .apply(new JobDirectives(new CopyJobId("j-1"), Map.of(cluster.south.region, limited)));
 
-    assertThat(transferred(CopyMode.RESEALED)).isLessThan(disk.length / 2);
+    assertThat(transferred()).isLessThan(disk.length / 2);
+    assertThat(cluster.north.bytes("compressed")).isPositive();
   }
 
   @Test
@@ -148,28 +135,27 @@ class CompressedCopyTest {
     try (PlainSource busy = new PlainSource(cluster.north.registration())) {
       cluster.south.meet(busy.registration());
 
-      assertThat(transferred(CopyMode.RESEALED)).isGreaterThan(disk.length);
+      assertThat(transferred()).isGreaterThan(disk.length / 4);
+      assertThat(cluster.north.bytes("compressed")).isZero();
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"VERBATIM", "RESEALED"})
-  void aBlockThatIsBadAtTheSourceIsNamed(CopyMode mode) throws Exception {
+  @Test
+  void aBlockThatIsBadAtTheSourceIsNamed() throws Exception {
     start(Transfer.COMPACT);
     SegmentReceipt receipt = receipts().get(0);
     SealedCopyTest.flip(
-        TestCluster.file(cluster.north, source.snapshotId(), 0, receipt.attempt()), 80_000);
+        TestCluster.file(cluster.north, source.snapshotId(), 0, receipt.attempt()), 30_000);
     PreparedSnapshot prepared =
         cluster.prepare(
             cluster.south,
-            mode,
             KeyReference.SERVICE,
             plan(),
             List.of(cluster.grantTicket(source, cluster.south)));
 
     AttemptFailed failed =
         expect(
-            cluster.south.run(cluster.copyTask(cluster.south, mode, plan(), prepared, receipt)),
+            cluster.south.run(cluster.copyTask(cluster.south, plan(), prepared, receipt)),
             AttemptFailed.class);
 
     assertThat(failed.code()).isEqualTo(FailureCode.SOURCE_CORRUPT);

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.SealContext;
-import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.envelope.SegmentOpener;
 import io.sealift.agent.envelope.SegmentSealer;
+import io.sealift.copy.AttemptId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
+import io.sealift.disk.BlockHashes;
 import io.sealift.protocol.ReportMessage.SegmentSealed;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SnapshotPlan;
@@ -23,15 +23,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a copy costs in counts, which are the same on every machine and under every load. */
 @Tag("slow")
@@ -42,38 +39,33 @@ class CopyCountsTest {
       new SnapshotGeometry((long) BLOCK * BLOCKS, BLOCK, BLOCK * BLOCKS / 4);
   @TempDir Path directory;
 
-  @ParameterizedTest
-  @EnumSource(
-      value = CopyMode.class,
-      names = {"VERBATIM", "RESEALED"})
-  void everyByteLeavesBySendfileAndComesIntoUserSpaceOnce(CopyMode mode) throws Exception {
+  @Test
+  void everyByteLeavesBySendfileAndComesIntoUserSpaceOnce() throws Exception {
     try (TestCluster cluster = new TestCluster(directory)) {
       SourceSnapshot source = imported(cluster);
       List<SegmentReceipt> receipts = receipts(cluster);
       long stored = receipts.stream().mapToLong(SegmentReceipt::storedBytes).sum();
 
-      cluster.copied(cluster.south, mode, KeyReference.SERVICE, plan(source), receipts);
+      cluster.copied(cluster.south, KeyReference.SERVICE, plan(cluster, source), receipts);
 
       cluster.north.awaitSent(stored);
       assertThat(cluster.south.bytes("user-copy")).isEqualTo((double) stored);
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(
-      value = CopyMode.class,
-      names = {"VERBATIM", "RESEALED"})
-  void whereTheTimeOfACopyGoesIsCounted(CopyMode mode) throws Exception {
+  @Test
+  void whereTheTimeOfACopyGoesIsCounted() throws Exception {
     try (TestCluster cluster = new TestCluster(directory)) {
       SourceSnapshot source = imported(cluster);
       long start = System.nanoTime();
-      cluster.copied(cluster.south, mode, KeyReference.SERVICE, plan(source), receipts(cluster));
+      cluster.copied(cluster.south, KeyReference.SERVICE, plan(cluster, source), receipts(cluster));
       double seconds = (System.nanoTime() - start) / 1e9;
 
       assertThat(List.of("key-service", "turn", "source", "network", "open", "write", "sync"))
           .allSatisfy(stage -> assertThat(cluster.south.seconds(stage)).isPositive());
       assertThat(cluster.south.seconds("limit")).isZero();
-      assertThat(cluster.south.seconds("seal") > 0).isEqualTo(mode == CopyMode.RESEALED);
+      assertThat(List.of("compare", "seal"))
+          .allSatisfy(stage -> assertThat(cluster.south.seconds(stage)).isPositive());
       assertThat(cluster.south.stageSeconds()).isBetween(0.0, seconds);
       assertThat(cluster.south.telemetry.scrape())
           .contains(
@@ -89,28 +81,24 @@ class CopyCountsTest {
         .sum();
   }
 
-  @ParameterizedTest
-  @EnumSource(
-      value = CopyMode.class,
-      names = {"VERBATIM", "RESEALED"})
+  @Test
   @EnabledOnOs(OS.LINUX)
-  void aMebibyteTakesFewSystemCalls(CopyMode mode) throws Exception {
+  void aMebibyteTakesFewSystemCalls() throws Exception {
     try (TestCluster cluster = new TestCluster(directory)) {
       SnapshotGeometry geometry = new SnapshotGeometry(16 << 20, 512 << 10, 8 << 20);
       byte[] disk = new byte[16 << 20];
       new Random(6).nextBytes(disk);
       SourceSnapshot source = cluster.imported(cluster.north, "s-large", geometry, disk);
       List<SegmentReceipt> receipts = receipts(cluster);
-      SnapshotPlan plan = new SnapshotPlan(new SnapshotId("s-copy"), geometry, Optional.of(source));
+      SnapshotPlan plan = cluster.copyPlan(new SnapshotId("s-copy"), source);
       // Loads what is loaded once.
-      cluster.copied(cluster.south, mode, KeyReference.SERVICE, plan, receipts);
+      cluster.copied(cluster.south, KeyReference.SERVICE, plan, receipts);
 
       long before = readsAndWrites();
       cluster.copied(
           cluster.south,
-          mode,
           KeyReference.SERVICE,
-          new SnapshotPlan(new SnapshotId("s-copy2"), geometry, Optional.of(source)),
+          cluster.copyPlan(new SnapshotId("s-copy2"), source),
           receipts);
       long calls = readsAndWrites() - before;
 
@@ -126,8 +114,7 @@ class CopyCountsTest {
       SourceSnapshot source = imported(cluster);
       List<SegmentReceipt> receipts = receipts(cluster);
 
-      cluster.copied(
-          cluster.south, CopyMode.VERBATIM, KeyReference.SERVICE, plan(source), receipts);
+      cluster.copied(cluster.south, KeyReference.SERVICE, plan(cluster, source), receipts);
 
       assertThat(cluster.south.reporter.published(SegmentSealed.class)).hasSize(receipts.size());
     }
@@ -141,21 +128,22 @@ class CopyCountsTest {
     byte[] sealed = new byte[BLOCK];
     byte[] salt = new byte[32];
     int blocks = GEOMETRY.blocksIn(0);
+    BlockHashes hashes = new TestDisk(GEOMETRY, TestDisk.words(blocks * BLOCK, 1)).hashes(0);
     try (DataKey key = DataKey.draw(new SecureRandom());
-        SegmentSealer sealer = new SegmentSealer(key, content, 0, salt)) {
-      sealer.seal(0, plain, 0, BLOCK, sealed, 0);
+        SegmentSealer sealer = new SegmentSealer(key, content, hashes, salt)) {
+      sealer.seal(0, plain, BLOCK, sealed);
       long before = threads.getCurrentThreadAllocatedBytes();
       for (int block = 1; block < blocks; block++) {
-        sealer.seal(block, plain, 0, BLOCK, sealed, 0);
+        sealer.seal(block, plain, BLOCK, sealed);
       }
       long sealing = threads.getCurrentThreadAllocatedBytes() - before;
       assertThat(sealing / (blocks - 1)).isLessThan(BLOCK / 16);
 
-      SegmentHead head = SegmentHead.parse(sealer.finishHead());
-      try (SegmentOpener opener = new SegmentOpener(key, content, head)) {
-        opener.open(blocks - 1, sealed, 0, plain, 0);
+      byte[] head = sealer.finish(new AttemptId("a-1")).head();
+      try (SegmentOpener opener = new SegmentOpener(key, content, 0, head)) {
+        opener.open(blocks - 1, sealed, plain);
         before = threads.getCurrentThreadAllocatedBytes();
-        opener.open(blocks - 1, sealed, 0, plain, 0);
+        opener.open(blocks - 1, sealed, plain);
         long opening = threads.getCurrentThreadAllocatedBytes() - before;
         assertThat(opening).isLessThan(BLOCK / 16);
       }
@@ -174,7 +162,7 @@ class CopyCountsTest {
         .toList();
   }
 
-  private static SnapshotPlan plan(SourceSnapshot source) {
-    return new SnapshotPlan(new SnapshotId("s-copy"), GEOMETRY, Optional.of(source));
+  private static SnapshotPlan plan(TestCluster cluster, SourceSnapshot source) {
+    return cluster.copyPlan(new SnapshotId("s-copy"), source);
   }
 }

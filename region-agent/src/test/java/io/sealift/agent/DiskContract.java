@@ -5,10 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
-import io.sealift.copy.StopSignal;
 import io.sealift.disk.Disk;
-import io.sealift.signature.Hashes;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -72,13 +69,13 @@ abstract class DiskContract {
   }
 
   @Test
-  void theDigestCoversTheBitmapAndTheBytes() throws Exception {
+  void theHashesAreThoseOfThePlainBlocks() throws Exception {
     store(bytes);
     try (Disk disk = open()) {
-      ByteBuffer covered = ByteBuffer.allocate(2 + BLOCK + 512).put((byte) 'c').put((byte) '0');
-
-      assertThat(disk.digest(disk.dataBlocks(2), StopSignal.NONE))
-          .isEqualTo(Hashes.sha256Hex(covered.put(bytes, 2 * SEGMENT, BLOCK + 512).array()));
+      for (int segment = 0; segment < GEOMETRY.segmentCount(); segment++) {
+        assertThat(disk.hashes(segment).encode())
+            .isEqualTo(new TestDisk(GEOMETRY, bytes).hashes(segment).encode());
+      }
     }
   }
 
@@ -91,7 +88,7 @@ abstract class DiskContract {
         for (int again = 0; again < 2; again++) {
           assertThatThrownBy(() -> disk.read(2, 1, new byte[BLOCK]))
               .isInstanceOf(FailureException.class);
-          assertThatThrownBy(() -> disk.digest(disk.dataBlocks(2), StopSignal.NONE))
+          assertThatThrownBy(() -> disk.readFrame(2, 1, new byte[BLOCK]))
               .isInstanceOf(FailureException.class);
         }
         assertThat(disk.read(0, 0, new byte[BLOCK])).isEqualTo(BLOCK);

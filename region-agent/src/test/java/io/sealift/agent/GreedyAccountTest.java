@@ -8,7 +8,6 @@ import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StopSignal;
 import io.sealift.http.BlockConnection;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.Transfer;
@@ -49,9 +48,8 @@ class GreedyAccountTest {
     Arrays.fill(disk, (byte) 1);
     cluster.imported(cluster.north, OTHERS.value(), GEOMETRY, disk);
     for (int i = 0; i < DISKS; i++) {
-      SnapshotPlan plan = new SnapshotPlan(new SnapshotId("s-" + i), GEOMETRY, Optional.empty());
-      prepared.add(
-          cluster.prepare(cluster.north, CopyMode.IMPORTED, KeyReference.DEFAULT, plan, List.of()));
+      SnapshotPlan plan = new TestDisk(GEOMETRY, disk).plan(new SnapshotId("s-" + i));
+      prepared.add(cluster.prepare(cluster.north, KeyReference.DEFAULT, plan, List.of()));
     }
   }
 
@@ -67,6 +65,7 @@ class GreedyAccountTest {
             new AccountId("greedy"),
             cluster.head(cluster.north),
             GEOMETRY,
+            true,
             prepared.get(disk),
             Optional.empty(),
             Optional.empty(),

@@ -11,7 +11,6 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.DirectiveMessage.JobDirectives;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage.AttemptFailed;
@@ -73,16 +72,16 @@ class LongLinkTest {
   }
 
   private SnapshotPlan plan() {
-    return new SnapshotPlan(COPY, GEOMETRY, Optional.of(source));
+    return cluster.copyPlan(COPY, source);
   }
 
   @ParameterizedTest
-  @CsvSource({"PLAIN, VERBATIM", "PLAIN, RESEALED", "COMPACT, VERBATIM", "COMPACT, RESEALED"})
-  void aCopyOverSeveralConnectionsIsEqual(Transfer transfer, CopyMode mode) throws Exception {
+  @CsvSource({"PLAIN", "COMPACT"})
+  void aCopyOverSeveralConnectionsIsEqual(Transfer transfer) throws Exception {
     start(transfer);
     // A connection that breaks costs only its own part.
     try (FaultProxy proxy = cluster.throughProxy(FaultProxy.Fault.CUT, 700_000, 2)) {
-      cluster.copied(cluster.south, mode, KeyReference.SERVICE, plan(), receipts());
+      cluster.copied(cluster.south, KeyReference.SERVICE, plan(), receipts());
 
       assertThat(proxy.connections()).isGreaterThan(2);
     }
@@ -110,12 +109,11 @@ class LongLinkTest {
     PreparedSnapshot prepared =
         cluster.prepare(
             cluster.south,
-            CopyMode.VERBATIM,
             KeyReference.SERVICE,
             plan(),
             List.of(cluster.grantTicket(source, cluster.south)));
     TaskMessage.CopySegment task =
-        cluster.copyTask(cluster.south, CopyMode.VERBATIM, plan(), prepared, receipts().get(0));
+        cluster.copyTask(cluster.south, plan(), prepared, receipts().get(0));
     try (FaultProxy proxy = cluster.throughProxy(FaultProxy.Fault.STALL, 50_000, 1000)) {
       CompletableFuture<AttemptFailed> attempt = CompletableFuture.supplyAsync(() -> failed(task));
       assertThat(proxy.stalled().await(5, TimeUnit.SECONDS)).isTrue();

@@ -7,12 +7,10 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.DirectiveMessage.JobDirectives;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.ReportMessage.SegmentSealed;
 import io.sealift.protocol.SegmentReceipt;
-import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.TargetDirective;
 import io.sealift.protocol.Transfer;
@@ -41,6 +39,7 @@ class OlderVersionTest {
   private static final int SEEDS = Boolean.getBoolean("sealift.long") ? 5 : 1;
   private static final int BLOCK = 4096;
   private static final int SEGMENT = 16 * BLOCK;
+  private static final int HEAD = 144 + 16 * 52;
   private static final SnapshotId OLD = new SnapshotId("s-old");
   private static final SnapshotId COPY = new SnapshotId("s-copy");
 
@@ -163,16 +162,10 @@ class OlderVersionTest {
   }
 
   /** Copies the snapshot from north to south, and returns how many bytes crossed. */
-  private long transferred(CopyMode mode, SourceSnapshot source, SnapshotId copy, byte[] disk)
-      throws Exception {
+  private long transferred(SourceSnapshot source, SnapshotId copy) throws Exception {
     List<SegmentReceipt> receipts =
         segments(cluster.north, source.snapshotId()).stream().map(SegmentSealed::receipt).toList();
-    cluster.copied(
-        cluster.south,
-        mode,
-        KeyReference.SERVICE,
-        new SnapshotPlan(copy, geometry(disk), Optional.of(source)),
-        receipts);
+    cluster.copied(cluster.south, KeyReference.SERVICE, cluster.copyPlan(copy, source), receipts);
     long transferred =
         segments(cluster.south, copy).stream().mapToLong(SegmentSealed::transferredBytes).sum();
     sent += transferred;
@@ -222,23 +215,18 @@ class OlderVersionTest {
 
   /** Starting a cluster takes longer than a copy, so each way of copying has one for all seeds. */
   @ParameterizedTest
-  @CsvSource({
-    "VERBATIM, PLAIN, 0",
-    "RESEALED, PLAIN, 5",
-    "VERBATIM, COMPACT, 10",
-    "RESEALED, COMPACT, 15"
-  })
-  void onlyChangesCrossAndTheCopyNeedsNoOlderVersion(
-      CopyMode mode, Transfer transfer, long firstSeed) throws Exception {
+  @CsvSource({"PLAIN, 0", "PLAIN, 5", "COMPACT, 10", "COMPACT, 15"})
+  void onlyChangesCrossAndTheCopyNeedsNoOlderVersion(Transfer transfer, long firstSeed)
+      throws Exception {
     cluster.transfer = transfer;
     for (long seed = firstSeed; seed < firstSeed + SEEDS; seed++) {
-      onlyChangesCross(mode, seed);
+      onlyChangesCross(seed);
     }
     assertThat(cluster.south.seconds("compare")).isPositive();
     assertThat(cluster.south.seconds("limit")).isZero();
   }
 
-  private void onlyChangesCross(CopyMode mode, long seed) throws Exception {
+  private void onlyChangesCross(long seed) throws Exception {
     Random random = new Random(seed);
     byte[] old = disk(random);
     SnapshotId older = new SnapshotId("s-old" + seed);
@@ -251,13 +239,13 @@ class OlderVersionTest {
       SourceSnapshot source = imported("s-new" + name, disk);
       SnapshotId copy = new SnapshotId("s-copy" + name);
 
-      long transferred = transferred(mode, source, copy, disk);
+      long transferred = transferred(source, copy);
 
       long segments = segments(cluster.north, source.snapshotId()).size();
       if (cluster.transfer == Transfer.PLAIN) {
         assertThat(transferred)
             .as("seed %d, %s", seed, change)
-            .isEqualTo(changedBytes(old, disk) + segments * BLOCK);
+            .isLessThanOrEqualTo(changedBytes(old, disk) + segments * HEAD);
       } else {
         // Each segment has a head, fingerprints of 16 pages, and an answer with padding.
         assertThat(transferred)
@@ -275,17 +263,15 @@ class OlderVersionTest {
     }
   }
 
-  @ParameterizedTest
-  @CsvSource({"VERBATIM", "RESEALED"})
-  void aDamagedOlderVersionCostsOnlyATransfer(CopyMode mode) throws Exception {
+  @Test
+  void aDamagedOlderVersionCostsOnlyATransfer() throws Exception {
     byte[] disk = disk(new Random(1));
     cluster.imported(cluster.south, OLD.value(), geometry(disk), disk);
     SegmentReceipt receipt = segments(cluster.south, OLD).get(1).receipt();
     SealedCopyTest.flip(
-        TestCluster.file(cluster.south, OLD, receipt.segment(), receipt.attempt()), BLOCK + 1);
+        TestCluster.file(cluster.south, OLD, receipt.segment(), receipt.attempt()), HEAD + 1);
 
-    assertThat(transferred(mode, imported("s-new", disk), COPY, disk))
-        .isBetween((long) BLOCK, (long) SEGMENT);
+    assertThat(transferred(imported("s-new", disk), COPY)).isBetween((long) BLOCK, (long) SEGMENT);
     assertEqual(COPY, disk);
   }
 
@@ -304,16 +290,26 @@ class OlderVersionTest {
         .apply(new JobDirectives(new CopyJobId("j-1"), Map.of(cluster.south.region, slow)));
 
     assertTimeoutPreemptively(
-        Duration.ofSeconds(20),
-        () -> assertThat(transferred(CopyMode.RESEALED, source, COPY, disk)).isEqualTo(BLOCK));
+        Duration.ofSeconds(20), () -> assertThat(transferred(source, COPY)).isZero());
+  }
+
+  /** The lists of both last segments are equal, but their files have heads of other lengths. */
+  @Test
+  void aDiskThatHasGrownByZerosIsCopiedRight() throws Exception {
+    byte[] old = new byte[2 * BLOCK];
+    new Random(1).nextBytes(old);
+    cluster.imported(cluster.south, OLD.value(), geometry(old), old);
+    byte[] disk = Arrays.copyOf(old, 5 * BLOCK);
+
+    assertThat(transferred(imported("s-new", disk), COPY)).isLessThan(BLOCK);
+    assertEqual(COPY, disk);
   }
 
   @Test
   void aDeletedOlderVersionCostsOnlyATransfer() throws Exception {
     byte[] disk = disk(new Random(1));
 
-    assertThat(transferred(CopyMode.RESEALED, imported("s-new", disk), COPY, disk))
-        .isGreaterThan(disk.length / 2);
+    assertThat(transferred(imported("s-new", disk), COPY)).isGreaterThan(disk.length / 2);
     assertEqual(COPY, disk);
   }
 
@@ -323,7 +319,7 @@ class OlderVersionTest {
     SealedCopyTest.flip(
         TestCluster.file(
             cluster.south, OLD, 1, cluster.south.services.store().files(OLD, 1).get(0).attempt()),
-        BLOCK + 10);
+        HEAD + 10);
     return disk;
   }
 
@@ -331,7 +327,7 @@ class OlderVersionTest {
   void aCopyThatMeetsDamageInItsOlderVersionHasItChecked() throws Exception {
     byte[] disk = withOneBadBlockInTheOlderVersion();
 
-    transferred(CopyMode.RESEALED, imported("s-new", disk), COPY, disk);
+    transferred(imported("s-new", disk), COPY);
 
     assertThat(cluster.south.reporter.hints(ReportMessage.DamageSuspected.class))
         .singleElement()
@@ -339,13 +335,12 @@ class OlderVersionTest {
   }
 
   @Test
-  void aRepairTransfersNothingForIntactSegments() throws Exception {
+  void aRepairTransfersOnlyTheDamagedBlock() throws Exception {
     byte[] disk = withOneBadBlockInTheOlderVersion();
-    cluster.repairsBase = true;
 
-    long bytes = transferred(CopyMode.RESEALED, imported("s-new", disk), COPY, disk);
+    long bytes = transferred(imported("s-new", disk), COPY);
 
-    assertThat(bytes).as("one head and one block").isEqualTo(2 * BLOCK);
+    assertThat(bytes).as("one head and one block").isEqualTo(HEAD + BLOCK);
     assertEqual(COPY, disk);
   }
 }

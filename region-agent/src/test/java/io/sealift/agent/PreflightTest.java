@@ -10,7 +10,6 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.ReportMessage.AttemptFailed;
 import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.SourceSnapshot;
@@ -50,9 +49,14 @@ class PreflightTest {
 
   private AttemptFailed preflight(KeyReference key, SourceSnapshot from, String ticket)
       throws Exception {
-    SnapshotPlan plan = new SnapshotPlan(new SnapshotId("s-copy"), GEOMETRY, Optional.of(from));
-    return failed(
-        cluster.prepareTask(cluster.south, CopyMode.VERBATIM, key, plan, List.of(ticket)));
+    SnapshotPlan plan =
+        new SnapshotPlan(
+            new SnapshotId("s-copy"),
+            GEOMETRY,
+            cluster.planOf(source.snapshotId()).digest(),
+            true,
+            Optional.of(from));
+    return failed(cluster.prepareTask(cluster.south, key, plan, List.of(ticket)));
   }
 
   private AttemptFailed failed(TaskMessage task) throws Exception {
@@ -106,12 +110,11 @@ class PreflightTest {
 
   @Test
   void tooLittleSpaceIsRefusedInPreflight() throws Exception {
-    SnapshotPlan plan = new SnapshotPlan(new SnapshotId("s-big"), GEOMETRY, Optional.empty());
+    SnapshotPlan plan = new TestDisk(GEOMETRY, new byte[8192]).plan(new SnapshotId("s-big"));
     AttemptFailed failed =
         failed(
             new TaskMessage.PrepareTarget(
                 cluster.head(cluster.south),
-                CopyMode.IMPORTED,
                 TestCluster.ACCOUNT,
                 KeyReference.DEFAULT,
                 Long.MAX_VALUE,

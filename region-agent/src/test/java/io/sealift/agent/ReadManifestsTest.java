@@ -8,7 +8,6 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CommittedSnapshot;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.DirectiveMessage.JobDirectives;
 import io.sealift.protocol.FoundSnapshot;
 import io.sealift.protocol.KeyDescription;
@@ -160,20 +159,15 @@ class ReadManifestsTest {
   void aSnapshotIsToldOfAsItWasReportedWhenItWasMade() throws Exception {
     SourceSnapshot source = cluster.imported(cluster.north, "s-b", GEOMETRY, disk);
     change(cluster.south, TaskMessage.KeyAction.CREATE);
-    SnapshotPlan copy = new SnapshotPlan(new SnapshotId("s-c"), GEOMETRY, Optional.of(source));
+    SnapshotPlan copy = cluster.copyPlan(new SnapshotId("s-c"), source);
     cluster.copied(
-        cluster.south,
-        CopyMode.RESEALED,
-        KeyReference.of(KEY),
-        copy,
-        receipts(cluster.north, source.snapshotId()));
+        cluster.south, KeyReference.of(KEY), copy, receipts(cluster.north, source.snapshotId()));
     Map<Path, Object> before = files(cluster.south);
 
     FoundSnapshot imported = parts(cluster.north).get(0);
     FoundSnapshot copied = parts(cluster.south).get(0);
 
-    assertThat(imported.plan())
-        .isEqualTo(new SnapshotPlan(source.snapshotId(), GEOMETRY, Optional.empty()));
+    assertThat(imported.plan()).isEqualTo(new TestDisk(GEOMETRY, disk).plan(source.snapshotId()));
     assertThat(imported.prepared().sealId()).isEqualTo(source.sealId());
     assertThat(imported.key()).isEqualTo(KeyReference.DEFAULT);
     assertThat(imported.keyOwner()).isEmpty();
@@ -238,9 +232,8 @@ class ReadManifestsTest {
   void theFilesOfAnAttemptThatDidNotCommitAreLeftAlone() throws Exception {
     cluster.prepare(
         cluster.north,
-        CopyMode.IMPORTED,
         KeyReference.DEFAULT,
-        new SnapshotPlan(new SnapshotId("s-a"), GEOMETRY, Optional.empty()),
+        new TestDisk(GEOMETRY, disk).plan(new SnapshotId("s-a")),
         List.of());
     Files.write(snapshot(cluster.north, "s-a").resolve("00000000-a-1.seg"), new byte[] {1});
 
@@ -301,9 +294,8 @@ class ReadManifestsTest {
     change(cluster.south, TaskMessage.KeyAction.CREATE);
     cluster.copied(
         cluster.south,
-        CopyMode.VERBATIM,
         KeyReference.of(KEY),
-        new SnapshotPlan(new SnapshotId("s-c"), GEOMETRY, Optional.of(source)),
+        cluster.copyPlan(new SnapshotId("s-c"), source),
         receipts(cluster.north, source.snapshotId()));
     change(cluster.south, TaskMessage.KeyAction.DISABLE);
     assertThat(problem(cluster.south, "s-c")).isEqualTo("key key-9 is disabled");

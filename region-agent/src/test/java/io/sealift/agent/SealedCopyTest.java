@@ -4,6 +4,7 @@ import static io.sealift.agent.TestCluster.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.attempt.ReportFailedException;
+import io.sealift.agent.envelope.SegmentSealer;
 import io.sealift.agent.transfer.FaultProxy;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
@@ -11,7 +12,6 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.DirectiveMessage.JobDirectives;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage.AttemptFailed;
@@ -29,7 +29,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +47,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class SealedCopyTest {
   private static final SnapshotGeometry GEOMETRY = new SnapshotGeometry(70_000, 4096, 16_384);
+  private static final int HEAD = SegmentSealer.headLength(GEOMETRY, 0);
+
   @TempDir Path directory;
   private final byte[] disk = disk();
   private TestCluster cluster;
@@ -82,23 +83,21 @@ class SealedCopyTest {
         .toList();
   }
 
-  private static SnapshotPlan plan(String copy, SourceSnapshot source) {
-    return new SnapshotPlan(new SnapshotId(copy), GEOMETRY, Optional.of(source));
+  private SnapshotPlan plan(String copy, SourceSnapshot source) {
+    return cluster.copyPlan(new SnapshotId(copy), source);
   }
 
-  private PreparedSnapshot prepared(CopyMode mode, SourceSnapshot source) throws Exception {
+  private PreparedSnapshot prepared(SourceSnapshot source) throws Exception {
     return cluster.prepare(
         cluster.south,
-        mode,
         KeyReference.DEFAULT,
         plan("s-copy", source),
         List.of(cluster.grantTicket(source, cluster.south)));
   }
 
-  private TaskMessage.CopySegment firstSegment(CopyMode mode, SourceSnapshot source)
-      throws Exception {
+  private TaskMessage.CopySegment firstSegment(SourceSnapshot source) throws Exception {
     return cluster.copyTask(
-        cluster.south, mode, plan("s-copy", source), prepared(mode, source), receipts().get(0));
+        cluster.south, plan("s-copy", source), prepared(source), receipts().get(0));
   }
 
   @Test
@@ -110,40 +109,31 @@ class SealedCopyTest {
     assertThat(cluster.download(cluster.north, source.snapshotId(), 5).statusCode()).isEqualTo(404);
   }
 
-  @ParameterizedTest
-  @CsvSource({"VERBATIM", "RESEALED"})
-  void aCopyIsExportedEqualAndVerifies(CopyMode mode) throws Exception {
+  @Test
+  void aCopyIsExportedEqualAndVerifies() throws Exception {
     SourceSnapshot source = imported();
     SnapshotPlan copy =
-        cluster.copied(
-            cluster.south, mode, KeyReference.SERVICE, plan("s-copy", source), receipts());
+        cluster.copied(cluster.south, KeyReference.SERVICE, plan("s-copy", source), receipts());
 
     assertThat(cluster.exported(cluster.south, copy.snapshotId(), GEOMETRY)).isEqualTo(disk);
     SnapshotsVerified verified = VerifyTest.verified(cluster, cluster.south, copy.snapshotId());
     assertThat(verified.problems()).isEmpty();
     assertThat(verified.plainBytes()).isEqualTo(70_000 - 16_384 - 2 * 4096);
-    assertThat(cluster.south.bytes(mode == CopyMode.VERBATIM ? "verbatim" : "resealed"))
-        .isEqualTo((double) verified.plainBytes());
+    assertThat(cluster.south.bytes("copied")).isEqualTo((double) verified.plainBytes());
   }
 
   @Test
   void aCopyInTheSameRegionGoesTheSameWay() throws Exception {
     SourceSnapshot source = imported();
     SnapshotPlan copy =
-        cluster.copied(
-            cluster.north,
-            CopyMode.RESEALED,
-            KeyReference.SERVICE,
-            plan("s-copy", source),
-            receipts());
+        cluster.copied(cluster.north, KeyReference.SERVICE, plan("s-copy", source), receipts());
     assertThat(cluster.exported(cluster.north, copy.snapshotId(), GEOMETRY)).isEqualTo(disk);
   }
 
   @Test
   void aCopyOfACopyIsEqualToo() throws Exception {
     SourceSnapshot source = imported();
-    cluster.copied(
-        cluster.south, CopyMode.RESEALED, KeyReference.SERVICE, plan("s-copy", source), receipts());
+    cluster.copied(cluster.south, KeyReference.SERVICE, plan("s-copy", source), receipts());
     List<SegmentSealed> sealed = cluster.south.reporter.published(SegmentSealed.class);
     SealId sealId =
         cluster.south.reporter.published(TargetPrepared.class).get(0).snapshots().get(0).sealId();
@@ -152,21 +142,19 @@ class SealedCopyTest {
     SnapshotPlan back =
         cluster.copied(
             cluster.north,
-            CopyMode.VERBATIM,
             KeyReference.DEFAULT,
             plan("s-back", second),
             sealed.stream().map(SegmentSealed::receipt).toList());
     assertThat(cluster.exported(cluster.north, back.snapshotId(), GEOMETRY)).isEqualTo(disk);
   }
 
-  @ParameterizedTest
-  @CsvSource({"VERBATIM", "RESEALED"})
-  void aBlockThatIsBadAtTheSourceIsNamed(CopyMode mode) throws Exception {
+  @Test
+  void aBlockThatIsBadAtTheSourceIsNamed() throws Exception {
     SourceSnapshot source = imported();
     SegmentReceipt receipt = receipts().get(0);
-    flip(TestCluster.file(cluster.north, source.snapshotId(), 0, receipt.attempt()), 4096 + 100);
+    flip(TestCluster.file(cluster.north, source.snapshotId(), 0, receipt.attempt()), HEAD + 100);
 
-    AttemptFailed failed = failed(firstSegment(mode, source));
+    AttemptFailed failed = failed(firstSegment(source));
 
     assertThat(failed.code()).isEqualTo(FailureCode.SOURCE_CORRUPT);
     assertThat(failed.reason())
@@ -175,37 +163,12 @@ class SealedCopyTest {
     assertThat(southFiles()).isEmpty();
   }
 
-  /** An attacker who can alter the traffic can also correct the checksum. */
   @ParameterizedTest
-  @CsvSource({"VERBATIM", "RESEALED"})
-  void aBlockThatWasAlteredButHasItsChecksumIsNotCopied(CopyMode mode) throws Exception {
+  @CsvSource({"-1,is missing", "0,has 0 bytes", "5000,has 5000 bytes"})
+  void aSegmentThatIsMissingOrCutOffAtTheSourceIsNamedAndIsNoOutage(int length, String problem)
+      throws Exception {
     SourceSnapshot source = imported();
-    Path file =
-        TestCluster.file(cluster.north, source.snapshotId(), 0, receipts().get(0).attempt());
-    byte[] bytes = Files.readAllBytes(file);
-    BitSet altered = BitSet.valueOf(bytes);
-    // The generator of CRC32C, x^32 first: a multiple of it changes no checksum.
-    long generator = 0x1_1EDC_6F41L;
-    for (int bit = 0; bit <= 32; bit++) {
-      if ((generator >> (32 - bit) & 1) == 1) {
-        altered.flip((4096 + 100) * Byte.SIZE + bit);
-      }
-    }
-    Files.write(file, Arrays.copyOf(altered.toByteArray(), bytes.length));
-
-    AttemptFailed failed = failed(firstSegment(mode, source));
-
-    assertThat(failed.code()).isEqualTo(FailureCode.SOURCE_CORRUPT);
-    assertThat(failed.reason()).contains("block 1", "segment 0");
-    assertThat(southFiles()).isEmpty();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"VERBATIM,-1,is missing", "RESEALED,0,has 0 bytes", "VERBATIM,5000,has 5000 bytes"})
-  void aSegmentThatIsMissingOrCutOffAtTheSourceIsNamedAndIsNoOutage(
-      CopyMode mode, int length, String problem) throws Exception {
-    SourceSnapshot source = imported();
-    TaskMessage.CopySegment task = firstSegment(mode, source);
+    TaskMessage.CopySegment task = firstSegment(source);
     SegmentReceipt receipt = receipts().get(0);
     Path file = TestCluster.file(cluster.north, source.snapshotId(), 0, receipt.attempt());
     byte[] bytes = Files.readAllBytes(file);
@@ -222,7 +185,7 @@ class SealedCopyTest {
   @Test
   void aDeletedSourceIsGoneAndNotDamaged() throws Exception {
     SourceSnapshot source = imported();
-    TaskMessage.CopySegment task = firstSegment(CopyMode.VERBATIM, source);
+    TaskMessage.CopySegment task = firstSegment(source);
     // The server keeps the manifest of what it has served.
     expect(cluster.south.run(task), SegmentSealed.class);
     cluster.north.services.store().delete(source.snapshotId());
@@ -233,7 +196,7 @@ class SealedCopyTest {
   @Test
   void aDamagedManifestAtTheSourceIsDamageToo() throws Exception {
     SourceSnapshot source = imported();
-    TaskMessage.CopySegment task = firstSegment(CopyMode.VERBATIM, source);
+    TaskMessage.CopySegment task = firstSegment(source);
     Files.writeString(TestCluster.manifest(cluster.north, source.snapshotId()), "{");
 
     assertThat(failed(task).code()).isEqualTo(FailureCode.SOURCE_CORRUPT);
@@ -242,7 +205,7 @@ class SealedCopyTest {
   @Test
   void onlyTheManifestThatTheTaskNamesSaysWhichFilesToCopy() throws Exception {
     SourceSnapshot source = imported();
-    TaskMessage.CopySegment task = firstSegment(CopyMode.VERBATIM, source);
+    TaskMessage.CopySegment task = firstSegment(source);
     cluster.imported(cluster.north, "s-other", GEOMETRY, disk);
     Files.write(
         TestCluster.manifest(cluster.north, source.snapshotId()),
@@ -257,12 +220,10 @@ class SealedCopyTest {
   @Test
   void theSegmentsOfADiskNeedItsManifestOnce() throws Exception {
     SourceSnapshot source = imported();
-    PreparedSnapshot prepared = prepared(CopyMode.VERBATIM, source);
+    PreparedSnapshot prepared = prepared(source);
     List<TaskMessage> tasks = new ArrayList<>();
     for (SegmentReceipt receipt : receipts()) {
-      tasks.add(
-          cluster.copyTask(
-              cluster.south, CopyMode.VERBATIM, plan("s-copy", source), prepared, receipt));
+      tasks.add(cluster.copyTask(cluster.south, plan("s-copy", source), prepared, receipt));
     }
     expect(cluster.south.run(tasks.remove(0)), SegmentSealed.class);
     Files.writeString(TestCluster.manifest(cluster.north, source.snapshotId()), "{");
@@ -273,11 +234,10 @@ class SealedCopyTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"FLIP, VERBATIM", "FLIP, RESEALED", "CUT, VERBATIM"})
-  void aTransferThatIsHarmedOnceStillArrives(FaultProxy.Fault fault, CopyMode mode)
-      throws Exception {
+  @CsvSource({"FLIP", "CUT"})
+  void aTransferThatIsHarmedOnceStillArrives(FaultProxy.Fault fault) throws Exception {
     SourceSnapshot source = imported();
-    TaskMessage.CopySegment task = firstSegment(mode, source);
+    TaskMessage.CopySegment task = firstSegment(source);
     try (FaultProxy proxy = cluster.throughProxy(fault, 10_000, 1)) {
       expect(cluster.south.run(task), SegmentSealed.class);
       assertThat(proxy.connections()).isEqualTo(2);
@@ -286,11 +246,10 @@ class SealedCopyTest {
 
   /** An attacker sends the same wrong head or block each time. */
   @ParameterizedTest
-  @CsvSource({"VERBATIM, 20, the head", "VERBATIM, 4200, block 1", "RESEALED, 4200, block 1"})
-  void theSameWrongBytesDoNotMakeTheSourceDamaged(CopyMode mode, int at, String part)
-      throws Exception {
+  @CsvSource({"70, the head", "500, block 1"})
+  void theSameWrongBytesDoNotMakeTheSourceDamaged(int at, String part) throws Exception {
     SourceSnapshot source = imported();
-    TaskMessage.CopySegment task = firstSegment(mode, source);
+    TaskMessage.CopySegment task = firstSegment(source);
     Path file =
         TestCluster.file(cluster.north, source.snapshotId(), 0, receipts().get(0).attempt());
     String right = Files.readString(file, StandardCharsets.ISO_8859_1).substring(at, at + 32);
@@ -308,7 +267,7 @@ class SealedCopyTest {
 
   @Test
   void aForgedFileLengthDoesNoHarm() throws Exception {
-    TaskMessage.CopySegment task = firstSegment(CopyMode.VERBATIM, imported());
+    TaskMessage.CopySegment task = firstSegment(imported());
     try (FaultProxy proxy = cluster.throughProxy(FaultProxy.Fault.CUT, 0, 0)) {
       proxy.rewriting(
           request -> request, answer -> answer.replaceFirst("(bytes \\d+-\\d+/)", "$19"));
@@ -320,7 +279,7 @@ class SealedCopyTest {
   @Test
   void aTransferThatIsAlwaysHarmedFailsAndLeavesNothing() throws Exception {
     SourceSnapshot source = imported();
-    TaskMessage.CopySegment task = firstSegment(CopyMode.RESEALED, source);
+    TaskMessage.CopySegment task = firstSegment(source);
     try (FaultProxy proxy = cluster.throughProxy(FaultProxy.Fault.CUT, 300, 1000)) {
       assertThat(failed(task).code()).isEqualTo(FailureCode.SOURCE_UNREACHABLE);
       assertThat(proxy.connections()).isGreaterThan(1);
@@ -339,7 +298,7 @@ class SealedCopyTest {
       cluster.imported(cluster.south, "s-older", GEOMETRY, older);
       cluster.base = Optional.of(new SnapshotId("s-older"));
     }
-    TaskMessage.CopySegment task = firstSegment(CopyMode.VERBATIM, source);
+    TaskMessage.CopySegment task = firstSegment(source);
     try (FaultProxy proxy = cluster.throughProxy(FaultProxy.Fault.STALL, 5000, 1000)) {
       CompletableFuture<AttemptFailed> attempt = CompletableFuture.supplyAsync(() -> failed(task));
       assertThat(proxy.stalled().await(5, TimeUnit.SECONDS)).isTrue();
@@ -352,7 +311,7 @@ class SealedCopyTest {
   @Test
   void aCancelledTargetIsStillCleanedUp() throws Exception {
     SourceSnapshot source = imported();
-    expect(cluster.south.run(firstSegment(CopyMode.VERBATIM, source)), SegmentSealed.class);
+    expect(cluster.south.run(firstSegment(source)), SegmentSealed.class);
     order(cluster.south, TargetDirective.State.CANCELLED);
     var delete =
         new TaskMessage.DeleteSnapshots(
@@ -364,7 +323,7 @@ class SealedCopyTest {
   @Test
   void anAttemptAtADeletedSnapshotCannotBringItBack() throws Exception {
     SourceSnapshot source = imported();
-    TaskMessage.CopySegment late = firstSegment(CopyMode.VERBATIM, source);
+    TaskMessage.CopySegment late = firstSegment(source);
     cluster.south.run(
         new TaskMessage.DeleteSnapshots(
             cluster.head(cluster.south), List.of(new SnapshotId("s-copy")), List.of()));

@@ -9,11 +9,10 @@ import io.sealift.agent.grant.TransferKeyTest;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.PreparedSnapshot;
-import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.Transfer;
+import io.sealift.signature.Hashes;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -21,9 +20,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,21 +39,22 @@ class SealedUploadTest {
   private static final byte[] KEY = UserCalls.key(7);
   private static final String ALTERED_LINE = "a message was altered on its way";
 
+  private static final byte[] BYTES = TestDisk.words(4096, 3);
+
   @TempDir Path directory;
-  private final byte[] disk = new byte[40_000];
+
   private TestCluster cluster;
   private PreparedSnapshot prepared;
 
   @BeforeEach
   void start() throws Exception {
-    new Random(3).nextBytes(disk);
+
     cluster = new TestCluster(directory);
     prepared =
         cluster.prepare(
             cluster.north,
-            CopyMode.IMPORTED,
             KeyReference.DEFAULT,
-            new SnapshotPlan(SNAPSHOT, GEOMETRY, Optional.empty()),
+            new TestDisk(GEOMETRY, new byte[40_000]).plan(SNAPSHOT),
             List.of());
   }
 
@@ -72,8 +71,13 @@ class SealedUploadTest {
     return new UserCalls(cluster.north);
   }
 
+  /** Says that each of these blocks has the {@link #BYTES}. */
   private static Message list(String bitmap) {
-    return Message.of(UserCalls.BLOCK_LIST, bitmap);
+    int blocks = Integer.bitCount(HexFormat.fromHexDigits(bitmap));
+    return new Message(
+        UserCalls.BLOCK_LIST,
+        0,
+        HexFormat.of().parseHex(bitmap + Hashes.sha256Hex(BYTES).repeat(blocks)));
   }
 
   private static void refused(Answer answer, int status, String line) {
@@ -90,17 +94,28 @@ class SealedUploadTest {
   void aBitmapThatNamesNoBlockOrTooManyIsRefused() throws Exception {
     String line = "the bitmap of blocks must name blocks of the segment";
     refused(put(0, List.of(list("00"))), 400, line);
-    refused(put(0, List.of(list("08"), Message.block(0, new byte[4096]))), 400, line);
+    refused(put(0, List.of(list("08"), Message.block(0, BYTES))), 400, line);
   }
 
   @Test
   void aBodyThatDoesNotFitItsBitmapIsRefusedAndLeavesNothing() throws Exception {
-    refused(put(0, List.of(list("80"), Message.block(0, new byte[4095]))), 409, ALTERED_LINE);
-    refused(put(0, List.of(list("80"), Message.block(1, new byte[4096]))), 409, ALTERED_LINE);
+    refused(put(0, List.of(list("80"), Message.block(0, new byte[4097]))), 409, ALTERED_LINE);
+    refused(put(0, List.of(list("80"), Message.block(1, BYTES))), 409, ALTERED_LINE);
     refused(
-        put(0, List.of(list("c0"), Message.block(0, new byte[4096]))),
+        put(0, List.of(list("c0"), Message.block(0, BYTES))),
         409,
         "the request has ended too early");
+    leftNothing();
+  }
+
+  @Test
+  void aBlockThatDoesNotMatchItsHashIsRefusedAndLeavesNothing() throws Exception {
+    for (byte[] other : List.of(TestDisk.words(4096, 4), Arrays.copyOf(BYTES, 4095))) {
+      Answer answer = put(0, List.of(list("80"), Message.block(0, other)));
+
+      assertThat(answer.statusCode()).isEqualTo(422);
+      assertThat(answer.text()).contains("block 0 of segment 0 does not match the digest");
+    }
     leftNothing();
   }
 
@@ -128,16 +143,16 @@ class SealedUploadTest {
     SWAPPED {
       @Override
       byte[] on(byte[] body) {
-        byte[] first = Arrays.copyOfRange(body, BITMAP, BITMAP + BLOCK);
-        System.arraycopy(body, BITMAP + BLOCK, body, BITMAP, BLOCK);
-        System.arraycopy(first, 0, body, BITMAP + BLOCK, BLOCK);
+        byte[] first = Arrays.copyOfRange(body, LIST, LIST + BLOCK);
+        System.arraycopy(body, LIST + BLOCK, body, LIST, BLOCK);
+        System.arraycopy(first, 0, body, LIST + BLOCK, BLOCK);
         return body;
       }
     },
     REPEATED {
       @Override
       byte[] on(byte[] body) {
-        System.arraycopy(body, BITMAP, body, BITMAP + BLOCK, BLOCK);
+        System.arraycopy(body, LIST, body, LIST + BLOCK, BLOCK);
         return body;
       }
     },
@@ -146,12 +161,11 @@ class SealedUploadTest {
       byte[] on(byte[] body) throws Exception {
         return UserCalls.seal(
             UserCalls.key(99),
-            List.of(
-                list("c0"), Message.block(0, new byte[4096]), Message.block(1, new byte[4096])));
+            List.of(list("c0"), Message.block(0, BYTES), Message.block(1, BYTES)));
       }
     };
 
-    private static final int BITMAP = 2 + UserCalls.OVERHEAD;
+    private static final int LIST = 1 + 2 * 32 + UserCalls.OVERHEAD;
     private static final int BLOCK = 4096 + UserCalls.OVERHEAD;
 
     abstract byte[] on(byte[] body) throws Exception;
@@ -162,12 +176,7 @@ class SealedUploadTest {
   void anUploadWhoseMessagesWereChangedOnTheirWayIsRefusedAndLeavesNothing(Attack attack)
       throws Exception {
     byte[] body =
-        UserCalls.seal(
-            KEY,
-            List.of(
-                list("c0"),
-                Message.block(0, Arrays.copyOf(disk, 4096)),
-                Message.block(1, Arrays.copyOfRange(disk, 4096, 8192))));
+        UserCalls.seal(KEY, List.of(list("c0"), Message.block(0, BYTES), Message.block(1, BYTES)));
 
     refused(put("/v1/uploads/s-import/0", attack.on(body.clone())), 409, ALTERED_LINE);
 
@@ -178,7 +187,7 @@ class SealedUploadTest {
   @Test
   void anAnnouncedTransferStartsOnceAndOnlyAsAnnounced() throws Exception {
     String line = "the transfer is not announced, or has started";
-    byte[] body = UserCalls.seal(KEY, List.of(list("80"), Message.block(0, new byte[4096])));
+    byte[] body = UserCalls.seal(KEY, List.of(list("80"), Message.block(0, BYTES)));
     HttpResponse<byte[]> first =
         calls().announce("/v1/uploads/s-import/0", ticket(), KEY, Transfer.FULL);
     HttpResponse<byte[]> second =
@@ -229,7 +238,7 @@ class SealedUploadTest {
       HttpResponse<byte[]> ready = TestCluster.call(cluster.north, announcement);
       String id = StrictJson.mapper().readTree(ready.body()).path("transferId").asText();
       byte[] key = Hkdf.derive(secret, id.getBytes(StandardCharsets.US_ASCII), new byte[0], 32);
-      byte[] body = UserCalls.seal(key, List.of(list("80"), Message.block(0, new byte[4096])));
+      byte[] body = UserCalls.seal(key, List.of(list("80"), Message.block(0, BYTES)));
 
       assertThat(UserCalls.run(ready, path, key, body).statusCode()).isEqualTo(200);
       assertThat(ids.add(id)).isTrue();

@@ -2,6 +2,7 @@ package io.sealift.agent;
 
 import io.sealift.agent.UserCalls.Answer;
 import io.sealift.agent.UserCalls.Message;
+import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.transfer.FaultProxy;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AttemptId;
@@ -11,10 +12,10 @@ import io.sealift.copy.Right;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
+import io.sealift.disk.BlockHashes;
+import io.sealift.disk.Blocks;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
-import io.sealift.protocol.BlockBitmap;
 import io.sealift.protocol.CatalogText;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage;
@@ -43,10 +44,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
-import java.util.HexFormat;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -62,15 +64,19 @@ final class TestCluster implements AutoCloseable {
 
   final TicketSigner signer = new TicketSigner("k1");
 
-  /** The older version that copies may use. */
-  boolean repairsBase;
+  /** Whether the next imports may be stored compressed. */
+  boolean compressed = true;
 
+  /** The older version that copies may use. */
   Optional<SnapshotId> base = Optional.empty();
 
   Transfer transfer = Transfer.PLAIN;
 
   /** The job of the next tasks. */
   CopyJobId job = new CopyJobId("j-1");
+
+  /** What a coordinator knows of each snapshot that was prepared. */
+  final Map<SnapshotId, SnapshotPlan> plans = new HashMap<>();
 
   private int tasks;
 
@@ -123,13 +129,19 @@ final class TestCluster implements AutoCloseable {
   SourceSnapshot imported(
       TestRegion region, String snapshotId, SnapshotGeometry geometry, byte[] disk)
       throws Exception {
-    SnapshotPlan plan = new SnapshotPlan(new SnapshotId(snapshotId), geometry, Optional.empty());
-    PreparedSnapshot prepared =
-        prepare(region, CopyMode.IMPORTED, KeyReference.DEFAULT, plan, List.of());
+    TestDisk bytes = new TestDisk(geometry, disk);
+    SnapshotPlan plan =
+        new SnapshotPlan(
+            new SnapshotId(snapshotId),
+            geometry,
+            bytes.hashes().digest(),
+            compressed,
+            Optional.empty());
+    PreparedSnapshot prepared = prepare(region, KeyReference.DEFAULT, plan, List.of());
     List<SegmentReceipt> receipts = new ArrayList<>();
     String ticket = uploadTicket(region, geometry, prepared);
     for (int segment = 0; segment < geometry.segmentCount(); segment++) {
-      BitSet blocks = dataBlocks(geometry, segment, disk);
+      BitSet blocks = bytes.hashes(segment).blocks().toBitSet();
       if (!blocks.isEmpty()) {
         Answer answer = upload(region, ticket, plan, segment, blocks, disk);
         if (answer.statusCode() != 200) {
@@ -145,20 +157,24 @@ final class TestCluster implements AutoCloseable {
   String uploadTicket(TestRegion region, SnapshotGeometry geometry, PreparedSnapshot prepared) {
     return signer.sign(
         new TransferTicket.Upload(
-            ACCOUNT, head(region), geometry, prepared, base, Optional.empty(), RIGHTS, soon()));
+            ACCOUNT,
+            head(region),
+            geometry,
+            compressed,
+            prepared,
+            base,
+            Optional.empty(),
+            RIGHTS,
+            soon()));
   }
 
   Answer upload(
       TestRegion region, String ticket, SnapshotPlan plan, int segment, BitSet blocks, byte[] disk)
       throws Exception {
-    SnapshotGeometry geometry = plan.geometry();
+    TestDisk bytes = new TestDisk(plan.geometry(), disk);
     List<Message> messages = new ArrayList<>();
-    messages.add(Message.of(UserCalls.BLOCK_LIST, bitmap(blocks, geometry.blocksIn(segment))));
-    for (int block = blocks.nextSetBit(0); block >= 0; block = blocks.nextSetBit(block + 1)) {
-      int start = offset(geometry, segment, block);
-      int end = start + geometry.blockLength(segment, block);
-      messages.add(Message.block(block, Arrays.copyOfRange(disk, start, end)));
-    }
+    messages.add(Message.list(bytes.hashes(segment, blocks)));
+    blocks.stream().forEach(n -> messages.add(Message.block(n, bytes.block(segment, n))));
     byte[] key = UserCalls.key(keys++);
     return new UserCalls(region)
         .transfer(
@@ -178,7 +194,7 @@ final class TestCluster implements AutoCloseable {
         throw new AssertionError("download answered " + answer.statusCode());
       }
       for (Message block : answer.messages().stream().skip(1).toList()) {
-        int start = offset(geometry, segment, block.block());
+        int start = Math.toIntExact(geometry.blockOffset(segment, block.block()));
         System.arraycopy(block.bytes(), 0, disk, start, block.bytes().length);
       }
     }
@@ -187,7 +203,8 @@ final class TestCluster implements AutoCloseable {
 
   String downloadTicket(TestRegion region, SnapshotId snapshot) {
     return signer.sign(
-        new TransferTicket.Download(ACCOUNT, region.region, snapshot, RIGHTS, soon()));
+        new TransferTicket.Download(
+            ACCOUNT, region.region, snapshot, planOf(snapshot).digest(), RIGHTS, soon()));
   }
 
   /** Asks for the segment's list of blocks, and in a second transfer for these blocks. */
@@ -197,9 +214,11 @@ final class TestCluster implements AutoCloseable {
     if (list.statusCode() != 200) {
       return list;
     }
-    int[] blocks = BlockBitmap.parse(list.text(), 4 * list.text().length()).stream().toArray();
-    Message all = Message.of(UserCalls.WANT_BLOCKS, list.text());
-    return download(region, snapshot, segment, List.of(all, done), blocks);
+    Blocks blocks =
+        BlockHashes.decode(planOf(snapshot).geometry(), segment, list.messages().get(0).bytes())
+            .blocks();
+    Message all = Message.of(UserCalls.WANT_BLOCKS, blocks.bitmap());
+    return download(region, snapshot, segment, List.of(all, done), blocks.numbers());
   }
 
   Answer download(
@@ -227,50 +246,36 @@ final class TestCluster implements AutoCloseable {
   }
 
   PreparedSnapshot prepare(
-      TestRegion region,
-      CopyMode mode,
-      KeyReference key,
-      SnapshotPlan plan,
-      List<String> grantTickets)
+      TestRegion region, KeyReference key, SnapshotPlan plan, List<String> grantTickets)
       throws Exception {
-    return expect(
-            region.run(prepareTask(region, mode, key, plan, grantTickets)), TargetPrepared.class)
+    return expect(region.run(prepareTask(region, key, plan, grantTickets)), TargetPrepared.class)
         .snapshots()
         .get(0);
   }
 
   TaskMessage.PrepareTarget prepareTask(
-      TestRegion region,
-      CopyMode mode,
-      KeyReference key,
-      SnapshotPlan plan,
-      List<String> grantTickets) {
+      TestRegion region, KeyReference key, SnapshotPlan plan, List<String> grantTickets) {
+    plans.put(plan.snapshotId(), plan);
     return new TaskMessage.PrepareTarget(
-        head(region), mode, ACCOUNT, key, 1 << 20, List.of(plan), grantTickets);
+        head(region), ACCOUNT, key, 1 << 20, List.of(plan), grantTickets);
   }
 
   TaskMessage.CopySegment copyTask(
-      TestRegion target,
-      CopyMode mode,
-      SnapshotPlan plan,
-      PreparedSnapshot prepared,
-      SegmentReceipt receipt)
+      TestRegion target, SnapshotPlan plan, PreparedSnapshot prepared, SegmentReceipt receipt)
       throws IOException {
     SourceSnapshot source = plan.source().orElseThrow();
     TestRegion holder = source.region().equals(north.region) ? north : south;
     byte[] manifest = Files.readAllBytes(manifest(holder, source.snapshotId()));
     return new TaskMessage.CopySegment(
         head(target),
-        mode,
         plan,
         prepared,
         receipt.segment(),
         Hashes.sha256Hex(manifest),
         pullTicket(source, target),
-        Optional.of(grantTicket(source, target)),
+        grantTicket(source, target),
         transfer,
-        base,
-        repairsBase);
+        base);
   }
 
   void commit(
@@ -279,31 +284,31 @@ final class TestCluster implements AutoCloseable {
       PreparedSnapshot prepared,
       List<SegmentReceipt> receipts)
       throws Exception {
-    List<SegmentFileName> files =
-        receipts.stream()
-            .map(receipt -> new SegmentFileName(receipt.segment(), receipt.attempt()))
-            .toList();
-    expect(
-        region.run(
-            new TaskMessage.CommitTarget(
-                head(region), List.of(new SnapshotCommit(plan, prepared, files, CATALOG)))),
-        ReportMessage.TargetCommitted.class);
+    expect(tryCommit(region, plan, prepared, receipts), ReportMessage.TargetCommitted.class);
+  }
+
+  ReportMessage tryCommit(
+      TestRegion region,
+      SnapshotPlan plan,
+      PreparedSnapshot prepared,
+      List<SegmentReceipt> receipts)
+      throws Exception {
+    List<SegmentFileName> files = receipts.stream().map(CommittedSnapshots::fileOf).toList();
+    return region.run(
+        new TaskMessage.CommitTarget(
+            head(region), List.of(new SnapshotCommit(plan, prepared, files, CATALOG))));
   }
 
   /** Copies a committed snapshot as planned. */
   SnapshotPlan copied(
-      TestRegion target,
-      CopyMode mode,
-      KeyReference key,
-      SnapshotPlan plan,
-      List<SegmentReceipt> receipts)
+      TestRegion target, KeyReference key, SnapshotPlan plan, List<SegmentReceipt> receipts)
       throws Exception {
     String ticket = grantTicket(plan.source().orElseThrow(), target);
-    PreparedSnapshot prepared = prepare(target, mode, key, plan, List.of(ticket));
+    PreparedSnapshot prepared = prepare(target, key, plan, List.of(ticket));
     List<SegmentReceipt> copies = new ArrayList<>();
     for (SegmentReceipt receipt : receipts) {
       copies.add(
-          expect(target.run(copyTask(target, mode, plan, prepared, receipt)), SegmentSealed.class)
+          expect(target.run(copyTask(target, plan, prepared, receipt)), SegmentSealed.class)
               .receipt());
     }
     commit(target, plan, prepared, copies);
@@ -317,25 +322,15 @@ final class TestCluster implements AutoCloseable {
     return type.cast(result);
   }
 
-  static BitSet dataBlocks(SnapshotGeometry geometry, int segment, byte[] disk) {
-    BitSet blocks = new BitSet();
-    for (int block = 0; block < geometry.blocksIn(segment); block++) {
-      int start = offset(geometry, segment, block);
-      int end = start + geometry.blockLength(segment, block);
-      blocks.set(block, !Arrays.equals(disk, start, end, new byte[end - start], 0, end - start));
-    }
-    return blocks;
+  SnapshotPlan planOf(SnapshotId snapshot) {
+    return Objects.requireNonNull(plans.get(snapshot));
   }
 
-  static int offset(SnapshotGeometry geometry, int segment, int block) {
-    return Math.toIntExact(
-        geometry.segmentOffset(segment) + (long) block * geometry.blockSizeBytes());
-  }
-
-  static String bitmap(BitSet blocks, int blockCount) {
-    byte[] bytes = new byte[(blockCount + 7) / 8];
-    blocks.stream().forEach(block -> bytes[block / 8] |= (byte) (0x80 >> block % 8));
-    return HexFormat.of().formatHex(bytes);
+  /** The plan of a copy, which inherits the digest and the compression. */
+  SnapshotPlan copyPlan(SnapshotId copy, SourceSnapshot source) {
+    SnapshotPlan from = planOf(source.snapshotId());
+    return new SnapshotPlan(
+        copy, from.geometry(), from.digest(), from.compressed(), Optional.of(source));
   }
 
   /**

@@ -9,7 +9,6 @@ import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.SegmentReceipt;
@@ -27,8 +26,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** How often agents ask the key service for the keys of a disk with ten segments. */
 @Tag("slow")
@@ -76,9 +73,8 @@ class UnwrapCountsTest {
     assertThat(north.unwraps()).isEqualTo(3);
   }
 
-  @ParameterizedTest
-  @CsvSource({"VERBATIM", "RESEALED"})
-  void anIncrementalCopyUnwrapsTheNewKeyAndTheOlderOneOnce(CopyMode mode) throws Exception {
+  @Test
+  void anIncrementalCopyUnwrapsTheNewKeyAndTheOlderOneOnce() throws Exception {
     // Another job's key, as in a real cluster.
     cluster.job = new CopyJobId("j-0");
     cluster.imported(south, OLD.value(), GEOMETRY, disk);
@@ -90,7 +86,7 @@ class UnwrapCountsTest {
     cluster.base = Optional.of(OLD);
     cluster.transfer = Transfer.COMPACT;
 
-    cluster.copied(south, mode, KeyReference.DEFAULT, plan, receipts());
+    cluster.copied(south, KeyReference.DEFAULT, plan, receipts());
 
     assertThat(south.unwraps() - 1).as("the copy and its older version").isEqualTo(2);
     assertThat(north.unwraps() - 1).as("the grant and all answers").isEqualTo(2);
@@ -102,14 +98,13 @@ class UnwrapCountsTest {
     KeyId key = new KeyId("key-1");
     change(KeyAction.CREATE, key);
     List<String> grants = List.of(cluster.grantTicket(plan.source().orElseThrow(), south));
-    CopyMode mode = CopyMode.RESEALED;
-    PreparedSnapshot prepared = cluster.prepare(south, mode, KeyReference.of(key), plan, grants);
-    assertThat(south.run(cluster.copyTask(south, mode, plan, prepared, receipts().get(0))))
+    PreparedSnapshot prepared = cluster.prepare(south, KeyReference.of(key), plan, grants);
+    assertThat(south.run(cluster.copyTask(south, plan, prepared, receipts().get(0))))
         .isInstanceOf(ReportMessage.SegmentSealed.class);
 
     change(KeyAction.DISABLE, key);
 
-    assertThat(south.run(cluster.copyTask(south, mode, plan, prepared, receipts().get(1))))
+    assertThat(south.run(cluster.copyTask(south, plan, prepared, receipts().get(1))))
         .isInstanceOfSatisfying(
             ReportMessage.AttemptFailed.class,
             failed -> assertThat(failed.code()).isEqualTo(FailureCode.KEY_DISABLED));
@@ -127,8 +122,8 @@ class UnwrapCountsTest {
             Optional.empty()));
   }
 
-  private static SnapshotPlan plan(SourceSnapshot source) {
-    return new SnapshotPlan(new SnapshotId("s-copy"), GEOMETRY, Optional.of(source));
+  private SnapshotPlan plan(SourceSnapshot source) {
+    return cluster.copyPlan(new SnapshotId("s-copy"), source);
   }
 
   private List<SegmentReceipt> receipts() {

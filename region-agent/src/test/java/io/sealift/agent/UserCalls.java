@@ -2,6 +2,7 @@ package io.sealift.agent;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.copy.StopSignal;
+import io.sealift.disk.BlockHashes;
 import io.sealift.http.BlockConnection;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.StrictJson;
@@ -28,12 +29,12 @@ import javax.crypto.spec.SecretKeySpec;
  */
 record UserCalls(TestRegion region) {
   static final int BLOCK_LIST = 1;
-  static final int PROOFS = 3;
-  static final int WANT_BLOCKS = 4;
-  static final int BLOCK = 5;
-  static final int WANT_PART = 6;
-  static final int DONE = 8;
-  static final int REFUSAL = 9;
+
+  static final int WANT_BLOCKS = 2;
+  static final int BLOCK = 3;
+  static final int WANT_PART = 4;
+  static final int DONE = 6;
+  static final int REFUSAL = 7;
 
   /** How much longer a frame is than its message. */
   static final int OVERHEAD = 5 + 16;
@@ -46,6 +47,10 @@ record UserCalls(TestRegion region) {
   record Message(int kind, int block, byte[] bytes) {
     static Message of(int kind, String text) {
       return new Message(kind, 0, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    static Message list(BlockHashes hashes) {
+      return new Message(BLOCK_LIST, 0, hashes.encode());
     }
 
     static Message block(int number, byte[] bytes) {
@@ -167,18 +172,6 @@ record UserCalls(TestRegion region) {
     return sealed.toByteArray();
   }
 
-  /** Returns the proofs of a segment's first blocks. */
-  static Message proofs(byte[] key, byte[]... blocks) throws Exception {
-    ByteArrayOutputStream tags = new ByteArrayOutputStream();
-    for (int block = 0; block < blocks.length; block++) {
-      tags.write(
-          cipher(Cipher.ENCRYPT_MODE, key, 1, block).doFinal(blocks[block]),
-          blocks[block].length,
-          16);
-    }
-    return new Message(PROOFS, 0, tags.toByteArray());
-  }
-
   /** Opens the agent's frames. */
   static Answer open(byte[] key, byte[] frames, int... blocks) throws Exception {
     List<Message> messages = new ArrayList<>();
@@ -188,7 +181,7 @@ record UserCalls(TestRegion region) {
       byte[] sealed = new byte[rest.getInt() + 16];
       rest.get(sealed);
       int block = kind == BLOCK ? blocks[next++] : 0;
-      Cipher cipher = cipher(Cipher.DECRYPT_MODE, key, 2, messages.size());
+      Cipher cipher = cipher(Cipher.DECRYPT_MODE, key, 1, messages.size());
       cipher.updateAAD(associated(kind, sealed.length - 16, block));
       Message message = new Message(kind, block, cipher.doFinal(sealed));
       if (kind == REFUSAL) {

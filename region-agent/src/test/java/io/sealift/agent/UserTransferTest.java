@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.UserCalls.Answer;
 import io.sealift.agent.UserCalls.Message;
+import io.sealift.agent.envelope.SegmentSealer;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyReference;
@@ -12,7 +13,6 @@ import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StopSignal;
 import io.sealift.http.BlockConnection;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.DirectiveMessage.JobDirectives;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage.SegmentSealed;
@@ -20,9 +20,7 @@ import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.TargetDirective;
 import io.sealift.protocol.Transfer;
-import io.sealift.signature.Hashes;
 import io.sealift.ticket.TicketVerifier;
-import io.sealift.ticket.TransferTicket;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -32,17 +30,14 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.BitSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -61,16 +56,17 @@ class UserTransferTest {
   private static final byte[] KEY = UserCalls.key(7);
   @TempDir Path directory;
   private final byte[] disk = new byte[40_000];
-  private final SnapshotPlan plan = new SnapshotPlan(SNAPSHOT, GEOMETRY, Optional.empty());
+  private SnapshotPlan plan;
   private TestCluster cluster;
   private PreparedSnapshot prepared;
 
   @BeforeEach
   void start() throws Exception {
     new Random(3).nextBytes(disk);
+    // The digest is that of a disk with only its first block.
+    plan = new TestDisk(GEOMETRY, Arrays.copyOf(Arrays.copyOf(disk, 4096), 40_000)).plan(SNAPSHOT);
     cluster = new TestCluster(directory);
-    prepared =
-        cluster.prepare(cluster.north, CopyMode.IMPORTED, KeyReference.DEFAULT, plan, List.of());
+    prepared = cluster.prepare(cluster.north, KeyReference.DEFAULT, plan, List.of());
   }
 
   @AfterEach
@@ -130,52 +126,20 @@ class UserTransferTest {
   }
 
   @Test
-  void theDigestOfAnUploadedSegmentIsThatOfTheUpload() throws Exception {
-    upload(ticket(), 0, blocks(0, 2));
-    AttemptId attempt = cluster.north.reporter.published(SegmentSealed.class).get(0).attempt();
-    MessageDigest expected = Hashes.newSha256();
-    expected.update(text("a0"));
-    expected.update(disk, 0, 4096);
-    expected.update(disk, 8192, 4096);
-
-    HttpResponse<byte[]> answer = uploaded("0/" + attempt);
-
-    assertThat(new String(answer.body(), StandardCharsets.UTF_8))
-        .isEqualTo("{\"sha256\":\"%s\"}".formatted(HexFormat.of().formatHex(expected.digest())));
-    assertThat(uploaded("1/" + attempt).statusCode()).isEqualTo(422);
-    assertThat(uploaded("3/" + attempt).statusCode()).isEqualTo(404);
-  }
-
-  private HttpResponse<byte[]> uploaded(String segment) throws Exception {
-    String path = "/v1/uploads/s-import/" + segment;
-    return TestCluster.call(
-        cluster.north, TestCluster.request(cluster.north, path, ticket()).GET().build());
-  }
-
-  @Test
-  void theDigestOfACommittedSegmentIsThatOfItsUpload() throws Exception {
+  void theListOfSegmentsIsThatOfTheImportedDisk() throws Exception {
     cluster.imported(cluster.north, EXPORTED.value(), GEOMETRY, disk);
-    MessageDigest expected = Hashes.newSha256();
-    expected.update(text("f0"));
-    expected.update(disk, 0, 16_384);
-    String ticket =
-        cluster.signer.sign(
-            new TransferTicket.Download(
-                TestCluster.ACCOUNT,
-                cluster.north.region,
-                EXPORTED,
-                Set.of(),
-                Instant.now().plusSeconds(60)));
+    String ticket = cluster.downloadTicket(cluster.north, EXPORTED);
+    byte[] expected = new TestDisk(GEOMETRY, disk).hashes().encode();
 
     HttpResponse<byte[]> answer =
         TestCluster.call(
             cluster.north,
-            TestCluster.request(cluster.north, "/v1/downloads/s-export/0/digest", ticket)
+            TestCluster.request(cluster.north, "/v1/downloads/s-export/hashes", ticket)
                 .GET()
                 .build());
 
     assertThat(new String(answer.body(), StandardCharsets.UTF_8))
-        .isEqualTo("{\"sha256\":\"%s\"}".formatted(HexFormat.of().formatHex(expected.digest())));
+        .isEqualTo("{\"hashes\":\"%s\"}".formatted(Base64.getEncoder().encodeToString(expected)));
   }
 
   @Test
@@ -211,10 +175,7 @@ class UserTransferTest {
     String path = "/v1/uploads/s-import/0";
     byte[] start =
         UserCalls.seal(
-            KEY,
-            List.of(
-                Message.of(UserCalls.BLOCK_LIST, "f0"),
-                Message.block(0, Arrays.copyOf(disk, 4096))));
+            KEY, List.of(list(0, blocks(0, 1, 2, 3)), Message.block(0, Arrays.copyOf(disk, 4096))));
     try (BlockConnection running = started(path, ticket(), start)) {
       while (!management("/metrics").contains("{path=\"uploaded\"} 4096.0")) {
         assertThat(cluster.north.reporter.published(SegmentSealed.class)).isEmpty();
@@ -231,9 +192,11 @@ class UserTransferTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void anUploadThatWasOvertakenLeavesNoFile(int segment) throws Exception {
-    Message list = Message.of(UserCalls.BLOCK_LIST, "80");
-    byte[] all = UserCalls.seal(KEY, List.of(list, Message.block(0, new byte[4096])));
-    int first = 2 + UserCalls.OVERHEAD;
+    Message list = list(segment, blocks(0));
+    byte[] all =
+        UserCalls.seal(
+            KEY, List.of(list, Message.block(0, new TestDisk(GEOMETRY, disk).block(segment, 0))));
+    int first = list.bytes().length + UserCalls.OVERHEAD;
     try (BlockConnection slow =
         started("/v1/uploads/s-import/" + segment, ticket(), Arrays.copyOf(all, first))) {
       assertThat(upload(ticket(), 0, blocks(0)).statusCode()).isEqualTo(200);
@@ -250,8 +213,8 @@ class UserTransferTest {
     assertThat(cluster.north.services.store().files(SNAPSHOT, segment)).hasSize(1 - segment);
   }
 
-  private static byte[] text(String text) {
-    return text.getBytes(StandardCharsets.US_ASCII);
+  private Message list(int segment, BitSet blocks) {
+    return Message.list(new TestDisk(GEOMETRY, disk).hashes(segment, blocks));
   }
 
   /** Starts a transfer, and waits for the agent's first message. */
@@ -296,14 +259,7 @@ class UserTransferTest {
 
   @Test
   void aTicketOfAnotherKindIsRefused() throws Exception {
-    String download =
-        cluster.signer.sign(
-            new TransferTicket.Download(
-                TestCluster.ACCOUNT,
-                cluster.north.region,
-                SNAPSHOT,
-                Set.of(),
-                Instant.now().plusSeconds(60)));
+    String download = cluster.downloadTicket(cluster.north, SNAPSHOT);
     refused(upload(download, 0, blocks(0)), 401, "ticket is for something else");
   }
 
@@ -355,7 +311,7 @@ class UserTransferTest {
   /** Alters a byte of the block. */
   private static void flip(Path segment, int block) throws IOException {
     byte[] bytes = Files.readAllBytes(segment);
-    bytes[4096 + block * 4096 + 100] ^= 1;
+    bytes[SegmentSealer.headLength(GEOMETRY, 0) + block * 4096 + 100] ^= 1;
     Files.write(segment, bytes);
   }
 

@@ -14,7 +14,6 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.disk.Disk;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.SegmentReceipt;
@@ -84,20 +83,20 @@ class VaultOutageIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"north,VERBATIM,PLAIN", "north,RESEALED,COMPACT", "south,VERBATIM,PLAIN"})
-  void aCopyThatHasItsKeysWaits(String region, CopyMode mode, Transfer transfer) throws Exception {
+  @CsvSource({"north,PLAIN", "north,COMPACT", "south,PLAIN"})
+  void aCopyThatHasItsKeysWaits(String region, Transfer transfer) throws Exception {
     TestRegion south = cluster.south;
     cluster.transfer = transfer;
-    SnapshotPlan plan = new SnapshotPlan(new SnapshotId("s-copy"), GEOMETRY, Optional.of(source));
+    SnapshotPlan plan = cluster.copyPlan(new SnapshotId("s-copy"), source);
     List<String> grants = List.of(cluster.grantTicket(source, south));
-    PreparedSnapshot prepared = cluster.prepare(south, mode, KeyReference.DEFAULT, plan, grants);
+    PreparedSnapshot prepared = cluster.prepare(south, KeyReference.DEFAULT, plan, grants);
     SegmentReceipt receipt =
         cluster.north.reporter.published(ReportMessage.SegmentSealed.class).get(0).receipt();
-    TaskMessage copy = cluster.copyTask(south, mode, plan, prepared, receipt);
+    TaskMessage copy = cluster.copyTask(south, plan, prepared, receipt);
 
     revoke(region);
     assertWaits(south.run(copy));
-    assertWaits(south.run(cluster.prepareTask(south, mode, KeyReference.DEFAULT, plan, grants)));
+    assertWaits(south.run(cluster.prepareTask(south, KeyReference.DEFAULT, plan, grants)));
 
     vault.newToken(region);
     assertThat(south.run(copy)).isInstanceOf(ReportMessage.SegmentSealed.class);

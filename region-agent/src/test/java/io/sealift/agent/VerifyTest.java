@@ -3,13 +3,13 @@ package io.sealift.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.agent.envelope.SegmentSealer;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CommittedSnapshot;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.ReportMessage.SnapshotsVerified;
@@ -59,7 +59,8 @@ class VerifyTest {
 
   static SnapshotsVerified verified(TestCluster cluster, TestRegion region, SnapshotId id)
       throws Exception {
-    return (SnapshotsVerified) run(cluster, region, SnapshotCheck.of(committed(region, id)));
+    return (SnapshotsVerified)
+        run(cluster, region, SnapshotCheck.of(committed(region, id), cluster.planOf(id).digest()));
   }
 
   private static ReportMessage run(TestCluster cluster, TestRegion region, SnapshotCheck check)
@@ -79,7 +80,7 @@ class VerifyTest {
 
   @Test
   void aFlippedBitIsDamageOfItsBlock() throws Exception {
-    SealedCopyTest.flip(segment(2), 4096 + 5000);
+    SealedCopyTest.flip(segment(2), SegmentSealer.headLength(GEOMETRY, 2) + 5000);
 
     assertThat(problems())
         .containsExactly(
@@ -93,7 +94,11 @@ class VerifyTest {
     Files.delete(segment(2));
 
     var report =
-        (SnapshotsVerified) run(cluster, north, SnapshotCheck.of(committed(north, ID), 1, 2));
+        (SnapshotsVerified)
+            run(
+                cluster,
+                north,
+                SnapshotCheck.of(committed(north, ID), cluster.planOf(ID).digest(), 1, 2));
 
     assertThat(report.problems()).isEmpty();
     assertThat(report.plainBytes()).isEqualTo(16_384);
@@ -136,7 +141,11 @@ class VerifyTest {
   void anUnmountedStoreIsNoDamage() throws Exception {
     Files.move(north.directory.resolve("store"), north.directory.resolve("away"));
 
-    assertThat(run(cluster, north, SnapshotCheck.of(committed(north, ID))))
+    assertThat(
+            run(
+                cluster,
+                north,
+                SnapshotCheck.of(committed(north, ID), cluster.planOf(ID).digest())))
         .isInstanceOfSatisfying(
             ReportMessage.AttemptFailed.class,
             failed -> assertThat(failed.code()).isEqualTo(FailureCode.STORE_FAILED));
@@ -146,9 +155,8 @@ class VerifyTest {
   void aDisabledKeyIsNoDamage() throws Exception {
     KeyId key = new KeyId("key-own");
     change(key, TaskMessage.KeyAction.CREATE);
-    SnapshotPlan plan = new SnapshotPlan(new SnapshotId("s-2"), GEOMETRY, Optional.empty());
-    PreparedSnapshot prepared =
-        cluster.prepare(north, CopyMode.IMPORTED, KeyReference.of(key), plan, List.of());
+    SnapshotPlan plan = new TestDisk(GEOMETRY, new byte[49_152]).plan(new SnapshotId("s-2"));
+    PreparedSnapshot prepared = cluster.prepare(north, KeyReference.of(key), plan, List.of());
     cluster.commit(north, plan, prepared, List.of());
     change(key, TaskMessage.KeyAction.DISABLE);
 

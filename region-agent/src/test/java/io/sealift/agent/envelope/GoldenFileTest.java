@@ -7,6 +7,7 @@ import static io.sealift.agent.envelope.SealedSegments.salt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.agent.TestDisk;
 import io.sealift.agent.envelope.SealedSegments.SealedFile;
 import io.sealift.cipher.AeadEngine;
 import io.sealift.copy.AttemptId;
@@ -19,52 +20,63 @@ import io.sealift.protocol.CatalogText;
 import io.sealift.protocol.WrappedKey;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Pins format version 1. The golden files are never edited: a change of the format adds new ones
+ * Pins format version 2. The golden files are never edited: a change of the format adds new ones
  * beside them.
  *
  * <p>They were made with data key 00 01 … 1f, salt 20 21 … 3f, seal id {@code c-golden}, a disk of
- * 8292 bytes in blocks of 4096 and segments of 12288; its third block holds the bytes 00 01 … 63,
- * the others are zero.
+ * 8292 bytes in blocks of 4096 and segments of 12288; its first block holds only the byte 61 and is
+ * compressed, the second one is zero, and the third one holds the bytes 00 01 … 63.
  */
 class GoldenFileTest {
   private static final SealContext GOLDEN =
       new SealContext(new SealId("c-golden"), new SnapshotGeometry(2 * 4096 + 100, 4096, 3 * 4096));
 
+  /** Not compressed by the test, because releases of zstd give different frames. */
+  private static final byte[] FRAME = HexFormat.of().parseHex("28b52ffd60000f03800061");
+
+  private final TestDisk disk =
+      new TestDisk(
+          GOLDEN.geometry(),
+          ByteBuffer.allocate(8292)
+              .put("a".repeat(4096).getBytes(StandardCharsets.US_ASCII))
+              .put(8192, counting(0, 100))
+              .array());
   private final DataKey key = DataKey.takeOwnershipOf(counting(0, 32));
 
   @ParameterizedTest
   @EnumSource(AeadEngine.class)
   void theGoldenSegmentIsWrittenByteForByte(AeadEngine engine) throws IOException {
-    try (SegmentSealer sealer = new SegmentSealer(key, GOLDEN, 0, counting(32, 32), engine)) {
-      byte[] file = goldenSegment();
-      byte[] ciphertext = new byte[100];
-      sealer.seal(2, counting(0, 100), 0, 100, ciphertext, 0);
+    try (SegmentSealer sealer =
+        new SegmentSealer(key, GOLDEN, disk.hashes(0), counting(32, 32), engine)) {
+      SealedFile file =
+          SealedSegments.seal(sealer, new TreeMap<>(Map.of(0, FRAME, 2, disk.block(0, 2))));
 
-      assertThat(
-              HexFormat.of().formatHex(sealer.finishHead()) + HexFormat.of().formatHex(ciphertext))
-          .isEqualTo(HexFormat.of().formatHex(file));
+      assertThat(file.bytes()).isEqualTo(goldenSegment());
     }
   }
 
   @Test
   void theGoldenSegmentOpens() throws IOException, EnvelopeException {
     byte[] file = goldenSegment();
-    SegmentHead head = SegmentHead.parse(Arrays.copyOf(file, 4096));
+
     byte[] opened = new byte[100];
-    try (SegmentOpener opener = new SegmentOpener(key, GOLDEN, head)) {
-      opener.open(2, file, (int) head.offset(2), opened, 0);
+    try (SegmentOpener opener = new SegmentOpener(key, GOLDEN, 0, Arrays.copyOf(file, 300))) {
+      opener.open(2, SealedSegments.frame(opener.head(), 2, file), opened);
     }
 
     assertThat(opened).isEqualTo(counting(0, 100));
@@ -75,13 +87,14 @@ class GoldenFileTest {
     SortedMap<Integer, byte[]> decoded =
         decoder(counting(0, 32), GOLDEN).decodeSegment(0, goldenSegment());
 
-    assertThat(decoded).containsOnlyKeys(2);
+    assertThat(decoded).containsOnlyKeys(0, 2);
+    assertThat(decoded.get(0)).isEqualTo(disk.block(0, 0));
     assertThat(decoded.get(2)).isEqualTo(counting(0, 100));
   }
 
   @Test
   void theGoldenManifestIsWrittenByteForByte() throws IOException, EnvelopeException {
-    byte[] golden = read("golden/manifest.v1.json");
+    byte[] golden = read("golden/manifest.v2.json");
 
     assertThat(new String(ManifestCodec.encode(goldenManifest(), key), StandardCharsets.UTF_8))
         .isEqualTo(new String(golden, StandardCharsets.UTF_8));
@@ -91,10 +104,14 @@ class GoldenFileTest {
   @Test
   void theGoldenManifestIsDecodedByThePageAlone() throws IOException, GeneralSecurityException {
     JsonNode body =
-        decoder(counting(0, 32), GOLDEN).decodeManifest(read("golden/manifest.v1.json"));
+        decoder(counting(0, 32), GOLDEN).decodeManifest(read("golden/manifest.v2.json"));
 
-    assertThat(body.get("version").intValue()).isEqualTo(1);
-    assertThat(decoder(counting(0, 32), GOLDEN).decodeCatalog(body)).isEqualTo("{}");
+    assertThat(body.get("version").intValue()).isEqualTo(2);
+    assertThat(decoder(counting(0, 32), GOLDEN).decodeField(body, "catalog"))
+        .asString(StandardCharsets.UTF_8)
+        .isEqualTo("{}");
+    assertThat(decoder(counting(0, 32), GOLDEN).decodeField(body, "hashes"))
+        .isEqualTo(disk.hashes().encode());
     assertThat(body.at("/segments/0/digest").textValue())
         .isEqualTo(IndependentDecoder.digest(goldenSegment()));
   }
@@ -117,16 +134,21 @@ class GoldenFileTest {
   }
 
   private Manifest goldenManifest() throws IOException, EnvelopeException {
-    SegmentHead head = SegmentHead.parse(Arrays.copyOf(goldenSegment(), 4096));
+    SegmentHead head;
+    try (SegmentOpener opener =
+        new SegmentOpener(key, GOLDEN, 0, Arrays.copyOf(goldenSegment(), 300))) {
+      head = opener.head();
+    }
     return new Manifest(
         new RegionId("region-a"),
         new SnapshotId("s-golden"),
         GOLDEN,
         new WrappedKey(new KeyId("key-golden"), 1, "AAAA"),
+        true,
         List.of(head.receipt(new AttemptId("a-golden"))),
+        SealedField.of(disk.hashes(), key, new SnapshotId("s-golden"), counting(96, 32)),
         Optional.empty(),
-        SealedCatalog.seal(
-            new CatalogText("{}"), key, new SnapshotId("s-golden"), counting(64, 32)));
+        SealedField.of(new CatalogText("{}"), key, new SnapshotId("s-golden"), counting(64, 32)));
   }
 
   private static IndependentDecoder decoder(byte[] key, SealContext context) {
@@ -140,7 +162,7 @@ class GoldenFileTest {
   }
 
   private static byte[] goldenSegment() throws IOException {
-    String hex = new String(read("golden/segment.v1.hex"), StandardCharsets.US_ASCII);
+    String hex = new String(read("golden/segment.v2.hex"), StandardCharsets.US_ASCII);
     return HexFormat.of().parseHex(hex.replaceAll("\\s", ""));
   }
 

@@ -2,6 +2,7 @@ package io.sealift.agent.envelope;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.github.luben.zstd.Zstd;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +13,6 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
@@ -20,8 +20,8 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Decodes segment files and manifests as {@code docs/formats.md} describes them, with nothing but
- * the JDK's cryptography and a JSON parser. It must not use a class of the product: it shows that
- * the page is complete and the product true to it.
+ * the JDK's cryptography, zstd and a JSON parser. It must not use a class of the product: it shows
+ * that the page is complete and the product true to it.
  */
 final class IndependentDecoder {
   private final byte[] dataKey;
@@ -43,7 +43,7 @@ final class IndependentDecoder {
       throws GeneralSecurityException {
     ByteBuffer view = ByteBuffer.wrap(file);
     require(new String(file, 0, 4, StandardCharsets.US_ASCII).equals("SLSG"), "magic");
-    require(file[4] == 1 && file[5] == 1 && view.getShort(6) == 0, "version, suite, flags");
+    require(file[4] == 2 && file[5] == 1 && view.getShort(6) == 0, "version, suite, flags");
     require(
         view.getInt(8) == blockSize && view.getInt(12) == segment && view.getInt(20) == 0,
         "header");
@@ -56,43 +56,49 @@ final class IndependentDecoder {
     SecretKeySpec key =
         new SecretKeySpec(hkdf(salt, join(ascii("sealift/1/segment"), info)), "AES");
 
-    int tableEnd = 128 + 24 * n;
+    int tableEnd = 128 + 52 * n;
     byte[] cut =
         ByteBuffer.allocate(24).putLong(size).putLong(blockCount()).putLong(segmentSize).array();
-    byte[] tableTag = Arrays.copyOfRange(file, tableEnd, tableEnd + 16);
-    gcmOpen(key, nonce(0xFFFFFFFF, 0), join(Arrays.copyOf(file, tableEnd), cut), tableTag);
-
-    int at = (tableEnd + 16 + 4095) / 4096 * 4096;
-    for (int i = tableEnd + 16; i < at; i++) {
-      require(file[i] == 0, "padding");
-    }
+    int at = tableEnd + 16;
+    byte[] table =
+        gcmOpen(
+            key,
+            nonce(1, 0),
+            join(Arrays.copyOf(file, 128), cut),
+            Arrays.copyOfRange(file, 128, at));
+    long plainBytes = 0;
     SortedMap<Integer, byte[]> blocks = new TreeMap<>();
     for (int block = 0; block < n; block++) {
-      int entry = 128 + 24 * block;
-      int length = view.getInt(entry) & 0xFFFFFF;
-      if (file[entry] == 0) {
+      int entry = 52 * block;
+      int length = ByteBuffer.wrap(table).getInt(entry);
+      if (length == 0) {
         continue;
       }
-      require(file[entry] == 1, "kind");
-      byte[] ciphertext = Arrays.copyOfRange(file, at, at + length);
-      CRC32C crc = new CRC32C();
-      crc.update(ciphertext);
-      require((int) crc.getValue() == view.getInt(entry + 20), "checksum");
       long onDisk = segment * (segmentSize / blockSize) + block;
       byte[] place = ByteBuffer.allocate(12).putLong(onDisk).putInt(length).array();
       byte[] data = join(join(Arrays.copyOf(file, 64), place), cut);
-      byte[] tag = Arrays.copyOfRange(file, entry + 4, entry + 20);
-      blocks.put(block, gcmOpen(key, nonce(0, onDisk), data, join(ciphertext, tag)));
+      byte[] sealed =
+          join(
+              Arrays.copyOfRange(file, at, at + length),
+              Arrays.copyOfRange(table, entry + 4, entry + 20));
+      byte[] frame = gcmOpen(key, nonce(0, onDisk), data, sealed);
+      int plainLength = (int) Math.min(blockSize, size - onDisk * blockSize);
+      byte[] plain = length < plainLength ? Zstd.decompress(frame, plainLength) : frame;
+      byte[] hash = MessageDigest.getInstance("SHA-256").digest(plain);
+      require(Arrays.equals(hash, Arrays.copyOfRange(table, entry + 20, entry + 52)), "hash");
+      blocks.put(block, plain);
       at += length;
+      plainBytes += plainLength;
     }
-    require(at == file.length, "length");
+    long padded = (at - tableEnd - 16L + blockSize - 1) / blockSize * blockSize;
+    require(tableEnd + 16 + Math.min(padded, plainBytes) == file.length, "length");
     return blocks;
   }
 
   /** The digest that receipts and manifests name a segment by. */
   static String digest(byte[] file) throws GeneralSecurityException {
     int n = ByteBuffer.wrap(file).getInt(16);
-    byte[] covered = Arrays.copyOf(file, 144 + 24 * n);
+    byte[] covered = Arrays.copyOf(file, 144 + 52 * n);
     return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(covered));
   }
 
@@ -160,13 +166,11 @@ final class IndependentDecoder {
     }
   }
 
-  /** The catalogue entry in the body of a manifest. */
-  String decodeCatalog(JsonNode body) throws GeneralSecurityException {
-    byte[] sealed = Base64.getDecoder().decode(body.get("catalog").textValue());
-    byte[] info = ascii("sealift/1/message" + "catalog/" + body.get("snapshotId").textValue());
+  /** An encrypted field in the body of a manifest. */
+  byte[] decodeField(JsonNode body, String field) throws GeneralSecurityException {
+    byte[] sealed = Base64.getDecoder().decode(body.get(field).textValue());
+    byte[] info = ascii("sealift/1/message" + field + "/" + body.get("snapshotId").textValue());
     SecretKeySpec key = new SecretKeySpec(hkdf(Arrays.copyOf(sealed, 32), info), "AES");
-    return new String(
-        gcmOpen(key, new byte[12], info, Arrays.copyOfRange(sealed, 32, sealed.length)),
-        StandardCharsets.UTF_8);
+    return gcmOpen(key, new byte[12], info, Arrays.copyOfRange(sealed, 32, sealed.length));
   }
 }

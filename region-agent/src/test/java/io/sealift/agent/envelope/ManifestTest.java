@@ -13,6 +13,9 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
+import io.sealift.disk.BlockHashes;
+import io.sealift.disk.Blocks;
+import io.sealift.disk.DiskHashes;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.WrappedKey;
@@ -22,11 +25,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ManifestTest {
+  private static final SealedField FIELD = new SealedField("A".repeat(64));
+
   private final DataKey key = SealedSegments.key(1);
 
   static Manifest manifest() {
@@ -36,15 +42,17 @@ class ManifestTest {
         new SnapshotId("s-1"),
         CONTEXT,
         new WrappedKey(new KeyId("key-1"), 1, "AAAA"),
+        true,
         List.of(
             SealedSegments.seal(key, CONTEXT, 0, salt(1), blocks(0, 3)).receipt(),
             SealedSegments.seal(key, CONTEXT, 1, salt(2), blocks(2)).receipt()),
+        FIELD,
         Optional.of(
             new Lineage(
                 new SourceSnapshot(
                     new RegionId("region-b"), new SnapshotId("s-0"), new SealId("c-0")),
                 new CopyJobId(CopyJobId.PREFIX + "1"))),
-        new SealedCatalog("A".repeat(64)));
+        FIELD);
   }
 
   @Test
@@ -64,9 +72,11 @@ class ManifestTest {
             copied.snapshotId(),
             CONTEXT,
             copied.wrappedKey(),
+            true,
             List.of(),
+            FIELD,
             Optional.empty(),
-            new SealedCatalog("A".repeat(64)));
+            FIELD);
 
     byte[] file = ManifestCodec.encode(imported, key);
 
@@ -111,7 +121,7 @@ class ManifestTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "\"version\":1|\"version\":2|version: must be 1, not 2",
+        "\"version\":2|\"version\":1|version: must be 2, not 1",
         "sealift-manifest|other-manifest|format: not a manifest",
         "\"segment\":1,|\"segment\":0,|segments: segment 0: out of order or range",
         "\"segment\":1,|\"segment\":2,|segments: segment 2: out of order or range",
@@ -132,11 +142,16 @@ class ManifestTest {
   }
 
   @Test
+  @Tag("slow")
   void theMostSegmentsFit() throws EnvelopeException {
-    SnapshotGeometry geometry = SnapshotGeometry.ofSize((2L << 40) - 1);
+    SnapshotGeometry geometry = SnapshotGeometry.ofSize((32L << 40) - 1);
+    List<DiskHashes.Segment> hashes = new ArrayList<>();
     List<SegmentReceipt> receipts = new ArrayList<>();
     for (int segment = 0; segment < geometry.segmentCount(); segment++) {
       long plain = geometry.segmentLength(segment);
+      hashes.add(
+          DiskHashes.Segment.of(
+              new BlockHashes(new Blocks(geometry, segment, blocks(0)), new byte[32])));
       receipts.add(
           new SegmentReceipt(
               segment,
@@ -152,14 +167,17 @@ class ManifestTest {
             new SnapshotId("s-1"),
             new SealContext(CONTEXT.sealId(), geometry),
             new WrappedKey(new KeyId("key-1"), 1, "AAAA"),
+            true,
             receipts,
+            SealedField.of(new DiskHashes(geometry, hashes), key, new SnapshotId("s-1"), salt(1)),
             Optional.empty(),
-            new SealedCatalog("A".repeat(64)));
+            FIELD);
 
     byte[] file = ManifestCodec.encode(manifest, key);
 
     assertThat(file).hasSizeLessThan(ManifestCodec.MAX_LENGTH);
     Manifest read = ManifestCodec.parse(file).verify(key);
+    assertThat(read.openHashes(key).encode()).hasSizeLessThan(DiskHashes.MAX_BYTES);
     assertThat(read.segments()).hasSize(ManifestCodec.MAX_SEGMENTS);
     assertThat(read.segment(20_000)).contains(receipts.get(20_000));
     assertThat(read.plainBytes()).isEqualTo(geometry.sizeBytes());

@@ -4,10 +4,17 @@ import io.sealift.cipher.AeadEngine;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.disk.BlockHashes;
+import io.sealift.disk.Blocks;
 import io.sealift.protocol.SegmentReceipt;
+import io.sealift.signature.Hashes;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Small sealed segments for tests, the same bytes for the same arguments. */
 final class SealedSegments {
@@ -23,7 +30,7 @@ final class SealedSegments {
   @SuppressWarnings("ArrayRecordComponent") // Files are compared by their bytes, never as records.
   record SealedFile(byte[] bytes, SegmentReceipt receipt) {
     byte[] head() {
-      return Arrays.copyOf(bytes, (int) (receipt.storedBytes() - receipt.plainBytes()));
+      return Arrays.copyOf(bytes, SegmentFormat.headLength(ByteBuffer.wrap(bytes).getInt(16)));
     }
   }
 
@@ -66,16 +73,47 @@ final class SealedSegments {
       byte[] salt,
       BitSet blocks,
       AeadEngine engine) {
-    try (SegmentSealer sealer = new SegmentSealer(key, context, segment, salt, engine)) {
-      byte[] file = new byte[(int) (sealer.nextOffset() + context.geometry().segmentSizeBytes())];
-      for (int block = blocks.nextSetBit(0); block >= 0; block = blocks.nextSetBit(block + 1)) {
-        byte[] plain = plain(context, segment, block);
-        sealer.seal(block, plain, 0, plain.length, file, (int) sealer.nextOffset());
-      }
-      byte[] head = sealer.finishHead();
-      System.arraycopy(head, 0, file, 0, head.length);
-      return new SealedFile(
-          Arrays.copyOf(file, (int) sealer.nextOffset()), sealer.receipt(new AttemptId("a-1")));
+    SortedMap<Integer, byte[]> plain = new TreeMap<>();
+    blocks.stream().forEach(block -> plain.put(block, plain(context, segment, block)));
+    try (SegmentSealer sealer =
+        new SegmentSealer(key, context, hashes(context, segment, blocks), salt, engine)) {
+      return seal(sealer, plain);
     }
+  }
+
+  /** Seals these frames as they are. */
+  static SealedFile seal(SegmentSealer sealer, SortedMap<Integer, byte[]> frames) {
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    frames.forEach(
+        (block, frame) -> {
+          byte[] sealed = new byte[frame.length];
+          sealer.seal(block, frame, frame.length, sealed);
+          body.writeBytes(sealed);
+        });
+    SegmentSealer.Ends ends = sealer.finish(new AttemptId("a-1"));
+    ByteBuffer file = ByteBuffer.allocate((int) ends.receipt().storedBytes());
+    return new SealedFile(
+        file.put(ends.head()).put(body.toByteArray()).put(ends.padding()).array(), ends.receipt());
+  }
+
+  static BlockHashes hashes(SealContext context, int segment, BitSet blocks) {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    blocks.stream()
+        .forEach(
+            block -> all.writeBytes(Hashes.newSha256().digest(plain(context, segment, block))));
+    return new BlockHashes(new Blocks(context.geometry(), segment, blocks), all.toByteArray());
+  }
+
+  static SegmentHead head(DataKey key, SealedFile file) throws EnvelopeException {
+    try (SegmentOpener opener =
+        new SegmentOpener(key, CONTEXT, file.receipt().segment(), file.head())) {
+      return opener.head();
+    }
+  }
+
+  /** Returns the sealed frame of a block. */
+  static byte[] frame(SegmentHead head, int block, byte[] file) {
+    int start = (int) head.offset(block);
+    return Arrays.copyOfRange(file, start, start + head.storedLength(block));
   }
 }

@@ -10,62 +10,57 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.agent.envelope.SealedSegments.SealedFile;
 import io.sealift.cipher.AeadEngine;
 import io.sealift.copy.AttemptId;
-import java.util.Arrays;
+import io.sealift.signature.Hashes;
 import java.util.BitSet;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class SegmentSealerTest {
   private final DataKey key = SealedSegments.key(1);
 
-  @ParameterizedTest
-  @EnumSource(AeadEngine.class)
-  void everySealedBlockOpensToItsPlainBytes(AeadEngine engine) throws EnvelopeException {
-    // Given
-    BitSet sealed = blocks(0, 2, 3, 7);
-    SealedFile file = SealedSegments.seal(key, CONTEXT, 0, salt(1), sealed, engine);
-    SegmentHead head = SegmentHead.parse(file.head());
-
-    // When
-    try (SegmentOpener opener = new SegmentOpener(key, CONTEXT, head, engine)) {
-      for (int block = 0; block < head.blockCount(); block++) {
-        assertThat(head.isSealed(block)).isEqualTo(sealed.get(block));
-        if (sealed.get(block)) {
-          byte[] opened = new byte[head.storedLength(block)];
-          int length = opener.open(block, file.bytes(), (int) head.offset(block), opened, 0);
-
-          // Then
-          assertThat(length).isEqualTo(opened.length);
-          assertThat(opened).isEqualTo(plain(CONTEXT, 0, block));
-        }
-      }
-    }
+  private SegmentSealer sealer(int segment, int... blocks) {
+    return new SegmentSealer(
+        key, CONTEXT, SealedSegments.hashes(CONTEXT, segment, blocks(blocks)), salt(1));
   }
 
   @ParameterizedTest
   @EnumSource(AeadEngine.class)
-  void plainBytesAreComparedWithASealedBlock(AeadEngine engine) throws EnvelopeException {
-    SealedFile file = SealedSegments.seal(key, CONTEXT, 0, salt(1), blocks(0, 2), engine);
-    SegmentHead head = SegmentHead.parse(file.head());
-    byte[] plain = plain(CONTEXT, 0, 2);
-    byte[] ciphertext = new byte[plain.length];
+  void everySealedBlockOpensToItsPlainBytes(AeadEngine engine) throws EnvelopeException {
+    BitSet sealed = blocks(0, 2, 3, 7);
+    SealedFile file = SealedSegments.seal(key, CONTEXT, 0, salt(1), sealed, engine);
 
-    try (SegmentOpener opener = new SegmentOpener(key, CONTEXT, head, engine)) {
-      byte[] other = plain.clone();
-      other[0] ^= 1;
-      for (int i = 0; i < 2; i++) {
-        assertThat(opener.holds(2, other, other.length, ciphertext)).isFalse();
-        assertThat(ciphertext).containsOnly(0);
+    try (SegmentOpener opener = new SegmentOpener(key, CONTEXT, 0, file.head(), engine)) {
+      SegmentHead head = opener.head();
+      assertThat(head.hashes().encode())
+          .isEqualTo(SealedSegments.hashes(CONTEXT, 0, sealed).encode());
+      for (int block : sealed.stream().toArray()) {
+        byte[] opened = new byte[4096];
+        assertThat(opener.open(block, SealedSegments.frame(head, block, file.bytes()), opened))
+            .isEqualTo(4096);
+        assertThat(opened).isEqualTo(plain(CONTEXT, 0, block));
       }
-
-      assertThat(opener.holds(2, plain, plain.length, ciphertext)).isTrue();
-      int start = (int) head.offset(2);
-      assertThat(ciphertext)
-          .isEqualTo(Arrays.copyOfRange(file.bytes(), start, start + plain.length));
-      assertThat(opener.holds(1, plain, plain.length, ciphertext)).isFalse();
-      assertThat(opener.holds(2, plain, plain.length - 1, ciphertext)).isFalse();
     }
+  }
+
+  @Test
+  void aFileShowsNeitherHashesNorTheLengthsOfItsFrames() {
+    SealedFile one =
+        SealedSegments.seal(
+            sealer(0, 1, 2), new TreeMap<>(Map.of(1, new byte[0x123], 2, new byte[0x456])));
+    SealedFile other =
+        SealedSegments.seal(
+            sealer(0, 4, 7), new TreeMap<>(Map.of(4, new byte[9], 7, new byte[4000])));
+
+    HexFormat hex = HexFormat.of();
+    assertThat(one.bytes()).hasSameSizeAs(other.bytes());
+    assertThat(hex.formatHex(one.bytes(), SegmentFormat.HEADER_LENGTH, one.bytes().length))
+        .doesNotContain("00000123", "00000456", "0".repeat(10))
+        .doesNotContain(Hashes.sha256Hex(plain(CONTEXT, 0, 1)).substring(0, 16));
   }
 
   @Test
@@ -78,22 +73,26 @@ class SegmentSealerTest {
     assertThat(byBouncyCastle.bytes()).isEqualTo(byJdk.bytes());
   }
 
-  @Test
-  void everyBlockStartsOnAFourKibibyteBoundary() throws EnvelopeException {
-    SealedFile file = SealedSegments.seal(key, CONTEXT, 1, salt(1), blocks(1, 2));
-    SegmentHead head = SegmentHead.parse(file.head());
+  @ParameterizedTest
+  @CsvSource({"1, 1, 4096", "3096, 1000, 4096", "3097, 1000, 5096", "4096, 1000, 5096"})
+  void framesFollowWithoutGapsAndArePaddedUpToTheirPlainSize(int first, int second, int body)
+      throws EnvelopeException {
+    SealedFile file =
+        SealedSegments.seal(
+            sealer(1, 1, 2), new TreeMap<>(Map.of(1, new byte[first], 2, new byte[second])));
+    SegmentHead head = SealedSegments.head(key, file);
 
-    assertThat(head.offset(1)).isEqualTo(4096);
-    assertThat(head.offset(2)).isEqualTo(8192);
-    assertThat(head.storedLength(2)).isEqualTo(1000);
-    assertThat(head.fileLength()).isEqualTo(9192).isEqualTo(file.bytes().length);
+    assertThat(head.offset(1)).isEqualTo(300);
+    assertThat(head.offset(2)).isEqualTo(300 + first);
+    assertThat(head.paddingOffset()).isEqualTo(300 + first + second);
+    assertThat(head.fileLength()).isEqualTo(300 + body).isEqualTo(file.bytes().length);
   }
 
   @Test
   void theReceiptSaysWhatTheHeadSays() throws EnvelopeException {
     SealedFile file = SealedSegments.seal(key, CONTEXT, 0, salt(1), blocks(5, 6));
 
-    assertThat(SegmentHead.parse(file.head()).receipt(new AttemptId("a-1")))
+    assertThat(SealedSegments.head(key, file).receipt(new AttemptId("a-1")))
         .isEqualTo(file.receipt());
     assertThat(file.receipt().sealedBlocks()).isEqualTo(2);
   }
@@ -111,53 +110,41 @@ class SegmentSealerTest {
   void aBlockIsNeverSealedTwice() {
     byte[] plain = plain(CONTEXT, 0, 3);
     byte[] out = new byte[plain.length];
-    try (SegmentSealer sealer = new SegmentSealer(key, CONTEXT, 0, salt(1))) {
-      sealer.seal(3, plain, 0, plain.length, out, 0);
+    try (SegmentSealer sealer = sealer(0, 2, 3)) {
+      sealer.seal(3, plain, plain.length, out);
 
-      assertThatThrownBy(() -> sealer.seal(3, plain, 0, plain.length, out, 0))
+      assertThatThrownBy(() -> sealer.seal(3, plain, plain.length, out))
           .isInstanceOf(IllegalStateException.class);
-      sealer.seal(2, plain, 0, plain.length, out, 0);
-      assertThatThrownBy(() -> sealer.seal(3, plain, 0, plain.length, out, 0))
-          .isInstanceOf(IllegalStateException.class);
-    }
-  }
-
-  @Test
-  void aBlockWhoseSealingFailedIsNotSealedAgain() {
-    byte[] plain = plain(CONTEXT, 0, 0);
-    try (SegmentSealer sealer = new SegmentSealer(key, CONTEXT, 0, salt(1))) {
-      assertThatThrownBy(() -> sealer.seal(0, plain, 0, plain.length, new byte[10], 0))
-          .isInstanceOf(RuntimeException.class);
-
-      assertThatThrownBy(() -> sealer.seal(0, plain, 0, plain.length, new byte[plain.length], 0))
+      sealer.seal(2, plain, plain.length, out);
+      assertThatThrownBy(() -> sealer.seal(3, plain, plain.length, out))
           .isInstanceOf(IllegalStateException.class);
     }
   }
 
   @Test
-  void aFinishedSegmentTakesNoMoreBlocks() {
-    byte[] plain = plain(CONTEXT, 0, 0);
-    try (SegmentSealer sealer = new SegmentSealer(key, CONTEXT, 0, salt(1))) {
-      sealer.seal(0, plain, 0, plain.length, new byte[plain.length], 0);
-      byte[] head = sealer.finishHead();
-
-      assertThat(sealer.finishHead()).isEqualTo(head);
-      assertThatThrownBy(() -> sealer.seal(1, plain, 0, plain.length, new byte[plain.length], 0))
+  void aBlockWithoutAHashIsNotSealed() {
+    try (SegmentSealer sealer = sealer(0, 1)) {
+      assertThatThrownBy(() -> sealer.seal(0, new byte[1], 1, new byte[1]))
           .isInstanceOf(IllegalStateException.class);
     }
   }
 
+  /** A second table or padding would use its nonce again. */
   @Test
-  void aSegmentWithoutDataHasNoHead() {
-    try (SegmentSealer sealer = new SegmentSealer(key, CONTEXT, 0, salt(1))) {
-      assertThatThrownBy(sealer::finishHead).isInstanceOf(IllegalStateException.class);
+  void aSegmentIsFinishedOnceAndOnlyWithAllItsBlocks() {
+    AttemptId attempt = new AttemptId("a-1");
+    try (SegmentSealer sealer = sealer(0, 0)) {
+      assertThatThrownBy(() -> sealer.finish(attempt)).isInstanceOf(IllegalStateException.class);
+      sealer.seal(0, new byte[1], 1, new byte[1]);
+      assertThat(sealer.finish(attempt).receipt().sealedBlocks()).isEqualTo(1);
+      assertThatThrownBy(() -> sealer.finish(attempt)).isInstanceOf(IllegalStateException.class);
     }
   }
 
   @Test
   void aBlockOfAWrongLengthIsRefused() {
-    try (SegmentSealer sealer = new SegmentSealer(key, CONTEXT, 1, salt(1))) {
-      assertThatThrownBy(() -> sealer.seal(2, new byte[4096], 0, 4096, new byte[4096], 0))
+    try (SegmentSealer sealer = sealer(1, 2)) {
+      assertThatThrownBy(() -> sealer.seal(2, new byte[4096], 4096, new byte[4096]))
           .isInstanceOf(IllegalArgumentException.class);
     }
   }
@@ -167,7 +154,10 @@ class SegmentSealerTest {
     DataKey closed = SealedSegments.key(2);
     closed.close();
 
-    assertThatThrownBy(() -> new SegmentSealer(closed, CONTEXT, 0, salt(1)))
+    assertThatThrownBy(
+            () ->
+                new SegmentSealer(
+                    closed, CONTEXT, SealedSegments.hashes(CONTEXT, 0, blocks(0)), salt(1)))
         .isInstanceOf(IllegalStateException.class);
     assertThat(closed).hasToString("DataKey[redacted]");
   }

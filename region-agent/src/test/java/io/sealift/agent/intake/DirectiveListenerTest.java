@@ -11,6 +11,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.Right;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StoreId;
+import io.sealift.digest.DiskDigest;
 import io.sealift.kafka.RecordAge;
 import io.sealift.kafka.RecordHandler;
 import io.sealift.kafka.Topics;
@@ -47,6 +48,7 @@ class DirectiveListenerTest {
               new AccountId("acme"),
               SOUTH,
               new SnapshotId("s-1"),
+              DiskDigest.of(new byte[32]),
               Set.of(ACCESS_KEY),
               Instant.now().plusSeconds(600)));
   private final DirectiveListener listener =

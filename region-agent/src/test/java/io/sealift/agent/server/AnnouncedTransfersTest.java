@@ -8,6 +8,7 @@ import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.Transfer;
 import io.sealift.telemetry.Traces;
 import io.sealift.ticket.TransferTicket;
@@ -30,6 +31,7 @@ class AnnouncedTransfersTest {
                 new AccountId(account),
                 new RegionId("north"),
                 new SnapshotId("s-" + id),
+                DiskDigest.of(new byte[32]),
                 Set.of(),
                 Instant.EPOCH),
             () -> {},

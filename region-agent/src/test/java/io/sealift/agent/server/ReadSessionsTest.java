@@ -7,6 +7,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StopSignal;
 import io.sealift.delta.ReadRequest;
+import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.Transfer;
 import io.sealift.telemetry.Traces;
 import io.sealift.ticket.TransferTicket;
@@ -28,6 +29,7 @@ class ReadSessionsTest {
             new AccountId("acme"),
             new RegionId("north"),
             new SnapshotId("s-1"),
+            DiskDigest.of(new byte[32]),
             Set.of(),
             Instant.EPOCH);
     sessions.add(
@@ -37,7 +39,7 @@ class ReadSessionsTest {
   }
 
   private static ReadRequest request(long number) {
-    return new ReadRequest("one", number, 0, "80", false);
+    return new ReadRequest("one", number, 0, "80");
   }
 
   private boolean admits(long number) {
@@ -56,10 +58,9 @@ class ReadSessionsTest {
     assertThat(
             List.of(
                 request(257),
-                new ReadRequest("one", 1, 1, "80", false),
-                new ReadRequest("one", 1, 0, "40", false),
-                new ReadRequest("one", 1, 0, "80", true),
-                new ReadRequest("two", 1, 0, "80", false)))
+                new ReadRequest("one", 1, 1, "80"),
+                new ReadRequest("one", 1, 0, "40"),
+                new ReadRequest("two", 1, 0, "80")))
         .allMatch(altered -> sessions.admit(altered, proof).isEmpty());
     assertThat(admits(1)).isTrue();
   }

@@ -18,6 +18,7 @@ import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
+import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.CatalogText;
 import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.FoundSnapshot;
@@ -88,7 +89,12 @@ class ManifestPagesTest {
     SnapshotId id = new SnapshotId(name);
     int segments = ManifestCodec.MAX_SEGMENTS;
     return new FoundSnapshot(
-        new SnapshotPlan(id, new SnapshotGeometry(segments * 4096L, 4096, 4096), Optional.empty()),
+        new SnapshotPlan(
+            id,
+            new SnapshotGeometry(segments * 4096L, 4096, 4096),
+            DiskDigest.of(new byte[32]),
+            true,
+            Optional.empty()),
         new PreparedSnapshot(id, new SealId("c-1"), new WrappedKey(KEY, 1, "x".repeat(4096))),
         KeyReference.DEFAULT,
         Optional.empty(),
