@@ -7,6 +7,8 @@ import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.digest.DiskDigest;
+import io.sealift.digest.ImageDigest;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,8 @@ import java.util.Optional;
  * job.
  *
  * @param family the name of its versions. It is the name, unless an ECS client gave a family
+ * @param digest names the plain bytes of its disks; absent if it has failed. Until its import has
+ *     ended, only the importer claims it
  * @param keyName {@code default}, {@code service}, the name of a key, or its id
  * @param statusReason why a finished image cannot be used
  * @param withdrawn true if its version is withdrawn, and absent otherwise
@@ -34,6 +38,7 @@ public record ImageJson(
     String name,
     String family,
     int version,
+    Optional<ImageDigest> digest,
     Optional<String> label,
     Optional<ImportedFrom> importedFrom,
     Optional<String> bootMode,
@@ -56,6 +61,11 @@ public record ImageJson(
     Optional<CopyJobId> jobId,
     Optional<List<ImageHold>> holds) {
 
+  /** Empty if the image has failed. */
+  public Optional<Build> build() {
+    return digest.map(known -> new Build(known, bootMode, architecture, platform));
+  }
+
   /** Keeps the image from deletion, because the linked disk at this host and path reads it. */
   public record ImageHold(
       String holdId, String diskId, String host, String path, Instant createdAt) {}
@@ -68,7 +78,9 @@ public record ImageJson(
   }
 
   /**
-   * One disk. The system disk is first in the list. {@code storedBytes} is the size of its files.
+   * One disk. The system disk is first in the list. {@code storedBytes} is the size of its files,
+   * which are compressed.
    */
-  public record ImageDisk(SnapshotId snapshotId, long sizeBytes, long storedBytes) {}
+  public record ImageDisk(
+      SnapshotId snapshotId, long sizeBytes, long storedBytes, DiskDigest digest) {}
 }

@@ -3,6 +3,7 @@ package io.sealift.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonView;
 import io.sealift.digest.DiskDigest;
+import io.sealift.digest.ImageDigest;
 import io.sealift.protocol.CopyTargetRequest;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
@@ -46,6 +47,14 @@ public record ImportRequest(
     implements ImportRequestBuilder.With {
   public ImportRequest {
     disks = List.copyOf(disks);
+  }
+
+  public Build build() {
+    return new Build(
+        ImageDigest.of(disks.stream().map(Disk::digest).toList()),
+        bootMode,
+        architecture,
+        platform);
   }
 
   /**

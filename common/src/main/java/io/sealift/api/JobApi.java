@@ -6,7 +6,6 @@ import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.CopyRequest;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
@@ -98,7 +97,6 @@ public final class JobApi {
    * @param bytes plain bytes of the blocks that contain data; the most data that the region will
    *     receive
    * @param queuePlace 0 if the target would start at once, 1 if it would be next in its region
-   * @param mode absent if the target would be refused
    * @param keyId absent for the region's default key
    * @param baseId the older version in the region: an image or, for the copy of a snapshot, a
    *     snapshot. Its equal blocks are not transferred
@@ -121,7 +119,6 @@ public final class JobApi {
       boolean present,
       long bytes,
       int queuePlace,
-      Optional<Open<CopyMode>> mode,
       Optional<Open<KeyReference>> keyId,
       Optional<String> keyName,
       Optional<String> baseId,
@@ -141,7 +138,6 @@ public final class JobApi {
           true,
           0,
           0,
-          Optional.empty(),
           Optional.empty(),
           Optional.of(keyName),
           Optional.empty(),

@@ -5,6 +5,7 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
+import io.sealift.digest.ImageDigest;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param paused true if the job is running, but all its unfinished targets are paused
  * @param restartable true for a rule's cancelled copy, which a retry starts again as a new job
  * @param name the image's name; absent for images without one, and for copies of snapshots
+ * @param digest that of its image; absent if the job has made none, or that was deleted
  * @param priority 0 to 9; higher runs first
  * @param archived true if the job ended long ago, so that it cannot be retried
  */
@@ -30,6 +32,7 @@ public record JobJson(
     Optional<Boolean> restartable,
     Optional<String> name,
     Optional<Integer> version,
+    Optional<ImageDigest> digest,
     Optional<RegionId> sourceRegion,
     Optional<ImageId> sourceImageId,
     int priority,

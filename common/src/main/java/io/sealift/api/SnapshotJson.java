@@ -6,6 +6,7 @@ import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.digest.DiskDigest;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,8 @@ import java.util.Optional;
  * A snapshot as users see it. Snapshots with the region's default key show no key.
  *
  * @param statusReason why a finished snapshot cannot be used
+ * @param storedBytes the size of its files, which are compressed
+ * @param digest names its plain bytes. Until its import has ended, only the importer claims it
  * @param retentionDays 1 to 65536 days that the owner wants to keep the snapshot
  * @param imageIds the images that use the snapshot
  */
@@ -26,6 +29,7 @@ public record SnapshotJson(
     Optional<String> statusReason,
     long sizeBytes,
     long storedBytes,
+    DiskDigest digest,
     String keyName,
     Optional<Open<KeyReference>> keyId,
     Optional<RegionId> sourceRegion,

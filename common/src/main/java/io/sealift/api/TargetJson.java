@@ -5,7 +5,6 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,7 +26,6 @@ public record TargetJson(
     Optional<RegionId> via,
     Optional<ImageId> imageId,
     List<SnapshotId> snapshotIds,
-    Open<CopyMode> mode,
     String keyName,
     Open<TargetStateName> state,
     int progress,

@@ -18,6 +18,8 @@ import java.util.Optional;
 public final class TransferApi {
   public static final ApiRoute<ImportRequest, ImportAccepted> CREATE_IMPORT =
       ApiRoute.post("/v1/imports", ImportAccepted.class);
+  public static final ApiRoute<ImportRequest, ImportCheck> CHECK_IMPORT =
+      ApiRoute.post("/v1/imports/check", ImportCheck.class);
   public static final ApiRoute<Empty, UploadJson> UPLOAD_IMPORT =
       ApiRoute.post("/v1/imports/:jobId/upload", UploadJson.class);
   public static final ApiRoute<UploadComplete, Empty> COMPLETE_IMPORT =
@@ -48,6 +50,15 @@ public final class TransferApi {
       Optional<String> family,
       Optional<Integer> version,
       String transfer) {}
+
+  /**
+   * Whether an import is needed.
+   *
+   * @param upToDate the number of the newest finished version, if it equals the import and has a
+   *     usable copy
+   */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  public record ImportCheck(Optional<Integer> upToDate) {}
 
   public record UploadComplete(List<UploadedDisk> disks) {}
 

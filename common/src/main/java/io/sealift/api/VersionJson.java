@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
+import io.sealift.digest.ImageDigest;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,8 @@ import java.util.Optional;
 /**
  * One version, and its state in each region.
  *
+ * @param digest names the plain bytes of its disks; absent if its import has failed. Until the
+ *     import has ended, only the importer claims it
  * @param sizeBytes the size of all its disks
  * @param deleteAt when retention deletes it, unless it is pinned before
  * @param waitsFor the required regions that do not have it yet
@@ -20,6 +23,7 @@ import java.util.Optional;
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record VersionJson(
     int version,
+    Optional<ImageDigest> digest,
     Optional<String> label,
     Optional<ImportedFrom> importedFrom,
     Open<VersionState> state,
@@ -60,6 +64,7 @@ public record VersionJson(
    * @param paused true while its copy is paused, and otherwise absent
    * @param bytesTotal the size of its blocks with data; only for a finished image
    * @param bytesTransferred how much of that the region has received; absent if a rebuild found it
+   * @param storedBytes the size of its files, which are compressed; only for a finished image
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record VersionCopy(
@@ -73,5 +78,6 @@ public record VersionJson(
       Optional<Remedy> remedy,
       Optional<Boolean> paused,
       Optional<Long> bytesTotal,
-      Optional<Long> bytesTransferred) {}
+      Optional<Long> bytesTransferred,
+      Optional<Long> storedBytes) {}
 }

@@ -108,7 +108,6 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
         false,
         plan.bytes(),
         place(state, account, region, plan.priority()),
-        target.map(CopyPlan.Target::mode).map(Open::of),
         target
             .map(CopyPlan.Target::keyReference)
             .filter(key -> !key.equals(KeyReference.DEFAULT))

@@ -7,7 +7,6 @@ import io.sealift.api.JobApi.PlannedTarget;
 import io.sealift.api.JobApi.TargetProblem;
 import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
-import io.sealift.api.Open;
 import io.sealift.coordinator.api.rest.DryRun.Verdict;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.progress.LiveAgents;
@@ -32,7 +31,6 @@ import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CommittedSnapshot;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyTargetRequest;
 import io.sealift.protocol.KeyDescription;
@@ -164,9 +162,9 @@ class AdmissionDryRunTest {
     assertThat(targets.get(0).problem())
         .contains(
             new TargetProblem("targets[0].keyId", "NOT_FOUND", "there is no key key-nowhere"));
-    assertThat(targets.get(0).mode()).isEmpty();
+    assertThat(targets.get(0).keyName()).isEmpty();
     assertThat(targets.get(1).problem()).isEmpty();
-    assertThat(targets.get(1).mode()).contains(Open.of(CopyMode.VERBATIM));
+    assertThat(targets.get(1).keyName()).contains("default");
   }
 
   @Test
@@ -245,7 +243,7 @@ class AdmissionDryRunTest {
             new CopyJobId("j-2"),
             WEST,
             ALICE,
-            CopyMode.VERBATIM,
+            false,
             KeyReference.DEFAULT,
             Optional.of(image(name, 1, WEST, disks)),
             List.of(disks),

@@ -148,7 +148,6 @@ public final class Details {
         .add("Via", target.via())
         .add("Image id", target.imageId())
         .add("Snapshot ids", Wording.list(target.snapshotIds()))
-        .add("Mode", Wording.constant(target.mode()))
         .add("Key", target.keyName())
         .add("State", Wording.constant(target.state()))
         .add("Progress", target.progress() + "%")

@@ -18,9 +18,7 @@ public final class Wording {
           "PREFLIGHT", "checking",
           "COMMITTING", "finishing",
           "CREATE_FAILED", "failed",
-          "PENDING_DELETION", "deletion scheduled",
-          "VERBATIM", "default key",
-          "RESEALED", "re-encrypted");
+          "PENDING_DELETION", "deletion scheduled");
 
   private Wording() {}
 

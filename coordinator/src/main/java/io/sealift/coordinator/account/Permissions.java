@@ -62,6 +62,7 @@ public final class Permissions {
   private static final Set<String> PUSH =
       Set.of(
           TransferApi.CREATE_IMPORT.toString(),
+          TransferApi.CHECK_IMPORT.toString(),
           TransferApi.UPLOAD_IMPORT.toString(),
           TransferApi.COMPLETE_IMPORT.toString(),
           TransferApi.ANNOUNCE_SEGMENT.toString(),

@@ -11,7 +11,6 @@ import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.view.ClusterView;
-import io.sealift.protocol.CopyMode;
 import io.sealift.telemetry.TargetMetricNames;
 import java.time.Instant;
 import java.util.Comparator;
@@ -73,7 +72,7 @@ final class TargetGauges {
     stages.forEach(
         (stage, millis) ->
             rows.seconds(TargetMetricNames.STAGE, tags.and("stage", stage), millis / 1000.0));
-    if (target.mode() != CopyMode.IMPORTED) {
+    if (!target.imported()) {
       Seen last = lastChange(target, done.bytesDone(), now);
       seen.put(target.id(), last);
       rows.between(TargetMetricNames.STALLED, tags, last.since(), now);

@@ -49,7 +49,6 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.CopyRequest;
 import java.util.Collection;
 import java.util.List;
@@ -225,7 +224,7 @@ record CommandDecider(DecisionContext context) implements Decider {
     CopyJob job = own(account).requireJob(complete.jobId().value());
     TargetCopy target = state().targets(job).get(0);
 
-    if (target.mode() != CopyMode.IMPORTED) {
+    if (!target.imported()) {
       throw RefusedException.conflict("jobId", "job " + job.jobId() + " is not an import");
     }
     TargetState current = target.state();

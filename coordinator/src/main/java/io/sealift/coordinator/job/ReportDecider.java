@@ -24,7 +24,6 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CommittedSnapshot;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.ReportMessage.AttemptReport;
@@ -164,7 +163,7 @@ record ReportDecider(DecisionContext context) implements Decider {
 
   private boolean isWanted(TargetCopy target, SegmentRef ref) {
     Snapshot snapshot = state().snapshot(ref.snapshotId()).orElseThrow();
-    if (target.mode() == CopyMode.IMPORTED) {
+    if (target.imported()) {
       return ref.segment() < snapshot.geometry().segmentCount();
     }
     return snapshot
@@ -298,7 +297,7 @@ record ReportDecider(DecisionContext context) implements Decider {
     }
     TargetCopy counted = target.get().withFailedAttempt();
     changes().put(counted);
-    if (code.isServiceOutage() || (code.isOutage() && counted.mode() != CopyMode.IMPORTED)) {
+    if (code.isServiceOutage() || (code.isOutage() && !counted.imported())) {
       waits().heldUp(task, counted, code, reason);
     } else if (again && code == FailureCode.STALLED) {
       waits().heldUp(failed, counted, code, reason);

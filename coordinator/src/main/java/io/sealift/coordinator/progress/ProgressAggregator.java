@@ -8,7 +8,6 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.ReportMessage.AttemptsRunning;
 import io.sealift.protocol.ReportMessage.RunningAttempt;
@@ -134,8 +133,7 @@ public final class ProgressAggregator {
     long journaled = journaledBytes(state, target);
     if (target.state() instanceof TargetState.Available) {
       // An import knows only at its end how many of its bytes hold data.
-      long total =
-          target.mode() == CopyMode.IMPORTED && journaled > 0 ? journaled : target.bytesTotal();
+      long total = target.imported() && journaled > 0 ? journaled : target.bytesTotal();
       return new TargetProgress(100, total, total, Optional.empty(), Optional.empty());
     }
     long total = target.bytesTotal();

@@ -8,7 +8,6 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.Transfer;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
@@ -46,7 +45,6 @@ public record CopyPlan(
    */
   public record Target(
       RegionId region,
-      CopyMode mode,
       KeyReference keyReference,
       Image.Attributes attributes,
       Optional<Integer> retentionDays,

@@ -13,7 +13,6 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyTargetRequest;
 import io.sealift.protocol.Transfer;
@@ -28,20 +27,17 @@ import java.util.Set;
 /**
  * The rules for copies of images and snapshots, for every interface. Checking changes nothing.
  *
- * <p>{@code encrypt} and the source decide how a target is copied, and with which key:
+ * <p>{@code encrypt} and the source decide which key wraps the copy's own data key:
  *
  * <ul>
- *   <li>{@code encrypt} is true: each block is resealed under the given customer key or the
- *       region's service key.
+ *   <li>{@code encrypt} is true: the given customer key or the region's service key.
  *   <li>{@code encrypt} is false or absent, and the source uses the default key of its region: the
- *       blocks are copied unchanged, and the data key is wrapped under the default key of the
- *       target region.
- *   <li>{@code encrypt} is absent, and the source uses another key: each block is resealed under
- *       the target region's service key, because one data key must never serve two users' keys.
+ *       default key of the target region.
+ *   <li>{@code encrypt} is absent, and the source uses another key: the target region's service
+ *       key.
  * </ul>
  *
- * <p>An image of another account is always resealed, because accounts must not share a data key.
- * Without {@code encrypt}, the key of a replication rule comes first. A region can require
+ * <p>Without {@code encrypt}, the key of a replication rule comes first. A region can require
  * encryption. It refuses {@code encrypt: false}, and handles a missing {@code encrypt} as true.
  */
 public final class CopyRules {
@@ -81,12 +77,6 @@ public final class CopyRules {
   private record Source(RegionId region, Optional<CopySource> image, List<Snapshot> snapshots) {
     boolean hasOwnKey() {
       return !snapshots.get(0).keyReference().equals(KeyReference.DEFAULT);
-    }
-
-    CopyMode mode(KeyReference key) {
-      return image
-          .map(found -> found.mode(key))
-          .orElse(key.equals(KeyReference.DEFAULT) ? CopyMode.VERBATIM : CopyMode.RESEALED);
     }
 
     long diskBytes() {
@@ -256,7 +246,6 @@ public final class CopyRules {
     CopyPlan.Target target =
         new CopyPlan.Target(
             region,
-            source.mode(key),
             key,
             attributes,
             retention(field, wanted, source),

@@ -6,9 +6,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageIndex.Relation;
 import io.sealift.coordinator.state.ImageStatuses;
 import io.sealift.copy.AccountId;
-import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
-import io.sealift.protocol.CopyMode;
 import java.util.Map;
 import java.util.Optional;
 
@@ -50,16 +48,6 @@ public record CopySource(Image image, Relation relation, ImageStatus status) {
    */
   public boolean needsEncryption(RegionId target) {
     return relation == Relation.OWN && image.region().equals(target);
-  }
-
-  /**
-   * Returns how the image is copied. Accounts must not share a data key, so a shared image is
-   * resealed.
-   */
-  public CopyMode mode(KeyReference key) {
-    return key.equals(KeyReference.DEFAULT) && !image.isEncrypted() && relation == Relation.OWN
-        ? CopyMode.VERBATIM
-        : CopyMode.RESEALED;
   }
 
   /** Returns the tags that a copy inherits. Tags of other accounts are not inherited. */

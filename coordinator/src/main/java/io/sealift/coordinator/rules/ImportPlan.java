@@ -9,7 +9,6 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.Transfer;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +40,6 @@ public record ImportPlan(
   public CopyPlan.Target target() {
     return new CopyPlan.Target(
         region,
-        CopyMode.IMPORTED,
         keyReference,
         attributes,
         Optional.empty(),

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.Build;
 import io.sealift.api.ImportRequest;
 import io.sealift.api.ImportedFrom;
 import io.sealift.api.Reason;
@@ -10,6 +11,7 @@ import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyReference;
@@ -73,6 +75,28 @@ public final class ImportRules {
         Optional.of(version(state, account, request)),
         request.label(),
         request.importedFrom());
+  }
+
+  /**
+   * Returns the newest finished version, if the import would only repeat it and a copy is usable.
+   */
+  public static Optional<VersionId> upToDate(
+      ClusterState state, AccountId account, ImportRequest request) {
+    FieldRules.name("name", request.name());
+    FamilyVersions family = new FamilyVersions(state, new FamilyId(account, request.name()));
+    Build wanted = request.build();
+    return family
+        .newestFirst()
+        .filter(family::isFinished)
+        .findFirst()
+        .map(Version::id)
+        .filter(
+            newest ->
+                family
+                    .images(newest)
+                    .filter(family::isUsable)
+                    .flatMap(image -> image.build(state).stream())
+                    .anyMatch(wanted::matches));
   }
 
   /**

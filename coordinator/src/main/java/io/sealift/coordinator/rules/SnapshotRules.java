@@ -9,8 +9,6 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.copy.AccountId;
-import io.sealift.copy.KeyReference;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.Transfer;
 import java.util.List;
 import java.util.Optional;
@@ -45,9 +43,6 @@ public final class SnapshotRules {
         List.of(
             new CopyPlan.Target(
                 disk.region(),
-                disk.keyReference().equals(KeyReference.DEFAULT)
-                    ? CopyMode.VERBATIM
-                    : CopyMode.RESEALED,
                 disk.keyReference(),
                 new Image.Attributes(
                     request.name().orElse(""),

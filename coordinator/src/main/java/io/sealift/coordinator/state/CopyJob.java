@@ -10,6 +10,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TraceParent;
+import io.sealift.digest.ImageDigest;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
@@ -55,5 +56,15 @@ public record CopyJob(
   @Override
   public String key() {
     return KIND + jobId;
+  }
+
+  /** Returns the digest of the job's image, while one of its targets has that image. */
+  public Optional<ImageDigest> digest(ClusterState state) {
+    return targets.stream()
+        .flatMap(
+            region ->
+                state.target(new TargetId(jobId, region)).flatMap(TargetCopy::imageId).stream())
+        .flatMap(id -> state.image(id).flatMap(image -> image.digest(state)).stream())
+        .findFirst();
   }
 }

@@ -5,6 +5,7 @@ import io.sealift.coordinator.state.Version.Status;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.digest.DiskDigest;
+import io.sealift.digest.ImageDigest;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -144,6 +145,11 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
     return image.status() == ImageStatus.AVAILABLE
         && Unusable.of(state, image).isEmpty()
         && !Restore.holds(state, image.region());
+  }
+
+  /** Empty if all of the version's images have failed. See {@link Image#digest}. */
+  public Optional<ImageDigest> digest(VersionId version) {
+    return images(version).flatMap(image -> image.digest(state).stream()).findFirst();
   }
 
   /** Returns the digests of an image's disks. Empty for a failed image. */

@@ -2,6 +2,7 @@ package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.sealift.api.Build;
 import io.sealift.api.ImageStatus;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
@@ -10,6 +11,8 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.Right;
 import io.sealift.copy.SnapshotId;
+import io.sealift.digest.DiskDigest;
+import io.sealift.digest.ImageDigest;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
@@ -117,5 +120,20 @@ public record Image(
   /** Returns its snapshots in the order of its disks, without those that are gone. */
   public Stream<Snapshot> disks(ClusterState state) {
     return snapshots.stream().flatMap(id -> state.snapshot(id).stream());
+  }
+
+  /** Empty if the image has failed. Until it is finished, its job only claims this digest. */
+  public Optional<ImageDigest> digest(ClusterState state) {
+    List<DiskDigest> found = disks(state).map(Snapshot::digest).toList();
+    return found.size() == snapshots.size() ? Optional.of(ImageDigest.of(found)) : Optional.empty();
+  }
+
+  /** Returns the digest with the machine that starts from the image. */
+  public Optional<Build> build(ClusterState state) {
+    ImageProfile.Traits traits = ImageProfile.of(state, imageId).traits();
+    return digest(state)
+        .map(
+            digest ->
+                new Build(digest, traits.bootMode(), traits.architecture(), traits.platform()));
   }
 }

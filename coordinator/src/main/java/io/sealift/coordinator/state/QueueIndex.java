@@ -2,7 +2,6 @@ package io.sealift.coordinator.state;
 
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
-import io.sealift.protocol.CopyMode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -110,7 +109,7 @@ public final class QueueIndex {
       int priority = state.job(target.jobId()).map(CopyJob::priority).orElse(0);
       Queued entry = new Queued(priority, waiting.since(), target.id());
       queued.put(target.id(), entry);
-      if (target.mode() == CopyMode.IMPORTED) {
+      if (target.imported()) {
         imports.add(entry);
       } else {
         copies.computeIfAbsent(place, key -> new TreeSet<>()).add(entry);

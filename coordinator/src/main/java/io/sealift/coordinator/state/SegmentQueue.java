@@ -3,7 +3,6 @@ package io.sealift.coordinator.state;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
-import io.sealift.protocol.CopyMode;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
@@ -203,7 +202,7 @@ public final class SegmentQueue {
       int tasks = state.work().tasksOf(id).size();
       Optional<RateLimit> limit = job.maxBytesPerSecond().map(RateLimit::new);
       boolean isQueued =
-          target.mode() != CopyMode.IMPORTED
+          !target.imported()
               && state.tasks().blocked(id) < SEVERAL
               && limit.filter(rate -> tasks >= rate.segmentsAtOnce()).isEmpty();
       replace(

@@ -8,7 +8,6 @@ import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.Transfer;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -19,6 +18,7 @@ import java.util.Optional;
 /**
  * One region's part of a job. It creates one image or, when a snapshot is copied, one snapshot.
  *
+ * @param imported whether a user uploads the blocks; otherwise they come from a snapshot
  * @param snapshots one for each disk, in order
  * @param bytesTotal plain bytes of all blocks that hold data; for an import, the nominal size of
  *     the disks
@@ -33,7 +33,7 @@ public record TargetCopy(
     CopyJobId jobId,
     RegionId region,
     AccountId account,
-    CopyMode mode,
+    boolean imported,
     KeyReference keyReference,
     Optional<ImageId> imageId,
     List<SnapshotId> snapshots,
@@ -62,7 +62,7 @@ public record TargetCopy(
    */
   @JsonIgnore
   public boolean takesPlace() {
-    return mode != CopyMode.IMPORTED && state.isRunning();
+    return !imported && state.isRunning();
   }
 
   /** Whether the target needs blocks from its source now. */

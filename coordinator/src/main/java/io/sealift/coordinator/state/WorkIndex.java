@@ -5,7 +5,6 @@ import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
-import io.sealift.protocol.CopyMode;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -90,9 +89,7 @@ public final class WorkIndex {
     if (before != null) {
       uploading.remove(before.id());
     }
-    if (after != null
-        && after.mode() == CopyMode.IMPORTED
-        && after.state() instanceof TargetState.Creating) {
+    if (after != null && after.imported() && after.state() instanceof TargetState.Creating) {
       uploading.add(after.id());
     }
     if (before != null && (after == null || !after.snapshots().equals(before.snapshots()))) {

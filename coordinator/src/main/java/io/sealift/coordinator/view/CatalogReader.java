@@ -158,6 +158,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         attributes.name(),
         image.version().family().name(),
         image.version().number(),
+        image.digest(state),
         version.label(),
         version.importedFrom().filter(file -> isOwn),
         traits.bootMode(),
@@ -244,6 +245,9 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         .map(
             snapshot ->
                 new ImageJson.ImageDisk(
-                    id, snapshot.geometry().sizeBytes(), state.segments().storedBytes(id)));
+                    id,
+                    snapshot.geometry().sizeBytes(),
+                    state.segments().storedBytes(id),
+                    snapshot.digest()));
   }
 }

@@ -72,6 +72,7 @@ public final class CatalogViews {
         Unusable.of(state, snapshot).map(Unusable::reason),
         snapshot.geometry().sizeBytes(),
         storedBytes,
+        snapshot.digest(),
         KeyAlias.nameOf(state, snapshot.keyReference()),
         encrypted ? Optional.of(Open.of(snapshot.keyReference())) : Optional.empty(),
         snapshot.source().map(source -> source.region()),

@@ -218,10 +218,12 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
                           reason.flatMap(Blocked::remedy),
                           Optional.empty(),
                           Optional.empty(),
+                          Optional.empty(),
                           Optional.empty())));
     }
     return new VersionJson(
         version.number(),
+        family.digest(version.id()),
         version.label(),
         version.importedFrom().filter(file -> family.viewer().equals(family.id().account())),
         Open.of(state(version, images)),
@@ -331,6 +333,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
         paused.map(FamilyReader::resume).or(() -> blocked.flatMap(Blocked::remedy)),
         paused.map(target -> true),
         total,
-        total.filter(bytes -> isKnown).map(bytes -> sent));
+        total.filter(bytes -> isKnown).map(bytes -> sent),
+        total.map(any -> shown.disks().stream().mapToLong(ImageJson.ImageDisk::storedBytes).sum()));
   }
 }

@@ -9,7 +9,6 @@ import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
-import io.sealift.protocol.CopyMode;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -52,7 +51,7 @@ public final class PastCopies {
             .flatMap(each -> state.jobs().newest(account, List.of(each)).stream().limit(JOBS))
             .filter(job -> job.targets().contains(region))
             .flatMap(job -> state.target(new TargetId(job.jobId(), region)).stream())
-            .filter(target -> target.mode() != CopyMode.IMPORTED && target.bytesTotal() > 0)
+            .filter(target -> !target.imported() && target.bytesTotal() > 0)
             .filter(
                 target ->
                     target.state() instanceof TargetState.Available

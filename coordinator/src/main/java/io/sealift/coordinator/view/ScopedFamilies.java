@@ -48,6 +48,7 @@ public record ScopedFamilies(AccessScope scope) {
   private VersionJson part(VersionJson whole) {
     return new VersionJson(
         whole.version(),
+        whole.digest(),
         whole.label(),
         whole.importedFrom(),
         whole.state(),
@@ -76,6 +77,7 @@ public record ScopedFamilies(AccessScope scope) {
             Optional.empty(),
             whole.paused(),
             whole.bytesTotal(),
-            whole.bytesTransferred());
+            whole.bytesTransferred(),
+            whole.storedBytes());
   }
 }

@@ -13,7 +13,6 @@ import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.RegionId;
-import io.sealift.protocol.CopyMode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -92,7 +91,7 @@ record WaitingReasons(
   }
 
   private Optional<FailureJson> withoutData(TargetCopy target) {
-    return target.mode() == CopyMode.IMPORTED
+    return target.imported()
             && target.state() instanceof TargetState.Creating
             && progress.isSilentSince(target, now.minus(SILENT_UPLOAD))
         ? Optional.of(

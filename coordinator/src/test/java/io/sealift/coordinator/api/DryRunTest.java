@@ -12,7 +12,6 @@ import io.sealift.api.Refusal;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.api.rest.DryRun;
 import io.sealift.copy.KeyReference;
-import io.sealift.protocol.CopyMode;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -25,14 +24,13 @@ final class DryRunTest extends WithApi {
       "dryRun":true}\
       """;
 
-  private void planned(Optional<CopyMode> mode, Optional<TargetProblem> problem) {
+  private void planned(Optional<TargetProblem> problem) {
     PlannedTarget target =
         new PlannedTarget(
             EAST,
             false,
             17,
             3,
-            mode.map(Open::of),
             Optional.of(KeyReference.SERVICE).map(Open::of),
             Optional.empty(),
             Optional.of("m-old"),
@@ -49,7 +47,7 @@ final class DryRunTest extends WithApi {
 
   @Test
   void itChangesNothingAndSaysThatNobodyTriedTheKey() throws Exception {
-    planned(Optional.of(CopyMode.RESEALED), Optional.empty());
+    planned(Optional.empty());
     // Nothing listens where this one says it does.
     api.agents.heard(TestCluster.agent("east-1", EAST, 2), NOW);
     Reply reply = api.post("/v1/jobs", COPY);
@@ -59,7 +57,7 @@ final class DryRunTest extends WithApi {
         .isEqualTo(
             """
             {"dryRun":true,"targets":[{"region":"east","present":false,"bytes":17,"queuePlace":3,\
-            "mode":"RESEALED","keyId":"alias/acs/ecs","baseId":"m-old","estimatedTransferBytes":5,\
+            "keyId":"alias/acs/ecs","baseId":"m-old","estimatedTransferBytes":5,\
             "estimatedSeconds":4,"estimatedFullSeconds":14,"storeFreeBytes":50,\
             "keyCheck":"UNANSWERED","route":[]}]}\
             """);
@@ -68,9 +66,7 @@ final class DryRunTest extends WithApi {
 
   @Test
   void aTargetWithAProblemIsNoRefusalOfTheRequest() throws Exception {
-    planned(
-        Optional.empty(),
-        Optional.of(new TargetProblem("targets[0].name", "INVALID", "too short")));
+    planned(Optional.of(new TargetProblem("targets[0].name", "INVALID", "too short")));
     Reply reply = api.post("/v1/jobs", COPY);
 
     assertThat(reply.status()).isEqualTo(200);
@@ -84,7 +80,7 @@ final class DryRunTest extends WithApi {
   @Test
   void aProblemNamesAPublishedReason() throws Exception {
     Refusal refusal = Refusal.of(Reason.NOT_AT_HUB, "targets[0]", "west", "south", "south");
-    planned(Optional.empty(), Optional.of(TargetProblem.of(refusal)));
+    planned(Optional.of(TargetProblem.of(refusal)));
 
     assertThat(api.post("/v1/jobs", COPY).json().at("/targets/0/problem/reason").asText())
         .isEqualTo("NOT_AT_HUB");

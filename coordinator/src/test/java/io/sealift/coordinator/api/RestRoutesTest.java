@@ -200,7 +200,7 @@ final class RestRoutesTest extends WithApi {
         new TargetState.CreateFailed(NOW, FailureCode.KEY_DISABLED, "key key-1 is disabled", 0));
     JsonNode target = api.get("/v1/jobs/j-one").json().path("targets").path(0);
     assertThat(target.path("state").asText()).isEqualTo("CREATE_FAILED");
-    assertThat(target.path("mode").asText()).isEqualTo("VERBATIM");
+    assertThat(target.path("keyName").asText()).isEqualTo("default");
     assertThat(target.path("failure").path("code").asText()).isEqualTo("KEY_DISABLED");
     assertThat(target.path("failure").path("advice").asText()).contains("Enable the key");
     assertThat(api.get("/v1/jobs?state=FAILED").json().path("jobs")).hasSize(1);

@@ -30,7 +30,6 @@ import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.CommittedSnapshot;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
 import io.sealift.protocol.PreparedSnapshot;
@@ -170,7 +169,7 @@ final class TestCluster {
             new CopyJobId(job),
             EAST,
             owner,
-            kind == JobKind.IMPORT ? CopyMode.IMPORTED : CopyMode.VERBATIM,
+            kind == JobKind.IMPORT,
             KeyReference.DEFAULT,
             Optional.of(new ImageId("m-" + job.substring(2))),
             List.of(new SnapshotId("s-" + job.substring(2))),

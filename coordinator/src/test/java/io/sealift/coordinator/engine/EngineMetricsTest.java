@@ -12,7 +12,6 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.Transfer;
 import io.sealift.telemetry.MetricNames;
 import io.sealift.telemetry.TargetMetricNames;
@@ -62,7 +61,7 @@ class EngineMetricsTest {
         new CopyJobId("j-1"),
         new RegionId("east"),
         new AccountId("alice"),
-        CopyMode.VERBATIM,
+        false,
         KeyReference.DEFAULT,
         Optional.empty(),
         List.of(new SnapshotId("s-1")),

@@ -31,7 +31,6 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotId;
 import io.sealift.kafka.Topics;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.Transfer;
 import io.sealift.telemetry.MetricNames;
@@ -235,7 +234,7 @@ class EngineOwnershipTest {
         new CopyJobId("j-" + number),
         SOUTH,
         ACCOUNT,
-        CopyMode.VERBATIM,
+        false,
         KeyReference.DEFAULT,
         Optional.empty(),
         List.of(),
@@ -303,7 +302,7 @@ class EngineOwnershipTest {
             new CopyJobId("j-gone"),
             SOUTH,
             ACCOUNT,
-            CopyMode.RESEALED,
+            false,
             KeyReference.DEFAULT,
             Optional.empty(),
             List.of(new SnapshotId("s-gone")),

@@ -45,7 +45,6 @@ import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.CommittedSnapshot;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyRotation;
 import io.sealift.protocol.KeyState;
@@ -325,7 +324,7 @@ final class TestEntities {
         JOB,
         SOUTH,
         ACCOUNT,
-        CopyMode.RESEALED,
+        false,
         KeyReference.SERVICE,
         Optional.of(IMAGE),
         List.of(TARGET),

@@ -28,7 +28,6 @@ import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
 import io.sealift.protocol.ReportMessage.SegmentSealed;
@@ -98,7 +97,7 @@ class ClusterGaugesTest {
 
   @Test
   void aRunningTargetThatDoesNotMoveIsSeenToStall() {
-    TargetCopy target = target("j-1", CopyMode.VERBATIM, new TargetState.Creating(NOW));
+    TargetCopy target = target("j-1", false, new TargetState.Creating(NOW));
     view.apply(target.key(), target);
 
     gauges.refresh(NOW, List.of());
@@ -122,7 +121,7 @@ class ClusterGaugesTest {
 
   @Test
   void theBytesThatTheRegionReceivedAreLessThanTheFinishedOnes() {
-    TargetCopy target = target("j-1", CopyMode.RESEALED, new TargetState.Creating(NOW));
+    TargetCopy target = target("j-1", false, new TargetState.Creating(NOW));
     view.apply(target.key(), target);
     AttemptId attempt = new AttemptId("a-1");
     SealedSegment segment =
@@ -138,7 +137,7 @@ class ClusterGaugesTest {
 
   @Test
   void whereTheTimeOfARunningTargetGoesIsSeenUntilItEnds() {
-    TargetCopy target = target("j-1", CopyMode.VERBATIM, new TargetState.Creating(NOW));
+    TargetCopy target = target("j-1", false, new TargetState.Creating(NOW));
     view.apply(target.key(), target);
     TargetHistory history =
         new TargetHistory(
@@ -165,7 +164,7 @@ class ClusterGaugesTest {
 
   @Test
   void anImportThatWaitsForItsUserDoesNotStall() {
-    TargetCopy target = target("j-2", CopyMode.IMPORTED, new TargetState.Creating(NOW));
+    TargetCopy target = target("j-2", true, new TargetState.Creating(NOW));
     view.apply(target.key(), target);
 
     gauges.refresh(NOW.plus(Duration.ofHours(2)), List.of());
@@ -193,7 +192,7 @@ class ClusterGaugesTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty());
-    TargetCopy target = target("j-3", CopyMode.VERBATIM, new TargetState.Creating(NOW));
+    TargetCopy target = target("j-3", false, new TargetState.Creating(NOW));
     view.apply(job.key(), job);
     view.apply(target.key(), target);
 
@@ -205,8 +204,7 @@ class ClusterGaugesTest {
   @Test
   void ofVeryManyTargetsThoseThatRunTheLongestAreShown() {
     for (int i = 0; i < 250; i++) {
-      TargetCopy target =
-          target("j-n" + i, CopyMode.VERBATIM, new TargetState.Creating(NOW.plusSeconds(i)));
+      TargetCopy target = target("j-n" + i, false, new TargetState.Creating(NOW.plusSeconds(i)));
       view.apply(target.key(), target);
     }
 
@@ -217,12 +215,12 @@ class ClusterGaugesTest {
     assertThat(gauge(TargetMetricNames.SIZE, "job_id", "j-n249")).isEmpty();
   }
 
-  private static TargetCopy target(String job, CopyMode mode, TargetState state) {
+  private static TargetCopy target(String job, boolean imported, TargetState state) {
     return new TargetCopy(
         new CopyJobId(job),
         EAST,
         ALICE,
-        mode,
+        imported,
         KeyReference.DEFAULT,
         Optional.empty(),
         List.of(new SnapshotId("s-1")),

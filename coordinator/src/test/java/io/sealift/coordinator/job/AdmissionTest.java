@@ -22,7 +22,6 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyTargetRequest;
 import io.sealift.protocol.KeyState;
@@ -62,10 +61,9 @@ class AdmissionTest {
   }
 
   @Test
-  void anUnencryptedSourceTravelsVerbatimUnderTheStorageKey() {
+  void anUnencryptedSourceGetsTheDefaultKey() {
     TargetCopy target = admitted(cluster.image(0), to(SOUTH));
 
-    assertThat(target.mode()).isEqualTo(CopyMode.VERBATIM);
     assertThat(target.keyReference()).isEqualTo(KeyReference.DEFAULT);
   }
 
@@ -73,7 +71,6 @@ class AdmissionTest {
   void anEncryptedSourceIsResealedUnderTheServiceKey() {
     TargetCopy target = admitted(encrypted(), to(SOUTH));
 
-    assertThat(target.mode()).isEqualTo(CopyMode.RESEALED);
     assertThat(target.keyReference()).isEqualTo(KeyReference.SERVICE);
   }
 
@@ -81,7 +78,6 @@ class AdmissionTest {
   void encryptWithoutAKeyMeansTheServiceKey() {
     TargetCopy target = admitted(cluster.image(0), to(SOUTH, Optional.of(true), Optional.empty()));
 
-    assertThat(target.mode()).isEqualTo(CopyMode.RESEALED);
     assertThat(target.keyReference()).isEqualTo(KeyReference.SERVICE);
   }
 
@@ -92,7 +88,6 @@ class AdmissionTest {
     TargetCopy target =
         admitted(cluster.image(0), to(SOUTH, Optional.of(true), Optional.of(key.value())));
 
-    assertThat(target.mode()).isEqualTo(CopyMode.RESEALED);
     assertThat(target.keyReference()).isEqualTo(KeyReference.of(key));
   }
 

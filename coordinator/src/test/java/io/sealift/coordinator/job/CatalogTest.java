@@ -41,7 +41,6 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.TaskMessage;
 import java.time.Duration;
 import java.util.List;
@@ -257,13 +256,11 @@ class CatalogTest {
 
     Image plain =
         copied(accepted(ACME, EcsCommands.copyImage(request(source, SOUTH.value(), "plain"))));
-    assertThat(targetOf(plain).mode()).isEqualTo(CopyMode.VERBATIM);
     assertThat(plain.keyReference()).isEqualTo(KeyReference.DEFAULT);
     accepted(ACME, new CancelCopy(SOUTH.value(), plain.imageId().value()));
     CopyImageRequest sealing = request(source, SOUTH.value(), "sealed");
     Image sealed =
         copied(accepted(ACME, EcsCommands.copyImage(encrypted(sealing, Optional.of(key.value())))));
-    assertThat(targetOf(sealed).mode()).isEqualTo(CopyMode.RESEALED);
     assertThat(sealed.keyReference()).isEqualTo(KeyReference.of(key));
     CopyImageRequest here = request(source, NORTH.value(), "here");
     assertThat(copied(accepted(ACME, EcsCommands.copyImage(encrypted(here, Optional.empty())))))
@@ -340,9 +337,7 @@ class CatalogTest {
         copied(accepted(BOLD, EcsCommands.copyImage(request(source, NORTH.value(), "mine"))));
 
     assertThat(copy.account()).isEqualTo(BOLD);
-    assertThat(targetOf(copy).mode())
-        .as("one data key never lies under two accounts")
-        .isEqualTo(CopyMode.RESEALED);
+
     refused(
         BOLD,
         EcsCommands.copyImage(request(source, SOUTH.value(), "far")),

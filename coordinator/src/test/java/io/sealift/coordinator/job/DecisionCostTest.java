@@ -190,7 +190,7 @@ class DecisionCostTest {
               id,
               target.region(),
               target.account(),
-              target.mode(),
+              target.imported(),
               target.keyReference(),
               Optional.empty(),
               List.of(new SnapshotId(SnapshotId.PREFIX + cluster.next())),

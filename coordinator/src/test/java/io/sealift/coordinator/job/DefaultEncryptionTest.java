@@ -22,7 +22,6 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.CopyTargetRequest;
 import java.util.List;
 import java.util.Map;
@@ -120,7 +119,6 @@ class DefaultEncryptionTest {
     cluster.done(ACME, copyImage(SOUTH, NOT_SAID));
 
     assertThat(only(SOUTH).keyReference()).isEqualTo(KeyReference.SERVICE);
-    assertThat(only(SOUTH).mode()).isEqualTo(CopyMode.RESEALED);
   }
 
   @Test
@@ -128,7 +126,6 @@ class DefaultEncryptionTest {
     cluster.done(ACME, new SubmitCopy(TestCluster.copy("t-1", source, to(SOUTH), to(WEST))));
 
     assertThat(only(SOUTH).keyReference()).isEqualTo(KeyReference.SERVICE);
-    assertThat(only(SOUTH).mode()).isEqualTo(CopyMode.RESEALED);
     assertThat(only(WEST).keyReference()).isEqualTo(KeyReference.DEFAULT);
   }
 

@@ -25,7 +25,6 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.CopyTargetRequest;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.TaskMessage;
@@ -73,7 +72,7 @@ class HubTest {
     web.recover(SOUTH);
 
     assertCameFromHub(cluster.target(job, WEST));
-    assertThat(cluster.target(job, WEST).mode()).isEqualTo(CopyMode.VERBATIM);
+    assertThat(cluster.target(job, WEST).keyReference()).isEqualTo(KeyReference.DEFAULT);
   }
 
   @Test
@@ -81,7 +80,6 @@ class HubTest {
     CopyJobId job = copy(to(SOUTH, Optional.of(true), Optional.empty()), to(WEST));
 
     assertCameFromHub(cluster.target(job, WEST));
-    assertThat(cluster.target(job, WEST).mode()).isEqualTo(CopyMode.RESEALED);
     assertThat(cluster.target(job, WEST).keyReference()).isEqualTo(KeyReference.DEFAULT);
   }
 

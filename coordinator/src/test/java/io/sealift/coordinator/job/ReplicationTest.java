@@ -21,7 +21,6 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.TaskMessage;
 import java.time.Duration;
 import java.util.List;
@@ -193,7 +192,6 @@ class ReplicationTest {
 
     Image copy = web.image(2, SOUTH);
     assertThat(copy.keyReference()).isEqualTo(KeyReference.DEFAULT);
-    assertThat(cluster.target(copy.jobId(), SOUTH).mode()).isEqualTo(CopyMode.RESEALED);
   }
 
   @Test

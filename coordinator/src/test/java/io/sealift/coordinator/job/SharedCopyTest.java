@@ -19,7 +19,6 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.copy.CopyJobId;
-import io.sealift.protocol.CopyMode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,7 +54,6 @@ class SharedCopyTest {
     CopyJobId job = cluster.accepted(BOLD, new Command.SubmitCopy(copy("t", image, to(NORTH))));
     TargetCopy target = cluster.target(job, NORTH);
 
-    assertThat(target.mode()).isEqualTo(CopyMode.RESEALED);
     assertThat(cluster.image(target).account()).isEqualTo(BOLD);
     assertThat(cluster.image(target).attributes().tags()).isEmpty();
     cluster.work();

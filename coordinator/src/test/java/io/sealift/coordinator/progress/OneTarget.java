@@ -19,7 +19,6 @@ import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
 import io.sealift.protocol.CommittedSnapshot;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.ReportMessage.AttemptsRunning;
 import io.sealift.protocol.ReportMessage.RunningAttempt;
@@ -59,7 +58,7 @@ abstract class OneTarget {
                     SEGMENTS * SEGMENT_BYTES),
                 0));
     put(snapshot(TARGET, Optional.of(new SourceSnapshot(EAST, SOURCE, new SealId("c-1")))));
-    put(target(new TargetState.Creating(NOW), CopyMode.VERBATIM));
+    put(target(new TargetState.Creating(NOW), false));
   }
 
   void put(Entity entity) {
@@ -87,12 +86,12 @@ abstract class OneTarget {
         Optional.empty());
   }
 
-  static TargetCopy target(TargetState targetState, CopyMode mode) {
+  static TargetCopy target(TargetState targetState, boolean imported) {
     return new TargetCopy(
         JOB,
         EAST,
         new AccountId("alice"),
-        mode,
+        imported,
         KeyReference.DEFAULT,
         Optional.empty(),
         List.of(TARGET),

@@ -14,7 +14,6 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.ReportMessage.SegmentSealed;
 import io.sealift.protocol.TaskHead;
 import java.time.Duration;
@@ -82,7 +81,7 @@ final class ProgressAggregatorTest extends OneTarget {
     dispatch(0);
     say(running(0, "a-1", 1000, NOW));
     assertThat(progress(NOW).bytesDone()).isEqualTo(1000);
-    TargetCopy target = target(new TargetState.Creating(NOW), CopyMode.VERBATIM);
+    TargetCopy target = target(new TargetState.Creating(NOW), false);
     put(target.nextRound(List.of(new SnapshotId("s-other")), new TargetState.Waiting(NOW)));
     state.apply(CopyTask.KIND + "t-0", null);
     assertThat(progress(NOW).bytesDone()).isZero();
@@ -91,12 +90,9 @@ final class ProgressAggregatorTest extends OneTarget {
   @Test
   void whatEndedStaysWhereItWasThoughItsSegmentsAreGone() {
     long sealed = plainBytes();
-    put(target(new TargetState.Cancelled(NOW, sealed), CopyMode.VERBATIM));
+    put(target(new TargetState.Cancelled(NOW, sealed), false));
     assertThat(progress(NOW).bytesDone()).isEqualTo(sealed);
-    put(
-        target(
-            new TargetState.CreateFailed(NOW, FailureCode.NO_SPACE, "full", sealed),
-            CopyMode.VERBATIM));
+    put(target(new TargetState.CreateFailed(NOW, FailureCode.NO_SPACE, "full", sealed), false));
     assertThat(progress(NOW).bytesDone()).isEqualTo(sealed);
   }
 
@@ -105,15 +101,13 @@ final class ProgressAggregatorTest extends OneTarget {
     dispatch(0);
     say(running(0, "a-1", 1000, NOW));
     assertThat(progress(NOW).bytesDone()).isEqualTo(1000);
-    put(
-        target(
-            new TargetState.CreateFailed(NOW, FailureCode.NO_SPACE, "full", 0), CopyMode.VERBATIM));
+    put(target(new TargetState.CreateFailed(NOW, FailureCode.NO_SPACE, "full", 0), false));
     assertThat(progress(NOW).bytesDone()).isEqualTo(1000);
   }
 
   @Test
   void theProgressOfADiskDoesNotGoDownWhenItsTaskIsGone() {
-    TargetCopy target = target(new TargetState.Creating(NOW), CopyMode.VERBATIM);
+    TargetCopy target = target(new TargetState.Creating(NOW), false);
     dispatch(0);
     say(running(0, "a-1", 1000, NOW));
     assertThat(aggregator.diskBytes(state, target)).containsEntry(TARGET, 1000L);
@@ -128,19 +122,19 @@ final class ProgressAggregatorTest extends OneTarget {
     for (int segment = 0; segment < SEGMENTS; segment++) {
       seal(segment, "a-" + segment);
     }
-    put(target(new TargetState.Committing(NOW), CopyMode.VERBATIM));
+    put(target(new TargetState.Committing(NOW), false));
     assertThat(progress(NOW).percent()).isEqualTo(99);
-    put(target(new TargetState.Available(NOW, 0), CopyMode.VERBATIM));
+    put(target(new TargetState.Available(NOW, 0), false));
     assertThat(progress(NOW).percent()).isEqualTo(100);
     assertThat(progress(NOW).bytesDone()).isEqualTo(progress(NOW).bytesTotal());
   }
 
   @Test
   void anImportTurnsOutToHoldWhatWasSealed() {
-    put(target(new TargetState.Creating(NOW), CopyMode.IMPORTED));
+    put(target(new TargetState.Creating(NOW), true));
     seal(0, "a-1");
     assertThat(progress(NOW).bytesTotal()).isEqualTo(SEGMENTS * plainBytes());
-    put(target(new TargetState.Available(NOW, 0), CopyMode.IMPORTED));
+    put(target(new TargetState.Available(NOW, 0), true));
     assertThat(progress(NOW).bytesTotal()).isEqualTo(plainBytes());
     assertThat(progress(NOW).bytesDone()).isEqualTo(plainBytes());
   }
@@ -184,7 +178,7 @@ final class ProgressAggregatorTest extends OneTarget {
     dispatch(0);
     say(running(0, "a-1", 0, NOW));
     say(running(0, "a-1", 1000, NOW.plusSeconds(1)));
-    put(target(new TargetState.Paused(NOW), CopyMode.VERBATIM));
+    put(target(new TargetState.Paused(NOW), false));
     assertThat(progress(NOW.plusSeconds(1)).bytesPerSecond()).isEmpty();
     assertThat(progress(NOW.plusSeconds(1)).bytesDone()).isEqualTo(1000);
   }
@@ -202,7 +196,7 @@ final class ProgressAggregatorTest extends OneTarget {
     aggregator.sweep(state, NOW.plus(Duration.ofMinutes(10)));
     assertThat(aggregator.size()).isEqualTo(1);
     assertThat(progress(NOW.plus(Duration.ofMinutes(10))).bytesDone()).isEqualTo(1000);
-    put(target(new TargetState.Available(NOW, 0), CopyMode.VERBATIM));
+    put(target(new TargetState.Available(NOW, 0), false));
     aggregator.sweep(state, NOW.plus(Duration.ofMinutes(10)));
     assertThat(aggregator.size()).isZero();
   }
@@ -304,7 +298,7 @@ final class ProgressAggregatorTest extends OneTarget {
     }
 
     assertThat(progress(NOW.plusSeconds(120)).bytesPerSecond()).isEmpty();
-    TargetId id = target(new TargetState.Creating(NOW), CopyMode.VERBATIM).id();
+    TargetId id = target(new TargetState.Creating(NOW), false).id();
     assertThat(aggregator.trace(id).rates().bytes().subList(1, 81)).containsOnly(rate);
   }
 }

@@ -9,7 +9,6 @@ import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.CopyJobId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.ReportMessage.SegmentSealed;
 import io.sealift.protocol.StageTimes;
 import java.time.Instant;
@@ -53,7 +52,7 @@ final class TargetTraceTest extends OneTarget {
                 1,
                 List.of(10L, plainBytes() / 2 - 5, plainBytes() / 2 - 5, plainBytes())));
 
-    put(target(new TargetState.Available(NOW, 0), CopyMode.VERBATIM));
+    put(target(new TargetState.Available(NOW, 0), false));
     aggregator.sweep(state, NOW.plusSeconds(4));
     assertThat(aggregator.trace(id)).isEqualTo(trace);
     say(sealed(1, "a-3", NOW.plusSeconds(5)));
@@ -69,7 +68,7 @@ final class TargetTraceTest extends OneTarget {
     say(running(1, "a-1", 70, NOW));
     put(new SealedSegment(TARGET, receipt(0, "a-0"), 0));
 
-    TargetCopy target = target(new TargetState.Creating(NOW), CopyMode.VERBATIM);
+    TargetCopy target = target(new TargetState.Creating(NOW), false);
     assertThat(aggregator.diskBytes(state, target)).isEqualTo(Map.of(TARGET, plainBytes() + 70));
   }
 }

@@ -7,7 +7,6 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
-import io.sealift.protocol.CopyMode;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +41,7 @@ final class CancelRaces {
   private void race(TargetCopy target) {
     boolean wanted =
         target.state() instanceof TargetState.Committing
-            && target.mode() != CopyMode.IMPORTED
+            && !target.imported()
             && target.imageId().isPresent()
             && cluster.faulty()
             && cluster.scheduler.chance(30);

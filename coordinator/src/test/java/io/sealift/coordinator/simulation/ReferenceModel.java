@@ -21,7 +21,6 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.JobEventMessage;
 import io.sealift.protocol.PreparedSnapshot;
 import java.util.ArrayList;
@@ -208,8 +207,7 @@ final class ReferenceModel {
       }
       after.snapshots().forEach(audit::requireWhole);
       long done = bytesDone(after);
-      require(
-          after.mode() == CopyMode.IMPORTED || done == after.bytesTotal(), "R15: " + done, after);
+      require(after.imported() || done == after.bytesTotal(), "R15: " + done, after);
     }
   }
 
@@ -310,8 +308,7 @@ final class ReferenceModel {
     long done = bytesDone(target);
     Long before = progress.put(target.id() + "#" + target.round(), done);
     require(before == null || before <= done, "R14: progress went down from " + before, target);
-    require(
-        target.mode() == CopyMode.IMPORTED || done <= target.bytesTotal(), "R15: too much", target);
+    require(target.imported() || done <= target.bytesTotal(), "R15: too much", target);
   }
 
   /** Returns the work that is not done yet. */
@@ -363,7 +360,7 @@ final class ReferenceModel {
   }
 
   List<TargetCopy> openImports() {
-    return openTargets().stream().filter(target -> target.mode() == CopyMode.IMPORTED).toList();
+    return openTargets().stream().filter(target -> target.imported()).toList();
   }
 
   Snapshot snapshot(SnapshotId id) {

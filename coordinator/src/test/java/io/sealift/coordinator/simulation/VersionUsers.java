@@ -20,7 +20,6 @@ import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.Version;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
 import io.sealift.protocol.TaskMessage;
@@ -254,7 +253,7 @@ final class VersionUsers {
 
   private boolean isStuckUpload(TargetCopy target) {
     return cluster.model.isRestored()
-        && target.mode() == CopyMode.IMPORTED
+        && target.imported()
         && target.state() instanceof TargetState.Creating
         && !cluster
             .region(target.region())

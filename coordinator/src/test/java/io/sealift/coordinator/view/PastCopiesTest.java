@@ -22,7 +22,6 @@ import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CommittedSnapshot;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.Transfer;
 import java.time.Instant;
 import java.util.List;
@@ -41,13 +40,13 @@ class PastCopiesTest {
   private int jobs;
 
   private void copied(
-      String account, String region, CopyMode mode, long bytes, int began, TargetState end) {
+      String account, String region, boolean imported, long bytes, int began, TargetState end) {
     TargetCopy target =
         new TargetCopy(
             new CopyJobId("j-" + ++jobs),
             new RegionId(region),
             new AccountId(account),
-            mode,
+            imported,
             KeyReference.DEFAULT,
             Optional.of(new ImageId("m-" + jobs)),
             List.of(),
@@ -62,8 +61,7 @@ class PastCopiesTest {
   }
 
   private void copied(long bytes, int began, int ended) {
-    copied(
-        "alice", "east", CopyMode.VERBATIM, bytes, began, new TargetState.Available(at(ended), 0));
+    copied("alice", "east", false, bytes, began, new TargetState.Available(at(ended), 0));
   }
 
   private static Instant at(int second) {
@@ -77,11 +75,11 @@ class PastCopiesTest {
   @Test
   void nothingIsKnownBeforeAFirstCopyOfTheAccountIntoTheRegion() {
     TargetState done = new TargetState.Available(at(1), 0);
-    copied("bob", "east", CopyMode.VERBATIM, 1_000, 0, done);
-    copied("alice", "west", CopyMode.VERBATIM, 1_000, 0, done);
-    copied("alice", "east", CopyMode.IMPORTED, 1_000, 0, done);
-    copied("alice", "east", CopyMode.VERBATIM, 1_000, 0, new TargetState.Cancelled(at(1), 500));
-    copied("alice", "east", CopyMode.VERBATIM, 0, 0, done);
+    copied("bob", "east", false, 1_000, 0, done);
+    copied("alice", "west", false, 1_000, 0, done);
+    copied("alice", "east", true, 1_000, 0, done);
+    copied("alice", "east", false, 1_000, 0, new TargetState.Cancelled(at(1), 500));
+    copied("alice", "east", false, 0, 0, done);
 
     assertThat(secondsFor(1_000)).isEmpty();
   }
@@ -124,7 +122,7 @@ class PastCopiesTest {
             new CopyJobId("j-new"),
             EAST,
             ALICE,
-            CopyMode.RESEALED,
+            false,
             KeyReference.SERVICE,
             Optional.of(new ImageId("m-new")),
             List.of(disk),
@@ -140,7 +138,7 @@ class PastCopiesTest {
 
   @Test
   void aNewVersionIsComparedWithOtherNewVersions() {
-    copied("alice", "east", CopyMode.VERBATIM, 1_000, 0, new TargetState.Available(at(100), 1_000));
+    copied("alice", "east", false, 1_000, 0, new TargetState.Available(at(100), 1_000));
     copiedFromOlderVersion();
     PastCopies full = new PastCopies(state, ALICE, NORTH, EAST, Optional.of(WEB), false);
     PastCopies changes = new PastCopies(state, ALICE, NORTH, EAST, Optional.of(WEB), true);
@@ -206,11 +204,11 @@ class PastCopiesTest {
     copied(1_000, 0, 10);
     TargetState done = new TargetState.Available(at(30), 0);
     for (int i = 0; i < 999; i++) {
-      copied("alice", "west", CopyMode.VERBATIM, 1_000, 20, done);
+      copied("alice", "west", false, 1_000, 20, done);
     }
     assertThat(secondsFor(1_000)).hasValue(10L);
 
-    copied("alice", "west", CopyMode.VERBATIM, 1_000, 20, done);
+    copied("alice", "west", false, 1_000, 20, done);
 
     assertThat(secondsFor(1_000)).isEmpty();
   }
@@ -258,7 +256,7 @@ class PastCopiesTest {
 
   @Test
   void oneCheapCopyDoesNotDecideTheEstimate() {
-    copied("alice", "east", CopyMode.VERBATIM, 1_000, 0, new TargetState.Available(at(10), 800));
+    copied("alice", "east", false, 1_000, 0, new TargetState.Available(at(10), 800));
     copied(1_000, 20, 21);
 
     assertThat(

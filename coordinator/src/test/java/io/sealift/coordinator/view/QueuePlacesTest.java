@@ -14,7 +14,6 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.Transfer;
 import java.time.Instant;
 import java.util.Comparator;
@@ -103,7 +102,7 @@ final class QueuePlacesTest {
               id,
               region,
               new AccountId("alice"),
-              CopyMode.VERBATIM,
+              false,
               KeyReference.DEFAULT,
               Optional.empty(),
               List.of(new SnapshotId("s-" + number + region)),

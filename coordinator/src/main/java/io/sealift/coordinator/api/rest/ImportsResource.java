@@ -7,6 +7,7 @@ import io.sealift.api.JobKind;
 import io.sealift.api.RefusedException;
 import io.sealift.api.TransferApi;
 import io.sealift.api.TransferApi.ImportAccepted;
+import io.sealift.api.TransferApi.ImportCheck;
 import io.sealift.api.TransferApi.UploadAnnouncement;
 import io.sealift.api.TransferApi.UploadComplete;
 import io.sealift.api.TransferApi.UploadReady;
@@ -19,6 +20,7 @@ import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.Command.CompleteImport;
 import io.sealift.coordinator.command.Command.SubmitImport;
 import io.sealift.coordinator.job.OlderVersions;
+import io.sealift.coordinator.rules.ImportRules;
 import io.sealift.coordinator.rules.QuotaRules;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
@@ -70,6 +72,7 @@ public record ImportsResource(
   public void addTo(Routes routes) {
     routes
         .post(TransferApi.CREATE_IMPORT, this::createImport)
+        .post(TransferApi.CHECK_IMPORT, this::checkImport)
         .post(TransferApi.UPLOAD_IMPORT, this::uploadImport)
         .post(TransferApi.COMPLETE_IMPORT, MAX_COMPLETE_BYTES, this::completeImport)
         .postForAgent(TransferApi.ANNOUNCE_SEGMENT, this::announceSegment, UploadQuery.class)
@@ -83,6 +86,14 @@ public record ImportsResource(
         call,
         new SubmitImport(request),
         job -> Response.accepted(accepted(call.account(), new CopyJobId(job))));
+  }
+
+  private CompletionStage<Response> checkImport(Call call) {
+    ImportRequest request = call.body(ImportRequest.class);
+    view.visit(state -> Permissions.requireImport(state, call.identity(), request));
+    Optional<VersionId> equal =
+        view.read(state -> ImportRules.upToDate(state, call.account(), request));
+    return completedFuture(Response.ok(new ImportCheck(equal.map(VersionId::number))));
   }
 
   private ImportAccepted accepted(AccountId account, CopyJobId id) {

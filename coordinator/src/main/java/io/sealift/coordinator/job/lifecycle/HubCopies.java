@@ -12,7 +12,6 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
 import java.util.List;
 import java.util.Optional;
 
@@ -66,8 +65,7 @@ public record HubCopies(DecisionContext context) implements Decider {
                 .sorted()
                 .toList(),
             keys);
-    // One data key must never serve two users' keys.
-    CopyMode mode = keys.equals(List.of(KeyReference.DEFAULT)) ? target.mode() : CopyMode.RESEALED;
-    changes().put(target.withHop(Optional.of(new Hop(hub, Optional.of(copy)))).withMode(mode));
+
+    changes().put(target.withHop(Optional.of(new Hop(hub, Optional.of(copy)))));
   }
 }

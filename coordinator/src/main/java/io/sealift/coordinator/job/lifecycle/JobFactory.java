@@ -33,7 +33,6 @@ import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.digest.DiskDigest;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.Transfer;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +83,7 @@ public record JobFactory(DecisionContext context) implements Decider {
             job.jobId(),
             image.region(),
             job.account(),
-            wanted.mode(),
+            job.kind() == JobKind.IMPORT,
             image.keyReference(),
             Optional.of(image.imageId()),
             image.snapshots(),
@@ -101,7 +100,7 @@ public record JobFactory(DecisionContext context) implements Decider {
 
   /**
    * Creates the job that repairs a snapshot. Its target has no image, so a failure leaves the
-   * images as they are. Every block is resealed, because the source may have any key.
+   * images as they are.
    */
   public CopyJobId repair(Snapshot broken, Snapshot source, Transfer transfer) {
     CopyJobId id = newJobId();
@@ -133,7 +132,6 @@ public record JobFactory(DecisionContext context) implements Decider {
         job,
         new CopyPlan.Target(
             broken.region(),
-            CopyMode.RESEALED,
             broken.keyReference(),
             unnamed,
             Optional.empty(),
@@ -186,7 +184,7 @@ public record JobFactory(DecisionContext context) implements Decider {
                 job.jobId(),
                 target.region(),
                 job.account(),
-                target.mode(),
+                job.kind() == JobKind.IMPORT,
                 target.keyReference(),
                 imageId,
                 snapshots,

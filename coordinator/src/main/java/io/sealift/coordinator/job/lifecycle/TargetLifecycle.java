@@ -24,7 +24,6 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
 import io.sealift.protocol.CommittedSnapshot;
-import io.sealift.protocol.CopyMode;
 import java.util.List;
 import java.util.Optional;
 
@@ -311,7 +310,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   }
 
   private static boolean isCopy(TargetCopy target) {
-    return target.mode() != CopyMode.IMPORTED;
+    return !target.imported();
   }
 
   /** Ends the job when all its targets have ended, and reopens it when one of them is retried. */

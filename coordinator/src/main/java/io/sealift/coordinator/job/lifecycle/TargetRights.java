@@ -21,7 +21,6 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -185,9 +184,7 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
     if (!source.get().account().equals(target.account()) && !isShared(target, job, id)) {
       return lost("the source is no longer shared with account " + target.account());
     }
-    return target.mode() == CopyMode.RESEALED
-        ? ofUnusableKey(source.get().keyReference())
-        : Optional.empty();
+    return ofUnusableKey(source.get().keyReference());
   }
 
   private boolean isShared(TargetCopy target, CopyJob job, SnapshotId source) {

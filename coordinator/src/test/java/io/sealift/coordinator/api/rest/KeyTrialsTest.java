@@ -11,7 +11,6 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.TraceParent;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.KeyUse;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +39,6 @@ class KeyTrialsTest {
         false,
         1,
         0,
-        Optional.of(Open.of(CopyMode.RESEALED)),
         key.map(Open::of),
         Optional.empty(),
         Optional.empty(),
