@@ -16,10 +16,11 @@
     return (number % 32).toString(32);
   }).join('');
 
-  const disk = (size) => ({ snapshotId: id('s'), sizeBytes: size * GIB, storedBytes: Math.round(size * GIB * 0.31) });
+  const digest = (prefix) => `${prefix}-${Array.from(id('') + id('') + id('') + id(''), (character) => (character.charCodeAt(0) % 16).toString(16)).join('').slice(1, 65)}`;
+  const disk = (size) => ({ snapshotId: id('s'), digest: digest('sld1'), sizeBytes: size * GIB, storedBytes: Math.round(size * GIB * 0.125) });
   const image = (name, region, age, more) => ({ imageId: id('m'), region, owner: 'platform', sharedWith: [], name, family: name, version: 1, status: 'AVAILABLE', progress: 100, keyName: 'default',
-    disks: [disk(40)], tags: {}, createdAt: ago(age), jobId: id('j'), origin: 'IMPORT', ...more });
-  const copy = (source, region, age, more) => image(source.name, region, age, { disks: source.disks, version: source.version, origin: 'COPY', sourceRegion: source.region, sourceImageId: source.imageId, ...more });
+    digest: digest('sl1'), disks: [disk(40)], tags: {}, createdAt: ago(age), jobId: id('j'), origin: 'IMPORT', ...more });
+  const copy = (source, region, age, more) => image(source.name, region, age, { digest: source.digest, disks: source.disks, version: source.version, origin: 'COPY', sourceRegion: source.region, sourceImageId: source.imageId, ...more });
 
   const key = (region, name, description, age, more) => ({ keyId: id('key'), name, region, state: 'ENABLED', version: 1, aliases: [], description, createdAt: ago(age), owner: 'platform', ...more });
   const keys = [
@@ -58,7 +59,7 @@
     ...images.flatMap(({ disks, region, name, keyName, keyId, imageId, jobId, createdAt, sourceRegion }) => disks.map((each) => ({ ...each, region, name, status: 'AVAILABLE', keyName, keyId, imageIds: [imageId], jobId, createdAt, sourceRegion }))),
   ];
 
-  const target = (region, state, progress, size, more) => ({ region, imageId: id('m'), snapshotIds: [id('s')], mode: 'VERBATIM', keyName: 'default', state, progress, bytesTotal: size * GIB, bytesDone: (size * GIB * progress) / 100, attempts: 1,
+  const target = (region, state, progress, size, more) => ({ region, imageId: id('m'), snapshotIds: [id('s')], keyName: 'default', state, progress, bytesTotal: size * GIB, bytesDone: (size * GIB * progress) / 100, attempts: 1,
     disks: [{ snapshotId: id('s'), bytesTotal: size * GIB, bytesDone: (size * GIB * progress) / 100 }], ...more });
   const job = (source, state, age, targets, more) => ({ jobId: id('j'), account: 'platform', kind: 'COPY', state, name: source.name, version: source.version, sourceRegion: source.region, sourceImageId: source.imageId, priority: 5, createdAt: ago(age), targets, ...more });
   const ADVICE = {
@@ -71,14 +72,14 @@
   const jobs = [
     job(web, 'RUNNING', 4 * MINUTE, [moving(0, 118, 31), moving(1, 64, 103),
       { ...moving(2, 0), waitingReason: reason('KEY_SERVICE_UNAVAILABLE', 'the key service has not answered for 38 s') }, moving(3, 142, 15), target(ZURICH, 'WAITING', 0, 12.4, { queuePlace: 2 })], { jobId: 'j-fah29t0k3mvq7c1s8e4d' }),
-    job(database, 'RUNNING', 38 * MINUTE, [target(VIRGINIA, 'CREATING', 27, 254, { bytesPerSecond: 96 * MIB, etaSeconds: 1980, mode: 'RESEALED' }), target(OSAKA, 'PAUSED', 61, 254),
+    job(database, 'RUNNING', 38 * MINUTE, [target(VIRGINIA, 'CREATING', 27, 254, { bytesPerSecond: 96 * MIB, etaSeconds: 1980 }), target(OSAKA, 'PAUSED', 61, 254),
       target(ZURICH, 'CREATE_FAILED', 2, 254, { failure: reason('KEY_DISABLED', 'the key is disabled') })], { maxBytesPerSecond: 100 * MIB }),
     job(database, 'PARTIALLY_SUCCEEDED', 2 * HOUR, [target(DUBLIN, 'AVAILABLE', 100, 254, { bytesTransferred: 11 * GIB, keyName: 'customers' }),
       target(SINGAPORE, 'CREATE_FAILED', 34, 254, { failure: reason('NO_SPACE', 'the store has 41.2 GiB free, and the copy needs 168 GiB',
         { purpose: 'to retry', command: 'job retry', arguments: ['j-0f5k2m8t4q6s1c3e7d9a', '--region', SINGAPORE] }) })], { jobId: 'j-0f5k2m8t4q6s1c3e7d9a', finishedAt: ago(47 * MINUTE) }),
     job(accounting, 'FAILED', 26 * HOUR, [target(VIRGINIA, 'CREATE_FAILED', 3, 37, { attempts: 2, failure: reason('KEY_DISABLED', 'the key is disabled') })], { finishedAt: ago(25 * HOUR) }),
     job(node, 'SUCCEEDED', 4 * DAY, [DUBLIN, OSAKA, SINGAPORE, VIRGINIA].map((region) => target(region, 'AVAILABLE', 100, 7, { bytesTransferred: 0.3 * GIB })), { finishedAt: ago(4 * DAY) }),
-    job(runner, 'SUCCEEDED', 5 * HOUR, [target(DUBLIN, 'AVAILABLE', 100, 5, { mode: 'IMPORTED' })], { kind: 'IMPORT', sourceRegion: undefined, sourceImageId: undefined, finishedAt: ago(5 * HOUR) }),
+    job(runner, 'SUCCEEDED', 5 * HOUR, [target(DUBLIN, 'AVAILABLE', 100, 5)], { kind: 'IMPORT', sourceRegion: undefined, sourceImageId: undefined, finishedAt: ago(5 * HOUR) }),
     job(windows, 'CANCELLED', 9 * DAY, [target(FRANKFURT, 'CANCELLED', 55, 44)], { finishedAt: ago(9 * DAY) }),
   ];
   const rates = (rate, shift) => Array.from({ length: 44 }, (each, i) => Math.round(5 * MIB * rate * Math.min(1, i / 4) * (1 + 0.16 * Math.sin(i / 3 + shift) + 0.09 * Math.sin(1.7 * i + 3 * shift))));
@@ -120,12 +121,13 @@
     rules: [{ owner: 'platform', name: 'web-frontend', latest: 11, waiting: [12], keep: 2, expiring: [9, 10] }],
   };
 
-  const held = ({ region: name, status, imageId, jobId, progress, keyName, statusReason, origin }) => ({ region: name, state: status, imageId, jobId, progress, keyName, reason: statusReason,
-    ...(status === 'AVAILABLE' && { bytesTotal: 12.4 * GIB, bytesTransferred: (origin === 'COPY' ? 0.52 : 0.61) * GIB }) });
-  const version = (n, age, copies, more) => ({ version: n, state: 'RELEASED', latest: false, pinned: false, createdAt: ago(age), sizeBytes: 40 * GIB, waitsFor: [], needsUser: false, regions: copies,
+  const sum = (disks, field) => disks.reduce((all, each) => all + each[field], 0);
+  const held = ({ region: name, disks, status, imageId, jobId, progress, keyName, statusReason, origin }) => ({ region: name, state: status, imageId, jobId, progress, keyName, reason: statusReason,
+    ...(status === 'AVAILABLE' && { storedBytes: sum(disks, 'storedBytes'), bytesTotal: 12.4 * GIB, bytesTransferred: (origin === 'COPY' ? 0.52 : 0.61) * GIB }) });
+  const version = (n, age, copies, more) => ({ version: n, state: 'RELEASED', latest: false, pinned: false, createdAt: ago(age), digest: digest('sl1'), sizeBytes: 40 * GIB, waitsFor: [], needsUser: false, regions: copies,
     rollbackObstacles: copies.filter(({ state }) => state === 'KEY_DISABLED').map((each) => each.region), ...more });
   const single = (first) => ({ name: first.name, owner: first.owner, latest: 1, versionCount: 1, shares: [],
-    versions: [version(1, 0, [...images, shared].filter(({ name }) => name === first.name).map(held), { latest: true, createdAt: first.createdAt, sizeBytes: first.disks.reduce((sum, each) => sum + each.sizeBytes, 0) })] });
+    versions: [version(1, 0, [...images, shared].filter(({ name }) => name === first.name).map(held), { latest: true, createdAt: first.createdAt, digest: first.digest, sizeBytes: sum(first.disks, 'sizeBytes') })] });
   const missing = (name) => ({ region: name, state: 'MISSING', progress: 0, reason: 'the region has no running agent' });
   function replicated() {
     const further = location.hash.includes('thirty') ? Array.from({ length: 24 }, (each, i) => `site-${i + 10}`) : [];
@@ -136,7 +138,7 @@
     const older = (names) => everywhere(names).map((each) => (each.region === OSAKA ? { ...each, state: osaka } : each));
     const ruled = [...complete, ZURICH].sort().map((name) => ({ region: name, keyName: 'default', optional: name === ZURICH, ...(name === DUBLIN && under(keys[1])) }));
     return { name: web.name, owner: 'platform', latest: 11, versionCount: 6, shares: [{ account: 'partner' }, { account: 'qa', version: 11 }], rule: { allRegions: false, regions: ruled, keep: 2, graceSeconds: DAY, manual: false, held: false }, versions: [
-      version(12, 2 * HOUR, [...[web, ...running].map(held), ...everywhere(further), missing(ZURICH)], { state: 'CANDIDATE', label: web.label, waitsFor: running.map((each) => each.region) }),
+      version(12, 2 * HOUR, [...[web, ...running].map(held), ...everywhere(further), missing(ZURICH)], { state: 'CANDIDATE', label: web.label, digest: web.digest, waitsFor: running.map((each) => each.region) }),
       version(11, 7 * DAY, [...everywhere(complete), missing(ZURICH)], { latest: true, label: 'build 4630' }),
       version(10, 14 * DAY, everywhere(complete), { state: 'WITHDRAWN', label: 'build 4588', deleteAt: ago(-5 * HOUR) }),
       version(9, 21 * DAY, older([...complete, ZURICH]), { label: 'build 4502' }),
@@ -165,7 +167,7 @@
 
   const isEmpty = window.name === '#empty';
   const list = (name, all) => (isEmpty ? { [name]: [], total: 0 } : { [name]: all, total: all.length });
-  const checked = ({ region: name }, i) => ({ region: name, bytes: 12.4 * GIB, queuePlace: 0, route: [FRANKFURT, name], mode: 'VERBATIM', keyName: 'default', estimatedSeconds: 60 + 40 * i, ...(i === 0 && { estimatedTransferBytes: 0.8 * GIB, estimatedFullSeconds: 900 }), storeFreeBytes: regions.find((each) => each.region === name && each.agents > 0)?.storeFreeBytes, keyCheck: 'WORKS' });
+  const checked = ({ region: name }, i) => ({ region: name, bytes: 12.4 * GIB, queuePlace: 0, route: [FRANKFURT, name], keyName: 'default', estimatedSeconds: 60 + 40 * i, ...(i === 0 && { estimatedTransferBytes: 0.8 * GIB, estimatedFullSeconds: 900 }), storeFreeBytes: regions.find((each) => each.region === name && each.agents > 0)?.storeFreeBytes, keyCheck: 'WORKS' });
   const lists = {
     '/v1/sessions/current': () => ({ accountId: 'platform', role: 'ADMINISTRATOR' }),
     '/v1/resource-groups': () => ({ resourceGroups: [{ resourceGroupId: 'rg-1', name: 'production' }] }),

@@ -33,8 +33,8 @@ class BrowserSubsetTest {
   @ParameterizedTest
   @CsvSource({
     "full, none, full, true",
-    "proofs, equal, equal, true",
-    "proofs, other, missing, false",
+    "list, equal, equal, true",
+    "list, other, missing, false",
     "changed, other, changed, true"
   })
   void aGoldenRequestGetsItsGoldenAnswer(
@@ -47,13 +47,11 @@ class BrowserSubsetTest {
             new SealedChannel(bodies, TransferCipher.ofAgent(counting(32)), StopSignal.NONE);
         OlderVersion version = older(older)) {
       ChannelSource source = new ChannelSource(channel, GEOMETRY, 0, new Pages(0), bytes -> {});
-      if (version.isPresent()) {
-        source.askForProofs();
-      }
       try {
         source.receive(
             version,
-            (block, plain, length) -> System.arraycopy(plain, 0, written, block * BLOCK, length),
+            block ->
+                System.arraycopy(block.plain(), 0, written, block.number() * BLOCK, block.length()),
             new LinkSpeed(),
             LinkSpeed.Way.UNCHANGED);
         source.done("a-1".getBytes(StandardCharsets.US_ASCII));

@@ -51,12 +51,13 @@ public record OlderVersions(ClusterState state) {
 
   /**
    * Returns the older version of a disk that is imported: the one that the request named, or the
-   * best one. Empty if there is none.
+   * best one. Empty if there is none, or if the import must send all blocks.
    */
   public Optional<SnapshotId> ofImport(TargetCopy target, int position, Snapshot disk) {
     return disk.base()
         .filter(named -> state.snapshot(named).isPresent())
-        .or(() -> best(disk(target, position, disk)));
+        .or(() -> best(disk(target, position, disk)))
+        .filter(base -> target.transfer() != Transfer.FULL);
   }
 
   private Disk disk(TargetCopy target, int position, Snapshot disk) {

@@ -1,9 +1,12 @@
 // The public API. A session needs a cookie and a secret that only this page knows.
 export class ApiFailure extends Error {
-  constructor(status, code, message) {
+  /** `text` is the message without its `remedy`. */
+  constructor(status, code, message, { text, remedy } = {}) {
     super(message);
     this.status = status;
     this.code = code;
+    this.text = text;
+    this.remedy = remedy;
   }
 }
 
@@ -58,7 +61,7 @@ async function call(method, path, body, signal, more) {
   }
   // Only the log explains an internal error. It names the request.
   const request = json.code === 'INTERNAL' ? `: ${json.requestId}` : '';
-  throw new ApiFailure(answer.status, json.code || 'INTERNAL', (json.message || '') + request);
+  throw new ApiFailure(answer.status, json.code || 'INTERNAL', (json.message || '') + request, json);
 }
 
 const send = async (...request) => (await call(...request)).json().catch(() => ({}));

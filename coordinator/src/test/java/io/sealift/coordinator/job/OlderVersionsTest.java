@@ -168,6 +168,25 @@ final class OlderVersionsTest {
   }
 
   @Test
+  void aFullImportHasNone() {
+    Image older = cluster.image(0);
+    ImportRequest request =
+        importOnto(older.imageId().value())
+            .withName(older.attributes().name())
+            .withBaseId(Optional.empty());
+
+    assertThat(baseOf(request)).contains(older.snapshots().get(0));
+    assertThat(baseOf(request.withRequestToken("full").withTransfer(Optional.of("full"))))
+        .isEmpty();
+  }
+
+  private Optional<SnapshotId> baseOf(ImportRequest request) {
+    TargetCopy target = cluster.creatingImport(ACME, request);
+    Snapshot disk = cluster.state.snapshot(target.snapshots().get(0)).orElseThrow();
+    return new OlderVersions(cluster.state).ofImport(target, 0, disk);
+  }
+
+  @Test
   void anImportMayNameOne() {
     Image named = cluster.image(0);
     cluster.pass(Duration.ofSeconds(1));

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { webcrypto } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { openAnswer, sealUpload } from './frames.mjs';
+import { hashSegment } from './digest.js';
+import { openAnswer, sealUpload } from './frames.js';
 
 globalThis.crypto ??= webcrypto;
 const counting = (length) => Uint8Array.from({ length }, (_, i) => i);
@@ -10,13 +11,14 @@ const golden = (name) => Uint8Array.from(Buffer.from(readFileSync(`${process.arg
 const key = counting(32);
 const bytes = new Uint8Array(9 * 4096 + 100).fill(1, 4096, 8192);
 bytes.set(counting(100), 9 * 4096);
-const segment = { bytes, size: 4096, blocks: [1, 9] };
-const sealed = async (...what) => new Uint8Array(await (await sealUpload(key, segment, ...what)).arrayBuffer());
+const segment = await hashSegment(bytes, 4096);
+const plain = (block) => ({ block, bytes: bytes.subarray(block * 4096, (block + 1) * 4096) });
+const sealed = async (blocks) => new Uint8Array(await (await sealUpload(key, segment.list, blocks.map(plain))).arrayBuffer());
 const opened = (answer) => openAnswer(key, segment, answer.buffer);
 
-assert.deepEqual(await sealed(false, [1, 9]), golden('full.request'));
-assert.deepEqual(await sealed(true, []), golden('proofs.request'));
-assert.deepEqual(await sealed(true, [9]), golden('changed.request'));
+assert.deepEqual(await sealed([1, 9]), golden('full.request'));
+assert.deepEqual(await sealed([]), golden('list.request'));
+assert.deepEqual(await sealed([9]), golden('changed.request'));
 
 assert.deepEqual(await opened(golden('full.answer')), { wanted: [1, 9], isDone: true });
 assert.deepEqual(await opened(golden('equal.answer')), { isDone: true });

@@ -1,6 +1,6 @@
 // All parts of the design system on one page, for those who build pages. It is English only.
 import { html, useState } from './html.js';
-import { Alert, Bar, Commands, Empty, Field, Heading, Icon, Id, Progress, State, When } from './parts/basics.js';
+import { Alert, Bar, Commands, Digest, Empty, Field, Heading, Icon, Id, Progress, State, When } from './parts/basics.js';
 import { Asking } from './parts/dialog.js';
 import { Choice, Search } from './parts/filters.js';
 import { Menu } from './parts/menu.js';
@@ -30,7 +30,7 @@ export function Design() {
       <${Field} id="field" label="Name" hint="2 to 128 characters"><input id="field" aria-describedby="field-hint" /><//><//>
     <${Part} title="States"><div class="row">${STATES.map((state) => html`<${State} key=${state} state=${state} />`)} <span class="badge">badge</span></div><//>
     <${Part} title="Progress, times and IDs"><${Progress} value=${64} label="Progress" /><p><${Bar} value=${95} label="Store" tone="bad" /></p>
-      <p><${When} at=${new Date(Date.now() - 200000).toISOString()} /> <${Id} id="m-4hbn88qc6qi1ctsnam5u" /></p><//>
+      <p><${When} at=${new Date(Date.now() - 200000).toISOString()} /> <${Id} id="m-4hbn88qc6qi1ctsnam5u" /> <${Digest} digest=${'sl1-' + '9f3c71ab'.repeat(8)} /></p><//>
     <${Part} title="Messages"><${Alert}>An error says what happened and what to do next.<//><${Alert} kind="warn">A warning<//><${Alert} kind="good">A result<//><${Alert} kind="info">Information<//><//>
     <${Part} title="Table"><${Table} caption="Images" columns=${columns} rows=${ROWS} rowKey=${({ id }) => id} selected=${selected} onSelect=${setSelected} labelOf=${({ name }) => 'Select ' + name}
       order="name" onOrder=${() => {}} below=${({ state }) => state === 'FAILED' && html`<${Alert}>The reason is below its row.<//>`} /><${Pages} offset=${50} size=${50} total=${180} onOffset=${() => {}} /><//>

@@ -52,6 +52,7 @@ final class ConsoleFiles {
           "import/button.js",
           "import/command.js",
           "import/dialog.js",
+          "import/digest.js",
           "import/disk.js",
           "import/file.js",
           "import/frames.js",

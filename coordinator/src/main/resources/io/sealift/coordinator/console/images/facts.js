@@ -14,8 +14,13 @@ export const Status = ({ image }) => (image.status === 'CREATING'
 
 const sum = (disks, field) => disks.reduce((total, disk) => total + disk[field], 0);
 
-/** The size of the disks. Its title says how much of it is stored. */
-export const Size = ({ disks }) => html`<span class="number" title=${t('images.stored', { bytes: bytes(sum(disks, 'storedBytes')) })}>${bytes(sum(disks, 'sizeBytes'))}</span>`;
+export const Size = ({ disks }) => html`<span class="number">${bytes(sum(disks, 'sizeBytes'))}</span>`;
+
+/** The space that the disks take in one region's store. It is unknown until they are finished. */
+export function Stored({ disks }) {
+  const stored = sum(disks, 'storedBytes');
+  return html`<span class="number" title=${t('image.stored.what')}>${stored > 0 ? bytes(stored) : '–'}</span>`;
+}
 
 /** The key of an image or a snapshot. Only the owner can see it. The ID stands for a key without a name. */
 export function Key({ keyName, isLabelled }) {

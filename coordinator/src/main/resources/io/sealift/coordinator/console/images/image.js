@@ -6,7 +6,7 @@ import { CopyDialog } from '../copy/copy.js';
 import { bytes, nameOf } from '../format.js';
 import { t } from '../texts.js';
 import { Cancel } from '../jobs/cancel.js';
-import { Alert, Commands, Empty, failureText, Heading, Id, Loading, Said, When } from '../parts/basics.js';
+import { Alert, Commands, Digest, Empty, failureText, Heading, Id, Loading, Said, When } from '../parts/basics.js';
 import { Link } from '../parts/links.js';
 import { Menu } from '../parts/menu.js';
 import { usePolled } from '../parts/polled.js';
@@ -14,7 +14,7 @@ import { Table } from '../parts/table.js';
 import { isReadable, UseDialog } from '../use/dialog.js';
 import { VersionStatus, versionsAddress } from '../versions/facts.js';
 import { Copies } from './copies.js';
-import { isMade, Key, Size, Source, Status } from './facts.js';
+import { isMade, Key, Size, Source, Status, Stored } from './facts.js';
 import { Holds } from './holds.js';
 import { DeleteImage } from './remove.js';
 import { ImageSharing } from './sharing.js';
@@ -106,12 +106,14 @@ function StatusOfVersion({ image, isOwn }) {
 
 const DISKS = () => [
   { id: 'name', label: t('image.snapshot'), cell: (disk) => html`<${Id} id=${disk.snapshotId} />` },
+  { id: 'digest', label: t('digest.disk'), isLabelled: true, isWide: true, cell: (disk) => html`<${Digest} digest=${disk.digest} />` },
   { id: 'size', label: t('images.size'), align: 'end', cell: (disk) => bytes(disk.sizeBytes) },
   { id: 'stored', label: t('image.stored'), align: 'end', isLabelled: true, cell: (disk) => bytes(disk.storedBytes) },
 ];
 
 const Facts = ({ image, isOwn }) => html`<dl class="facts">
   <div><dt>${t('images.size')}</dt><dd><${Size} disks=${image.disks} /></dd></div>
+  <div><dt>${t('image.stored')}</dt><dd><${Stored} disks=${image.disks} /></dd></div>
   <div><dt>${t('key')}</dt><dd><${Key} ...${image} /></dd></div>
   <div><dt>${t('images.created')}</dt><dd><${When} at=${image.createdAt} /></dd></div>
   <div><dt>${t('image.owner')}</dt><dd>${image.owner}</dd></div>
@@ -126,4 +128,5 @@ const Facts = ({ image, isOwn }) => html`<dl class="facts">
   ${image.resourceGroup && html`<div><dt>${t('group')}</dt><dd>${image.resourceGroup}</dd></div>`}
   ${image.description && html`<div><dt>${t('image.description')}</dt><dd>${image.description}</dd></div>`}
   ${Object.keys(image.tags).length > 0 && html`<div><dt>${t('images.tags')}</dt><dd><${Tags} tags=${image.tags} /></dd></div>`}
+  ${image.digest && html`<div class="whole-row"><dt>${t('digest')}</dt><dd><${Digest} digest=${image.digest} whole /></dd></div>`}
 </dl>`;

@@ -14,8 +14,8 @@ import { openDisk } from './disk.js';
 import { start } from './running.js';
 import { interrupted } from './upload.js';
 
-// Larger disks have larger segments than a page should keep in memory.
-const MOST_BYTES = 2 ** 41;
+// From this size on, disks have larger segments than a page should keep in memory.
+const TOO_LARGE = 2 ** 41;
 // How many versions are searched for a finished one.
 const NEAR = 10;
 
@@ -46,7 +46,6 @@ export function ImportDialog({ dropped, region, name, onClose }) {
   const [target, setTarget] = useState(region);
   const [bases, setBases] = useState({});
   const [chosenKeys, setChosenKeys] = useState({});
-  const [agreed, setAgreed] = useState('');
   const [typed, setTyped] = useState(name);
   const imageName = typed ?? (chosen ? nameOf(chosen.file) : '');
   const history = useHistory(imageName);
@@ -60,7 +59,7 @@ export function ImportDialog({ dropped, region, name, onClose }) {
         setTarget(begun.region);
         setChosenKeys({ [begun.region]: keyOf(begun) });
       }
-      if (disk.sizeBytes > MOST_BYTES) setProblem('import.large');
+      if (disk.sizeBytes >= TOO_LARGE) setProblem('import.large');
       else setChosen({ file, disk });
     } catch (e) {
       setProblem(knows(e.message) ? e.message : 'import.damaged');
@@ -85,10 +84,7 @@ export function ImportDialog({ dropped, region, name, onClose }) {
   const { file, disk } = chosen;
   const keys = places.keys.filter((key) => key.region === to);
   const usual = usualKey(history, to, keys);
-  const isLacking = history.newest && !history.newest.regions.some((copy) => copy.region === to && copy.state === 'AVAILABLE');
-  // An agreement holds for one name in one region.
-  const place = `${to}/${imageName}`;
-  return html`<${Asking} title=${t('import')} go=${t('import.to', { region: to })} ready=${isName(imageName) && history.name === imageName && (!isLacking || agreed === place)} onClose=${onClose} onDo=${async (form) => {
+  return html`<${Asking} title=${t('import')} go=${t('import.to', { region: to })} ready=${isName(imageName) && history.name === imageName} onClose=${onClose} onDo=${async (form) => {
     start(file, disk, { ...wishOf(form), ...(bases[to] && { baseId: bases[to] }) });
     onClose();
   }}>
@@ -98,8 +94,6 @@ export function ImportDialog({ dropped, region, name, onClose }) {
     <${Field} id="import-region" label=${t('region')}><select id="import-region" name="region" value=${to} onChange=${(e) => setTarget(e.target.value)}>
       ${places.regions.map((each) => html`<option key=${each} value=${each}>${each}</option>`)}</select><//>
     ${places.down.includes(to) && html`<${Alert} kind="warn">${t('import.noagent')}<//>`}
-    ${isLacking && html`<${Alert} kind="warn">${t('import.lacking', { region: to, name: referenceOf(history.family, history.newest) })}<//>
-      <p><label><input type="checkbox" checked=${agreed === place} onChange=${(e) => setAgreed(e.target.checked ? place : '')} /> ${t('import.lacking.agree')}</label></p>`}
     <${Field} id="import-key" label=${t('key')} hint=${t('import.sealed')}><select id="import-key" name="key" aria-describedby="import-key-hint"
       value=${chosenKeys[to] ?? usual} onChange=${(e) => setChosenKeys({ ...chosenKeys, [to]: e.target.value })}>
       <option value="">${t('key.default')}</option>

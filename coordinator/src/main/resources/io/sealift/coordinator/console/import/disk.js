@@ -38,7 +38,7 @@ async function openRaw(file) {
 }
 
 /**
- * Returns the disk in a file: its format, its size, and {@code read(offset, length)}.
+ * Returns the disk in a file: its format, its size, `read(offset, length)`, and `isHole(offset, length)`, which reads no data.
  *
  * `locate(offset)` of a format returns the next part: its length, and where it is in the file (`at`). Without `at`, the
  * part is empty. `unpack` returns all bytes of a compressed part, and `skip` says where the offset is in them.
@@ -68,5 +68,13 @@ export async function openDisk(file) {
     }
     return target;
   };
-  return { format: disk.format, sizeBytes: disk.sizeBytes, read };
+  const isHole = async (offset, length) => {
+    for (let done = 0; done < length;) {
+      const part = await disk.locate(offset + done);
+      if (part.unpack || part.at !== undefined) return false;
+      done += part.length;
+    }
+    return true;
+  };
+  return { format: disk.format, sizeBytes: disk.sizeBytes, read, isHole };
 }

@@ -1,24 +1,22 @@
 // The sealed frames of one upload, as docs/agent-http.md describes them. A page cannot keep a request open, so it sends
 // its answers in advance.
 const BLOCK_LIST = 1;
-const PROOFS = 3;
-const WANT_BLOCKS = 4;
-const BLOCK = 5;
-const DONE = 8;
-const REFUSAL = 9;
+const WANT_BLOCKS = 2;
+const BLOCK = 3;
+const DONE = 6;
+const REFUSAL = 7;
 const HEADER_BYTES = 5;
 const TAG_BYTES = 16;
 // The first four bytes of a nonce.
 const FROM_CLIENT = 0;
-const PROOF = 1;
-const FROM_AGENT = 2;
+const FROM_AGENT = 1;
 
 const text = (bytes) => new TextDecoder().decode(bytes);
 const keyOf = (secret, use) => crypto.subtle.importKey('raw', secret, 'AES-GCM', false, [use]);
 
-function cipher(purpose, number, additionalData = new Uint8Array()) {
+function cipher(direction, number, additionalData) {
   const iv = new DataView(new ArrayBuffer(12));
-  iv.setUint32(0, purpose);
+  iv.setUint32(0, direction);
   iv.setUint32(8, number);
   return { name: 'AES-GCM', iv, additionalData };
 }
@@ -29,14 +27,6 @@ function associated(kind, length, block = 0) {
   data.setUint32(1, length);
   data.setUint32(HEADER_BYTES, block);
   return data.buffer;
-}
-
-function bitmapOf(blocks, count) {
-  const bits = new Uint8Array(Math.ceil(count / 8));
-  blocks.forEach((block) => {
-    bits[block >> 3] |= 0x80 >> (block & 7);
-  });
-  return Array.from(bits, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
 const hasBlock = (bitmap, block) => (parseInt(bitmap[block >> 2], 16) & (8 >> (block & 3))) !== 0;
@@ -52,29 +42,19 @@ export async function transferKey(secret, transferId) {
  * Returns the body of an upload.
  *
  * @param secret the transfer's key, for this body only
- * @param segment {bytes, size, blocks}: its bytes, the size of a block, and the blocks that are not empty
- * @param withProofs whether the agent compares the blocks with an older version
- * @param sent the blocks to send, in ascending order
+ * @param list the bitmap and the hashes of the segment's blocks
+ * @param sent [{block, bytes}], in ascending order
  */
-export async function sealUpload(secret, { bytes, size, blocks }, withProofs, sent) {
+export async function sealUpload(secret, list, sent) {
   const key = await keyOf(secret, 'encrypt');
-  const plain = (block) => bytes.subarray(block * size, (block + 1) * size);
   const parts = [];
   let number = 0;
   const add = async (kind, message, block) => {
     const data = associated(kind, message.length, block);
     parts.push(data.slice(0, HEADER_BYTES), await crypto.subtle.encrypt(cipher(FROM_CLIENT, number++, data), key, message));
   };
-  await add(BLOCK_LIST, new TextEncoder().encode(bitmapOf(blocks, Math.ceil(bytes.length / size))));
-  if (withProofs) {
-    const proofs = new Uint8Array(blocks.length * TAG_BYTES);
-    for (const [i, block] of blocks.entries()) {
-      const sealed = await crypto.subtle.encrypt(cipher(PROOF, block), key, plain(block));
-      proofs.set(new Uint8Array(sealed.slice(-TAG_BYTES)), i * TAG_BYTES);
-    }
-    await add(PROOFS, proofs);
-  }
-  for (const block of sent) await add(BLOCK, plain(block), block);
+  await add(BLOCK_LIST, list);
+  for (const { block, bytes } of sent) await add(BLOCK, bytes, block);
   return new Blob(parts);
 }
 

@@ -2,7 +2,7 @@
 import { html, useEffect, useState } from '../html.js';
 import { duration, rate, sentText } from '../format.js';
 import { knows, t } from '../texts.js';
-import { Alert, Bar, failureText } from '../parts/basics.js';
+import { Alert, Bar, failureText, Remedy } from '../parts/basics.js';
 import { versionsAddress } from '../versions/facts.js';
 import { upload } from './upload.js';
 
@@ -27,12 +27,16 @@ export function stopAll() {
 export function start(file, disk, wish) {
   const id = crypto.randomUUID();
   const stop = new AbortController();
-  changed([...uploads.filter(({ name, result }) => !result || name !== wish.name), { id, stop, name: wish.name, region: wish.region, total: disk.sizeBytes, done: 0, since: Date.now() }]);
+  changed([...uploads.filter(({ name, result }) => !result || name !== wish.name), { id, stop, name: wish.name, region: wish.region, step: 'hashing' }]);
+  let last = { step: 'hashing', done: 0, since: Date.now() };
+  const onProgress = ({ step, done = 0, total }) => {
+    // Each step has its own rate. A segment that is sent again starts from its beginning.
+    last = step === last.step ? { ...last, done: Math.max(last.done, done) } : { step, done, since: Date.now() };
+    change(id, { ...last, total, now: Date.now() });
+  };
   const run = async () => {
     try {
-      // A segment that is sent again starts from its beginning.
-      let most = 0;
-      const result = await upload(file, disk, wish, (done) => change(id, { done: (most = Math.max(most, done)), now: Date.now() }), stop.signal);
+      const result = await upload(file, disk, wish, onProgress, stop.signal);
       change(id, { result });
     } catch (failure) {
       if (stop.signal.aborted) drop(id);
@@ -42,13 +46,19 @@ export function start(file, disk, wish) {
   run();
 }
 
-const reason = (failure) => (knows(failure.message) ? t(failure.message) : failureText(failure));
+function Failure({ name, failure }) {
+  const { message, text, remedy } = failure;
+  // The message of a refusal repeats its remedy.
+  if (text && remedy) return html`<span>${t('import.refused', { name, reason: text })}</span><${Remedy} ...${remedy} />`;
+  return `${t('import.failed', { name })} ${knows(message) ? t(message) : failureText(failure)}`;
+}
 
-function Result({ name, version, data, sent, hasRule, isSame, isWithdrawn, onShow }) {
+function Result({ name, region, version, data, sent, hasRule, isSame, isElsewhere, onShow }) {
   const reference = { name: `${name}:${version}` };
-  if (isSame) return t(isWithdrawn ? 'import.same.withdrawn' : 'import.same', reference);
-  return html`<span>${t('import.done', { ...reference, sent: sentText(sent, data) })}</span>
-    <a href=${versionsAddress(name, { version })} onClick=${onShow}>${t(hasRule ? 'import.follow' : 'import.copy')}</a>`;
+  const link = (text) => html`<a href=${versionsAddress(name, { version })} onClick=${onShow}>${t(text)}</a>`;
+  if (isElsewhere) return html`<span>${t('import.same.elsewhere', { ...reference, region })}</span> ${link('import.copy')}`;
+  if (isSame) return t('import.same', reference);
+  return html`<span>${t('import.done', { ...reference, sent: sentText(sent, data) })}</span> ${link(hasRule ? 'import.follow' : 'import.copy')}`;
 }
 
 /** One line for each upload, with its rate and the time left. Calls `onImported` when one has ended. */
@@ -63,14 +73,15 @@ export function Uploads({ onImported }) {
   useEffect(() => {
     if (ended > 0 && onImported) onImported();
   }, [ended]);
-  return shown.map(({ id, stop, name, region, total, done, since, now, failure, result }) => {
+  return shown.map(({ id, stop, name, region, step, total, done, since, now, failure, result }) => {
     const speed = now > since ? (done / (now - since)) * 1000 : 0;
     const close = html`<button type="button" class="link" onClick=${() => drop(id)}>${t('close')}</button>`;
-    if (failure) return html`<${Alert} key=${id}>${t('import.failed', { name })} ${reason(failure)} ${close}<//>`;
-    if (result) return html`<${Alert} key=${id} kind="good"><${Result} ...${result} name=${name} onShow=${() => drop(id)} /> ${close}<//>`;
+    if (failure) return html`<${Alert} key=${id}><${Failure} name=${name} failure=${failure} /> ${close}<//>`;
+    if (result) return html`<${Alert} key=${id} kind="good"><${Result} ...${result} name=${name} region=${region} onShow=${() => drop(id)} /> ${close}<//>`;
     return html`<div class="card upload" key=${id} data-upload=${name}><strong>${name} → ${region}</strong>
-      <${Bar} value=${done} max=${total} label=${t('progress.of', { name })} />
-      <span class="number soft">${Math.floor((done / total) * 100)} % ${speed > 0 && html`· ${rate(speed)} · ${t('job.eta', { time: duration((total - done) / speed) })}`}</span>
+      <span>${t('import.step.' + step)}</span>
+      <${Bar} value=${total ? done : Number(step === 'finishing')} max=${total || 1} label=${t('progress.of', { name })} />
+      ${total > 0 && html`<span class="number soft">${Math.floor((done / total) * 100)} % ${speed > 0 && html`· ${rate(speed)} · ${t('job.eta', { time: duration((total - done) / speed) })}`}</span>`}
       <button type="button" onClick=${() => stop.abort()}>${t('import.stop')}</button></div>`;
   });
 }

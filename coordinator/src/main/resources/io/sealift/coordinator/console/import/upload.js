@@ -1,10 +1,10 @@
-// Imports a disk: encrypts its blocks for an agent of the region, and uploads them one segment after the other.
+// Imports a disk: computes its digest, encrypts its blocks for an agent of the region, and uploads them one segment after the other.
 import { api, ApiFailure, isMissing } from '../api.js';
-import { FULL } from '../copy/request.js';
 import { token } from '../format.js';
+import { hashDisk, readBlock } from './digest.js';
 import { refuseIf, UnusableFile } from './file.js';
 import { openAnswer, sealUpload, transferKey } from './frames.js';
-import { join, seal } from './hpke.js';
+import { seal } from './hpke.js';
 
 const KEPT = 'sealift-imports';
 const PURPOSE = 'sealift transfer v1';
@@ -12,7 +12,7 @@ const PAUSE = 500;
 // Each pause is twice as long as the one before. So an upload survives a minute without an agent or a coordinator.
 const TRIES = 8;
 const COMPARING_TRIES = 2;
-// How many versions are searched for the one before an import.
+// How many versions are searched for an unfinished import, and for an equal version.
 const NEAR = 10;
 const TOO_MANY = 429;
 const BUSY = 409;
@@ -20,22 +20,18 @@ const BROKEN = 500;
 
 const pause = (tries = 1) => new Promise((resolve) => setTimeout(resolve, PAUSE * 2 ** (tries - 1)));
 const isPassing = ({ status }) => status === 0 || status === TOO_MANY || status >= BROKEN;
-const digest = async (bytes) => new Uint8Array(await crypto.subtle.digest('SHA-256', bytes));
-const hex = (bytes) => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+const dataBytesOf = (segments) => segments.reduce((sum, { dataBytes }) => sum + dataBytes, 0);
 const encoded = (bytes) => btoa(String.fromCharCode(...bytes));
 const decoded = (base64) => Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
 
-// What this browser knows of unfinished imports, so that they continue after the page was loaded again.
+// The unfinished imports of this browser, by their files. They only fill in the dialog: the digest decides what continues.
 const allKept = () => JSON.parse(localStorage.getItem(KEPT) || '{}');
+const keep = (key, value) => localStorage.setItem(KEPT, JSON.stringify({ ...allKept(), [key]: value }));
 
-function kept(key, changed) {
-  const all = allKept();
-  if (changed === undefined) return all[key];
-  localStorage.setItem(KEPT, JSON.stringify({ ...all, [key]: changed || undefined }));
-  return changed;
-}
-
-/** Calls the API until it accepts the call. An import takes uploads a moment after it was created. */
+/**
+ * Calls the API until it accepts the call. An import takes uploads a moment after it was created. Returns nothing if the
+ * import has succeeded meanwhile, because another client had the same disk.
+ */
 async function ready(jobId, path, signal, body) {
   for (let tries = 1; ;) {
     signal.throwIfAborted();
@@ -46,6 +42,7 @@ async function ready(jobId, path, signal, body) {
       else if (failure.status !== BUSY) throw failure;
       else {
         const job = await api.get('/v1/jobs/' + jobId);
+        if (job.state === 'SUCCEEDED') return undefined;
         if (job.state !== 'RUNNING') throw job.targets[0].failure || failure;
         await pause();
       }
@@ -53,34 +50,20 @@ async function ready(jobId, path, signal, body) {
   }
 }
 
-/** The numbers of the blocks that are not empty. */
-function dataBlocks(bytes, size) {
-  const words = new BigUint64Array(bytes.buffer, 0, Math.floor(bytes.length / 8));
-  const blocks = [];
-  for (let from = 0; from < bytes.length; from += size) {
-    const end = Math.min(from + size, bytes.length);
-    let at = from / 8;
-    while (at < Math.floor(end / 8) && words[at] === 0n) at++;
-    if (at < Math.floor(end / 8) || bytes.subarray(at * 8, end).some((byte) => byte !== 0)) blocks.push(from / size);
-  }
-  return blocks;
-}
-
-const sizeOf = (blocks, bytes, size) => blocks.reduce((sum, block) => sum + Math.min(size, bytes.length - block * size), 0);
-
 /**
  * Announces one transfer, sends it, and returns what the agent told. Each call uses a new key, which only the agent
- * gets. So the coordinator cannot read a block, forge an answer, or test a guess against a proof.
+ * gets. So the coordinator cannot read a block or a hash, or forge an answer.
  */
-async function exchange(offer, segment, withProofs, sent, onShare, signal) {
+async function exchange(offer, segment, compares, sent, onShare, signal) {
   const { snapshotId, ticket } = offer.disks[0];
   const path = `/v1/uploads/${snapshotId}/${segment.number}`;
   const url = `${path}?region=${offer.region}&agentId=${offer.agentId}`;
   const secret = crypto.getRandomValues(new Uint8Array(32));
   const sealedKey = encoded(await seal(decoded(offer.publicKey), PURPOSE, path, secret));
-  const { transferId } = await api.post(url, { sealedKey, transfer: withProofs ? 'PLAIN' : 'FULL' }, signal, { 'sealift-ticket': ticket });
+  // A page can neither compress nor search pages. This mode is only for the transfer: the store still compresses.
+  const { transferId } = await api.post(url, { sealedKey, transfer: compares ? 'PLAIN' : 'FULL' }, signal, { 'sealift-ticket': ticket });
   const key = await transferKey(secret, transferId);
-  const body = await sealUpload(key, segment, withProofs, sent);
+  const body = await sealUpload(key, segment.list, sent);
   return openAnswer(key, segment, await api.upload(url, { 'sealift-transfer': transferId }, body, onShare, signal));
 }
 
@@ -92,14 +75,45 @@ function failureOf({ status, reason } = { status: BROKEN, reason: '' }) {
 }
 
 /** Sends the blocks of a segment that the agent does not have, and returns their size. */
-async function sendBlocks(offer, segment, mayCompare, onShare, signal) {
-  const compares = mayCompare && Boolean(offer.disks[0].baseSnapshotId);
-  // A transfer without blocks ends with "done", or with the request for the missing ones.
-  let told = compares ? await exchange(offer, segment, true, [], () => {}, signal) : { wanted: segment.blocks };
-  const { wanted = [] } = told;
-  if (wanted.length > 0) told = await exchange(offer, segment, compares, wanted, onShare, signal);
+async function sendBlocks(offer, disk, segment, tries, onShare, signal) {
+  // A slow older version must not fail the import.
+  const compares = tries <= COMPARING_TRIES && Boolean(offer.disks[0].baseSnapshotId);
+  // A transfer without blocks ends with "done", or with the request for the missing ones. After a failure, the agent may
+  // already have the whole segment.
+  let told = compares || tries > 1 ? await exchange(offer, segment, compares, [], () => {}, signal) : { wanted: segment.blocks };
+  const sent = await Promise.all((told.wanted || []).map(async (block) => ({ block, bytes: await readBlock(disk, segment, block) })));
+  if (sent.length > 0) told = await exchange(offer, segment, compares, sent, onShare, signal);
   if (!told.isDone) throw failureOf(told.refusal);
-  return sizeOf(wanted, segment.bytes, segment.size);
+  return sent.reduce((sum, { bytes }) => sum + bytes.length, 0);
+}
+
+/** Uploads the segments that the import lacks, and completes it. Returns the size of the blocks that were sent. */
+async function sendSegments(jobId, disk, segments, onProgress, signal) {
+  let offer = await ready(jobId, 'upload', signal);
+  const isLacking = ({ number }) => offer && !offer.disks[0].sealedSegments.some(({ segment }) => segment === number);
+  const lacking = segments.filter(isLacking);
+  const total = dataBytesOf(lacking);
+  let done = 0;
+  let sent = 0;
+  for (const segment of lacking) {
+    const onShare = (share) => onProgress({ step: 'sending', done: done + share * segment.dataBytes, total });
+    onShare(0);
+    for (let tries = 1; isLacking(segment); tries++) {
+      try {
+        sent += await sendBlocks(offer, disk, segment, tries, onShare, signal);
+        break;
+      } catch (failure) {
+        if (signal.aborted || failure instanceof UnusableFile || tries === TRIES) throw failure;
+        await pause(tries);
+        // The agent may be gone, or the ticket too old.
+        offer = await ready(jobId, 'upload', signal);
+      }
+    }
+    done += segment.dataBytes;
+  }
+  onProgress({ step: 'finishing' });
+  if (offer) await ready(jobId, 'complete', signal, { disks: [{ snapshotId: offer.disks[0].snapshotId, dataSegments: segments.map(({ number }) => number) }] });
+  return sent;
 }
 
 const nameOf = (file, wish) => [wish.region, wish.name, wish.keyId ?? wish.encrypt, file.name, file.size, file.lastModified].join('/');
@@ -111,14 +125,14 @@ export async function interrupted(file) {
 }
 
 /**
- * Imports a disk. An import of the same file that was interrupted continues.
+ * Imports a disk. An unfinished import of the same digest continues.
  *
  * @param file the file that holds the disk
  * @param wish {region, name, label?, encrypt?, keyId?, baseId?}
- * @param onProgress gets how many bytes of the disk are done
- * @param signal ends the upload; the import stays, and can continue
- * @return {data, sent, version, hasRule, isSame, isWithdrawn}: the size of the blocks that are not empty, and of those that this call
- *     sent. With `isSame`, the version existed before and has this content
+ * @param onProgress gets {step, done?, total?}: `hashing`, `sending` or `finishing`, and the bytes of this step
+ * @param signal ends the upload; an import that was created stays, and can continue
+ * @return {data, sent, version, hasRule, isSame, isElsewhere}: the size of the blocks that are not empty, and of those that
+ *     this call sent. With `isSame`, the version existed before; with `isElsewhere`, only in other regions
  */
 export function upload(file, disk, wish, onProgress, signal) {
   const name = nameOf(file, wish);
@@ -137,17 +151,18 @@ async function isRunning(jobId) {
   }
 }
 
-/**
- * The version before an import, if the import would only repeat it. All data of the disk must have been found in the
- * snapshot `baseId`. The two are equal if that snapshot has no other data.
- */
-async function repeated({ versions }, known, baseId, dataBytes) {
-  const before = versions.find(({ version, state }) => version !== known.version && state !== 'FAILED');
-  const own = await api.get('/v1/images/' + known.imageId);
-  const copy = before?.regions.find(({ region, state, keyName }) => region === own.region && state === 'AVAILABLE' && keyName === own.keyName);
-  if (!copy || copy.bytesTotal !== dataBytes) return undefined;
-  const { disks } = await api.get('/v1/images/' + copy.imageId);
-  return disks.length === 1 && disks[0].snapshotId === baseId && disks[0].sizeBytes === own.disks[0].sizeBytes ? before : undefined;
+const hasKey = (image, { keyId, encrypt }) => (keyId ? image.keyId === keyId : encrypt === undefined || image.keyName === (encrypt ? 'service' : 'default'));
+
+/** The unfinished import of this digest with the wished region and key, as {jobId, version}. */
+async function unfinished(versions, digest, wish) {
+  for (const { version, label, regions } of versions.filter((each) => each.state === 'CREATING' && each.digest === digest)) {
+    const { jobId, imageId } = regions.find(({ region }) => region === wish.region) || {};
+    if (jobId && (await isRunning(jobId)) && hasKey(await api.get('/v1/images/' + imageId), wish)) {
+      refuseIf(wish.label && wish.label !== label, 'import.otherLabel');
+      return { jobId, version };
+    }
+  }
+  return undefined;
 }
 
 /** Waits until the image can be used. Throws if the import failed. */
@@ -161,72 +176,23 @@ async function finished(jobId, signal) {
 }
 
 async function uploadAlone(name, disk, wish, onProgress, signal) {
-  let known = kept(name);
-  if (known && !(await isRunning(known.jobId))) known = undefined;
-  if (!known) {
-    const request = { requestToken: token(), ...wish, disks: [{ sizeBytes: disk.sizeBytes }] };
-    known = kept(name, { ...(await api.post('/v1/imports', request)), wish });
-  }
-  refuseIf(wish.baseId && wish.baseId !== known.wish.baseId, 'import.otherBase');
-  refuseIf(wish.label && wish.label !== known.wish.label, 'import.otherLabel');
-  let offer = await ready(known.jobId, 'upload', signal);
-  const { geometry, snapshotId, baseSnapshotId } = offer.disks[0];
-  const withData = [];
-  const sizes = { data: 0, sent: 0 };
-  let equalBytes = 0;
-  // Covers the disk up to the present segment.
-  let sum = new Uint8Array();
-
-  // A damaged file can never finish its import.
-  const abandon = async (failure) => {
-    if (failure instanceof UnusableFile) await api.post(`/v1/jobs/${known.jobId}/cancel`, {});
-    throw failure;
-  };
-
-  const send = async (segment) => {
-    const from = segment * geometry.segmentSizeBytes;
-    const bytes = await disk.read(from, Math.min(geometry.segmentSizeBytes, geometry.sizeBytes - from)).catch(abandon);
-    const blocks = dataBlocks(bytes, geometry.blockSizeBytes);
-    sum = await digest(join(sum, blocks.length > 0 ? await digest(bytes) : new Uint8Array()));
-    refuseIf(known.segment === segment && known.sum !== hex(sum), 'import.changed');
-    if (blocks.length > 0) {
-      withData.push(segment);
-      sizes.data += sizeOf(blocks, bytes, geometry.blockSizeBytes);
-      // Before the upload: the answer may be lost.
-      if (!(known.segment >= segment)) known = kept(name, { ...known, segment, sum: hex(sum) });
-      if (!offer.disks[0].sealedSegments.some((sealed) => sealed.segment === segment)) await transfer(segment, bytes, blocks, from);
-    }
-    onProgress(from + bytes.length);
-  };
-
-  const transfer = async (segment, bytes, blocks, from) => {
-    for (let tries = 1; ; tries++) {
-      try {
-        // A slow older version must not fail the import.
-        const mayCompare = known.transfer !== FULL && tries <= COMPARING_TRIES;
-        const sent = await sendBlocks(offer, { number: segment, bytes, size: geometry.blockSizeBytes, blocks }, mayCompare, (share) => onProgress(from + share * bytes.length), signal);
-        sizes.sent += sent;
-        equalBytes += sizeOf(blocks, bytes, geometry.blockSizeBytes) - sent;
-        return;
-      } catch (failure) {
-        if (signal.aborted || tries === TRIES) throw failure;
-        await pause(tries);
-        // The agent may be gone, or the ticket too old.
-        offer = await ready(known.jobId, 'upload', signal);
-        if (offer.disks[0].sealedSegments.some((sealed) => sealed.segment === segment)) return;
-      }
-    }
-  };
-
-  for (let segment = 0; segment * geometry.segmentSizeBytes < geometry.sizeBytes; segment++) {
-    signal.throwIfAborted();
-    await send(segment);
-  }
+  const { diskDigest, imageDigest, segments } = await hashDisk(disk, (done) => onProgress({ step: 'hashing', done, total: disk.sizeBytes }), signal);
+  const request = { requestToken: token(), ...wish, disks: [{ sizeBytes: disk.sizeBytes, digest: diskDigest }] };
+  // The coordinator refuses a withdrawn build here.
+  const { upToDate } = await api.post('/v1/imports/check', request);
   const [family] = (await api.get('/v1/families', { name: wish.name, versions: NEAR })).families;
-  const same = family && equalBytes === sizes.data && (await repeated(family, known, baseSnapshotId, sizes.data));
-  if (same) await api.post(`/v1/jobs/${known.jobId}/cancel`, {});
-  else await ready(known.jobId, 'complete', signal, { disks: [{ snapshotId, dataSegments: withData }] });
-  kept(name, null);
-  if (!same) await finished(known.jobId, signal);
-  return { ...sizes, version: (same || known).version, hasRule: Boolean(family?.rule), isSame: Boolean(same), isWithdrawn: same?.state === 'WITHDRAWN' };
+  const versions = family?.versions || [];
+  const facts = { data: dataBytesOf(segments), hasRule: Boolean(family?.rule) };
+  signal.throwIfAborted();
+  if (upToDate) {
+    const isHere = versions.find(({ version }) => version === upToDate)?.regions.some(({ region, state }) => region === wish.region && state === 'AVAILABLE');
+    return { ...facts, sent: 0, version: upToDate, isSame: true, isElsewhere: isHere === false };
+  }
+  const { jobId, version } = (await unfinished(versions, imageDigest, wish)) || (await api.post('/v1/imports', request));
+  keep(name, { jobId, wish });
+  onProgress({ step: 'sending' });
+  const sent = await sendSegments(jobId, disk, segments, onProgress, signal);
+  keep(name, undefined);
+  await finished(jobId, signal);
+  return { ...facts, sent, version };
 }

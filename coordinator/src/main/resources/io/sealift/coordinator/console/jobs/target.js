@@ -15,7 +15,7 @@ const CAN = {
   pause: (target) => OPEN.includes(target.state),
   resume: (target) => target.state === 'PAUSED',
   // Only the client that started an import has its disks. A failed copy of a snapshot has lost its name and tags.
-  retry: (target, kind) => target.state === 'CREATE_FAILED' && target.mode !== 'IMPORTED' && kind !== 'SNAPSHOT_COPY',
+  retry: (target, kind) => target.state === 'CREATE_FAILED' && kind !== 'IMPORT' && kind !== 'SNAPSHOT_COPY',
   cancel: (target) => OPEN.includes(target.state) || target.state === 'PAUSED' || target.state === 'COMMITTING',
 };
 
@@ -46,7 +46,7 @@ function Below({ target, kind, onControl }) {
       ${target.failure.code.startsWith('KEY_') && html`<a href=${address('keys')}>${t('nav.keys')}</a>`}
       ${onControl && CAN.retry(target, kind) && html`<button type="button" class="link" aria-label=${t('job.retry.of', target)} onClick=${() => onControl('retry', target.region)}>${t('do.retry')}</button>`}
       ${kind === 'SNAPSHOT_COPY' && html`<span>${t('job.snapshot.again')}</span>`}
-      ${target.mode === 'IMPORTED' && html`<span>${t('job.import.again')}</span>`}
+      ${kind === 'IMPORT' && html`<span>${t('job.import.again')}</span>`}
       ${target.failure.remedy && html`<${Remedy} ...${target.failure.remedy} />`}<//>`}`;
 }
 

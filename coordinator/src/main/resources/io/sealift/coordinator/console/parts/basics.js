@@ -97,6 +97,9 @@ export function Id({ id, href }) {
   return html`<span class="id">${href ? html`<a href=${href}>${text}</a>` : text}<${CopyButton} text=${id} label=${t('id.copy', { id })} /></span>`;
 }
 
+/** A digest with a button that copies all of it. It is shortened unless it is `whole`. */
+export const Digest = ({ digest, whole }) => html`<span class="id" data-digest=${whole ? 'whole' : 'short'}><code title=${digest}>${digest}</code><${CopyButton} text=${digest} label=${t('digest.copy')} /></span>`;
+
 /** A field with its label and a hint. */
 export const Field = ({ id, label, hint, children }) => html`<div class="field">
   <label for=${id}>${label}</label>${children}

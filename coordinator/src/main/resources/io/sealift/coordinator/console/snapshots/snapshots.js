@@ -5,9 +5,9 @@ import { api } from '../api.js';
 import { CopyDialog } from '../copy/copy.js';
 import { nameOf } from '../format.js';
 import { t } from '../texts.js';
-import { Key, Size } from '../images/facts.js';
+import { Key, Size, Stored } from '../images/facts.js';
 import { ImagesHeading } from '../images/heading.js';
-import { Alert, Empty, failureText, Id, Loading, Said, State, When } from '../parts/basics.js';
+import { Alert, Digest, Empty, failureText, Id, Loading, Said, State, When } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 import { RegionChoice, Search } from '../parts/filters.js';
 import { Menu } from '../parts/menu.js';
@@ -60,6 +60,8 @@ const columns = (onOpen) => [
   { id: 'region', label: t('region'), cell: (snapshot) => snapshot.region },
   { id: 'status', label: t('images.state'), cell: (snapshot) => html`<${State} state=${snapshot.status} />` },
   { id: 'size', label: t('images.size'), align: 'end', cell: (snapshot) => html`<${Size} disks=${[snapshot]} />` },
+  { id: 'stored', label: t('image.stored'), align: 'end', isLabelled: true, cell: (snapshot) => html`<${Stored} disks=${[snapshot]} />` },
+  { id: 'digest', label: t('digest.disk'), cell: (snapshot) => html`<${Digest} digest=${snapshot.digest} />` },
   { id: 'created', label: t('images.created'), cell: (snapshot) => html`<${When} at=${snapshot.createdAt} />` },
   { id: 'images', label: t('snapshots.in'), only: 'table', cell: ({ imageIds }) => (imageIds.length === 1
     ? html`<${Id} id=${imageIds[0]} href=${address('images', imageIds[0])} />`

@@ -3,8 +3,9 @@ import { html } from '../html.js';
 import { address } from '../address.js';
 import { bytes } from '../format.js';
 import { t } from '../texts.js';
+import { Stored } from '../images/facts.js';
 import { Icon, When } from '../parts/basics.js';
-import { CopyState, VersionStatus } from './facts.js';
+import { CopyState, storedCopy, VersionStatus } from './facts.js';
 
 // Each region gets a column while their names, or the states below them, have this many characters together.
 const ROOM = 36;
@@ -48,6 +49,7 @@ export const factColumns = () => [
   { id: 'release', label: t('images.state'), cell: (line) => html`<${VersionStatus} ...${line} />` },
   { id: 'created', label: t('images.created'), isLabelled: true, cell: ({ version }) => html`<${When} at=${version.createdAt} />` },
   { id: 'size', label: t('images.size'), align: 'end', isRare: true, only: 'table', cell: ({ version }) => bytes(version.sizeBytes) },
+  { id: 'stored', label: t('image.stored'), align: 'end', isRare: true, only: 'table', cell: ({ version }) => html`<${Stored} disks=${storedCopy(version)} />` },
 ];
 
 /** The regions that have a copy of these families, sorted. */

@@ -22,6 +22,9 @@ const isPaused = ({ paused }) => paused === true;
 /** Whether a copy of the family runs, so that a page should load it more often. */
 export const isMoving = ({ versions }) => versions.some(({ regions }) => regions.some((copy) => MOVING.includes(copy.state) && !isPaused(copy)));
 
+/** The stored bytes of one copy, as disks for `Stored`. Only finished copies have them, and they hardly differ. */
+export const storedCopy = ({ regions }) => regions.filter(({ storedBytes }) => storedBytes !== undefined).slice(0, 1);
+
 const MOST_NAMED = 4;
 
 /** A few names, and how many more there are. */

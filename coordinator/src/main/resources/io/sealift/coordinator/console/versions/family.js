@@ -5,19 +5,19 @@ import { address } from '../address.js';
 import { api } from '../api.js';
 import { duration, sentText } from '../format.js';
 import { t } from '../texts.js';
-import { Key } from '../images/facts.js';
+import { Key, Size, Stored } from '../images/facts.js';
 import { DropShare, FamilySharing } from '../images/sharing.js';
 import { ImportButton } from '../import/button.js';
 import { Uploads } from '../import/running.js';
 import { keyText } from '../keys/names.js';
-import { Alert, Empty, failureText, Heading, Icon, Loading, Remedy } from '../parts/basics.js';
+import { Alert, Digest, Empty, failureText, Heading, Icon, Loading, Remedy } from '../parts/basics.js';
 import { Menu } from '../parts/menu.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
 import { columnForUse } from '../use/dialog.js';
 import { isUsable, useActions, VersionMenu } from './actions.js';
 import { factColumns, Label, regionColumns, regionsOf } from './columns.js';
-import { CopyState, isMoving, referenceOf, someOf } from './facts.js';
+import { CopyState, isMoving, referenceOf, someOf, storedCopy } from './facts.js';
 
 const VERSIONS = 10;
 
@@ -54,7 +54,7 @@ export function Family({ view, session, mayChange, narrow }) {
     <section class="section versions"><h2>${t('versions')}</h2>
       <${Table} caption=${t('versions')} rows=${family.versions.map((version) => ({ family, version }))} rowKey=${({ version }) => referenceOf(family, version)}
         columns=${columnsFor({ family, opened, isOwn, use: columnForUse(session, view.query.region, act), act: mayChange && act, onOpen: (version) => narrow({ version }) })}
-        below=${({ version }) => version.version === opened && html`<${Copies} family=${family} version=${version} />`} />
+        below=${({ version }) => version.version === opened && html`<${Content} version=${version} /><${Copies} family=${family} version=${version} />`} />
       ${family.versionCount > family.versions.length && html`<p><button type="button" class="link" onClick=${() => narrow({ all: 'yes' })}>${t('versions.all', { n: family.versionCount })}</button></p>`}</section>
     ${isOwn && !session.scope && html`<${FamilySharing} family=${family} mayChange=${mayChange} onChanged=${found.again} />`}`;
 }
@@ -97,6 +97,12 @@ function RuleFacts({ allRegions, regions, keep, graceSeconds, manual, transfer }
     ${transfer && html`<div><dt>${t('copy.transfer')}</dt><dd>${t('transfer.' + transfer)}</dd></div>`}
     <div><dt>${t('rule.release')}</dt><dd>${t(manual ? 'rule.manual' : 'rule.automatic')}</dd></div></dl>`;
 }
+
+/** The facts of a version that are equal in all regions. */
+const Content = ({ version }) => html`<dl class="facts content">
+  <div><dt>${t('images.size')}</dt><dd><${Size} disks=${[version]} /></dd></div>
+  <div><dt>${t('version.stored')}</dt><dd><${Stored} disks=${storedCopy(version)} /></dd></div>
+  ${version.digest && html`<div><dt>${t('digest')}</dt><dd><${Digest} digest=${version.digest} whole /></dd></div>`}</dl>`;
 
 /** One version in each of its regions: its key, how much was sent, and what it waits for. */
 function Copies({ family, version }) {

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.FilePayload;
-import io.sealift.system.cluster.TestCluster;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -309,9 +308,6 @@ class ConsolePagesIT {
     user.choose("import-region", "eu-dublin");
 
     assertThat(user.page().locator("#import-key option:checked")).hasText("customers");
-    assertThat(user.page().locator("dialog")).containsText(":12 is not available in eu-dublin");
-    user.examine("import-lacking");
-    assertThat(user.button("Import to eu-dublin")).isDisabled();
   }
 
   @Test
@@ -329,13 +325,16 @@ class ConsolePagesIT {
   }
 
   @Test
-  void aWholeIdIsCopiedAndATimeIsExactInItsTitle() throws Exception {
+  void aWholeIdOrDigestIsCopiedAndATimeIsExactInItsTitle() throws Exception {
     ConsoleUser user = at("#/images/" + WEB);
     user.page().context().grantPermissions(List.of("clipboard-read", "clipboard-write"));
 
     user.button("Copy " + WEB).click();
 
     assertThat(user.page().evaluate("navigator.clipboard.readText()")).isEqualTo(WEB);
+    user.page().locator(".disks [data-digest] button").click();
+    assertThat((String) user.page().evaluate("navigator.clipboard.readText()"))
+        .matches("sld1-[0-9a-f]{64}");
     Locator created = user.page().locator(".facts time").first();
     assertThat(created).containsText(Pattern.compile("2 h\\w* ago"));
     assertThat(created).hasAttribute("title", Pattern.compile("\\d+ \\w+ 20\\d\\d, \\d\\d:\\d\\d"));

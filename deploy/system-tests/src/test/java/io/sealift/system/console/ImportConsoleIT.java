@@ -16,7 +16,6 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Response;
 import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.system.cluster.ClusterClient;
-import io.sealift.system.cluster.TestCluster;
 import io.sealift.system.cluster.TestDisk;
 import io.sealift.system.process.Shell;
 import java.nio.ByteBuffer;
@@ -168,7 +167,7 @@ class ImportConsoleIT {
   }
 
   @Test
-  void anExistingNameGetsItsNextVersionOnlyForOtherContent() throws Exception {
+  void anExistingNameGetsItsNextVersionOnlyForOtherContentThatIsNotWithdrawn() throws Exception {
     byte[] bytes = new byte[2 << 20];
     new Random(6).nextBytes(bytes);
     Path file = Files.write(work.resolve("nightly.raw"), bytes);
@@ -184,11 +183,27 @@ class ImportConsoleIT {
     user.page().locator("#import-label").fill("build 2");
     user.button("Import to north").click();
     assertThat(page).containsText("nightly:2 is imported", user.inTime());
+    String job = newestJob().path("jobId").asText();
     begin(user, file);
 
     assertThat(page).containsText("Up to date: nightly:2", user.inTime());
     assertThat(user.row("nightly").locator("tr").first()).containsText("2 build 2", user.inTime());
     assertThat(user.row("nightly").locator("tr")).hasCount(2);
+    begin(user, file, SOUTH);
+    assertThat(page).containsText("but it is not available in south", user.inTime());
+    assertThat(newestJob().path("jobId").asText()).isEqualTo(job);
+
+    cluster
+        .client()
+        .post("/v1/versions/withdraw", ClusterClient.object().put("image", "nightly:2"));
+    begin(user, file);
+    assertThat(page.locator("[role=alert] .remedy"))
+        .containsText("sealift image release nightly:2", user.inTime());
+    user.examine("import-withdrawn");
+  }
+
+  private JsonNode newestJob() {
+    return cluster.client().get("/v1/jobs").at("/jobs/0");
   }
 
   private JsonNode available(ConsoleUser user, String name) throws Exception {
@@ -217,6 +232,9 @@ class ImportConsoleIT {
     Locator image =
         user.page().locator("tbody tr", new Page.LocatorOptions().setHasText("dropped"));
     assertThat(image).containsText("Available", user.inTime());
+    // The store compresses the two blocks, although the browser does not.
+    assertThat(cluster.client().get("/v1/images").at("/images/0/disks/0/storedBytes").asLong())
+        .isBetween(1L, 600_000L);
     user.act(image, "Copy");
     user.tick(SOUTH);
     user.button("Copy to south").click();
@@ -324,13 +342,17 @@ class ImportConsoleIT {
   }
 
   private void begin(ConsoleUser user, Path file) {
+    begin(user, file, NORTH);
+  }
+
+  private void begin(ConsoleUser user, Path file, String region) {
     chosen(user, file);
-    user.choose("import-region", NORTH);
-    user.button("Import to north").click();
+    user.choose("import-region", region);
+    user.button("Import to " + region).click();
   }
 
   @Test
-  void anImportThatWasStoppedContinuesWithTheSameFileOnly() throws Exception {
+  void anImportThatWasStoppedContinuesWithTheSameDigestOnly() throws Exception {
     Path file = DISK.write(work.resolve("stopped.raw"));
     ConsoleUser user = users.come().open("#/images").signedIn(cluster.administratorKey());
     // The upload of the last segment never ends.
@@ -341,25 +363,26 @@ class ImportConsoleIT {
     Locator alert = user.page().locator("[role=alert]");
     assertThat(alert).containsText("This file is already being imported.", user.inTime());
     user.button("Close").click();
+    user.examine("import-running");
     user.button("Stop").click();
+    String stopped = newestJob().path("jobId").asText();
+    user.page().unroute(last);
 
-    byte[] bytes = Files.readAllBytes(file);
+    // The same name, size and time.
+    Path same = Files.copy(file, work.resolve("same.raw"));
     FileTime time = Files.getLastModifiedTime(file);
-    Files.write(file, new byte[] {(byte) ~bytes[0]}, StandardOpenOption.WRITE);
+    Files.write(file, "other bytes".getBytes(UTF_8), StandardOpenOption.WRITE);
     Files.setLastModifiedTime(file, time);
     begin(user, file);
-    assertThat(alert).containsText("The file has changed since its import began.", user.inTime());
-    user.button("Close").click();
+    Locator page = user.page().locator("main");
+    assertThat(page).containsText("stopped:2 is imported", user.inTime());
 
-    Files.write(file, bytes);
-    Files.setLastModifiedTime(file, time);
-    user.page().unroute(last);
-    chosen(user, file);
+    chosen(user, same);
+    user.page().locator("#import-name").fill("stopped");
     user.button("Import to north").click();
-    Locator image =
-        user.page().locator("tbody tr", new Page.LocatorOptions().setHasText("stopped"));
-    assertThat(image).containsText("Available", user.inTime());
-    assertThat(image).hasCount(1);
+    assertThat(page).containsText("stopped:1 is imported: 10 of 30 MiB sent", user.inTime());
+    assertThat(cluster.client().get("/v1/jobs/" + stopped).path("state").asText())
+        .isEqualTo("SUCCEEDED");
   }
 
   @Test
@@ -386,11 +409,11 @@ class ImportConsoleIT {
     name.fill("my disk");
     assertThat(user.button("Import to north")).isDisabled();
     name.fill("cut-off");
+    JsonNode before = newestJob().path("jobId");
 
     user.button("Import to north").click();
 
     assertThat(user.page().locator("[role=alert]")).containsText("not imported", user.inTime());
-    assertThat(cluster.client().get("/v1/jobs").at("/jobs/0/state").asText())
-        .isEqualTo("CANCELLED");
+    assertThat(newestJob().path("jobId").asText()).isEqualTo(before.asText());
   }
 }
