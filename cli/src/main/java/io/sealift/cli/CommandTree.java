@@ -30,6 +30,7 @@ import io.sealift.cli.help.CompletionCommand;
 import io.sealift.cli.help.HelpCommand;
 import io.sealift.cli.help.VersionCommand;
 import io.sealift.client.download.Address;
+import io.sealift.copy.SnapshotGeometry;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -37,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.TypeConversionException;
 
@@ -75,10 +77,19 @@ public final class CommandTree {
    */
   public CommandTree(
       Map<String, String> environment, InputStream input, Consumer<CommandGroup> siteCommands) {
+    this(environment, input, siteCommands, SnapshotGeometry::ofSize);
+  }
+
+  /** Tests use small blocks, so that a small file has several segments. */
+  CommandTree(
+      Map<String, String> environment,
+      InputStream input,
+      Consumer<CommandGroup> siteCommands,
+      LongFunction<SnapshotGeometry> geometry) {
     this.siteCommands = siteCommands;
     this.environment = Map.copyOf(environment);
     this.input = input;
-    this.objects = new ObjectCommands(input);
+    this.objects = new ObjectCommands(input, geometry);
   }
 
   private static CommandHelp.Group heading(String heading, String... commands) {

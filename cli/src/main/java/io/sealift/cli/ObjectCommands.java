@@ -39,16 +39,18 @@ import io.sealift.cli.command.vm.DiskDetach;
 import io.sealift.cli.command.vm.DiskHold;
 import io.sealift.cli.command.vm.DiskKeyCommand;
 import io.sealift.cli.command.vm.DiskShow;
+import io.sealift.copy.SnapshotGeometry;
 import java.io.InputStream;
+import java.util.function.LongFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** The commands about images, disks, jobs, snapshots and keys, and all lists. */
-record ObjectCommands(InputStream input) {
+record ObjectCommands(InputStream input, LongFunction<SnapshotGeometry> geometry) {
 
   CommandGroup image() {
     CommandGroup image = new CommandGroup("image", "Import, replicate, export and delete images.");
-    image.add("import", () -> new ImageImport(input));
+    image.add("import", () -> new ImageImport(input, geometry));
     image.add("list", ImageList::new);
     image.add("show", () -> show(Kind.IMAGE, "Show an image."));
     image.add("copy", () -> copy(Kind.IMAGE, "Copy an image to one or several regions."));

@@ -3,6 +3,8 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.coordinator.job.MemoryEngine;
+import io.sealift.copy.SnapshotGeometry;
 import io.sealift.protocol.StrictJson;
 import java.io.ByteArrayInputStream;
 import java.io.FileDescriptor;
@@ -25,7 +27,7 @@ public record CliRun(int exitCode, String out, String err) {
   public static CliRun withInput(
       Map<String, String> environment, String input, String... arguments) {
     InputStream bytes = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
-    return of(new CommandTree(environment, bytes, program -> {}).buildFor(arguments), arguments);
+    return of(commands(environment, bytes).buildFor(arguments), arguments);
   }
 
   /** Creates the program with all commands of this module. */
@@ -36,8 +38,14 @@ public record CliRun(int exitCode, String out, String err) {
   /** Runs one command, for tests that need a process of its own. */
   public static void main(String[] arguments) {
     InputStream input = new FileInputStream(FileDescriptor.in);
-    CommandTree commands = new CommandTree(System.getenv(), input, program -> {});
-    System.exit(commands.buildFor(arguments).execute(arguments));
+    System.exit(commands(System.getenv(), input).buildFor(arguments).execute(arguments));
+  }
+
+  /** Digests depend on the blocks, so the client must use those of {@link MemoryEngine}. */
+  private static CommandTree commands(Map<String, String> environment, InputStream input) {
+    int block = MemoryEngine.BLOCK_BYTES;
+    return new CommandTree(
+        environment, input, program -> {}, size -> new SnapshotGeometry(size, block, 4L * block));
   }
 
   /** Runs a command of this program, which may have more commands than this module. */

@@ -15,7 +15,6 @@ import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StopSignal;
-import io.sealift.delta.BlockMapPage;
 import io.sealift.delta.ChannelSource;
 import io.sealift.delta.LinkSpeed;
 import io.sealift.delta.OlderVersion;
@@ -24,6 +23,7 @@ import io.sealift.delta.Pages;
 import io.sealift.delta.SealedChannel;
 import io.sealift.delta.SegmentSender;
 import io.sealift.disk.Disk;
+import io.sealift.disk.DiskHashes;
 import io.sealift.disk.FileDisk;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.ReportMessage;
@@ -46,7 +46,9 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -54,6 +56,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.IntUnaryOperator;
 import javax.net.ssl.SSLContext;
 
@@ -63,12 +66,24 @@ import javax.net.ssl.SSLContext;
  */
 final class FakeAgent implements AutoCloseable {
   /**
-   * Answers the status for the n-th transfer or digest, 0 for the normal answer; -1 breaks the
+   * Answers the status for the n-th transfer of a segment, 0 for the normal answer; -1 breaks the
    * connection off.
    */
   volatile IntUnaryOperator fault = n -> 0;
 
   volatile String refusal = "refused on purpose";
+
+  /** The first step of a download that uses forged bytes. All later steps use them too. */
+  enum Lie {
+    LIST,
+    HASHES,
+    BLOCKS
+  }
+
+  volatile Lie lie = Lie.LIST;
+
+  /** Gets a snapshot's id and its bytes, and may change the bytes. */
+  volatile BiConsumer<String, byte[]> forger = (snapshotId, bytes) -> {};
 
   final AtomicInteger requests = new AtomicInteger();
   final AtomicInteger received = new AtomicInteger();
@@ -118,19 +133,20 @@ final class FakeAgent implements AutoCloseable {
     return disk;
   }
 
-  private interface Answer {
-    void write(HttpExchange exchange, String snapshotId, int segment) throws IOException;
-  }
-
-  /** Accepts an announcement, or tells a digest or a block map. */
+  /** Accepts an announcement, or returns the list of segments. */
   private void control(HttpExchange exchange) throws IOException {
     String[] steps = exchange.getRequestURI().getPath().split("/", -1);
     Optional<TransferTicket.OfUser> ticket =
         ticket(exchange).filter(signed -> signed.snapshotId().value().equals(steps[3]));
     boolean permitted = ticket.isPresent();
     if (!exchange.getRequestMethod().equals("POST") || !permitted) {
-      Answer refuse = (refused, snapshotId, segment) -> refuse(refused, 401);
-      answer(exchange, permitted ? this::describe : refuse);
+      try (exchange) {
+        if (permitted) {
+          list(exchange, steps[3]);
+        } else {
+          refuse(exchange, 401);
+        }
+      }
       return;
     }
     try (exchange) {
@@ -182,10 +198,12 @@ final class FakeAgent implements AutoCloseable {
       } else if (announcement.ticket() instanceof TransferTicket.Upload ticket) {
         upload(channel, announcement.transfer(), ticket, segment);
       } else {
-        Disk disk = open(steps[3]);
         var unused =
-            new SegmentSender(disk, disk.dataBlocks(segment), Pages.of(new SnapshotId(steps[3])))
-                .serve(channel, (settled, sent) -> {});
+            new SegmentSender(
+                    open(steps[3], Lie.BLOCKS),
+                    open(steps[3], Lie.HASHES).hashes(segment),
+                    Pages.of(new SnapshotId(steps[3])))
+                .serve(channel, announcement.transfer(), (settled, sent) -> {});
       }
     } catch (FailureException e) {
       throw new IOException(e);
@@ -219,8 +237,15 @@ final class FakeAgent implements AutoCloseable {
     }
   }
 
-  private Disk open(String snapshotId) {
+  private Disk open(String snapshotId, Lie step) {
     byte[] bytes = disk(snapshotId);
+    if (step.compareTo(lie) >= 0) {
+      forger.accept(snapshotId, bytes);
+    }
+    return open(snapshotId, bytes);
+  }
+
+  private Disk open(String snapshotId, byte[] bytes) {
     return new FileDisk(
         new FileDisk.Bytes() {
           @Override
@@ -243,21 +268,6 @@ final class FakeAgent implements AutoCloseable {
     exchange.getResponseBody().write(reason);
   }
 
-  private void answer(HttpExchange exchange, Answer answer) throws IOException {
-    try (exchange) {
-      int status = fault.applyAsInt(requests.incrementAndGet());
-      if (status < 0) {
-        return;
-      }
-      if (status != 0) {
-        refuse(exchange, status);
-        return;
-      }
-      String[] steps = exchange.getRequestURI().getPath().split("/", -1);
-      answer.write(exchange, steps[3], Integer.parseInt(steps[4]));
-    }
-  }
-
   private void upload(
       SealedChannel channel, Transfer transfer, TransferTicket.Upload ticket, int segment)
       throws FailureException {
@@ -273,15 +283,21 @@ final class FakeAgent implements AutoCloseable {
     source.receive(
         older.isEmpty() || transfer == Transfer.FULL
             ? OlderVersion.none()
-            : OlderVersion.open(older, () -> open(older), geometry, PageIndexes.ofBytes(1 << 20)),
-        (block, bytes, length) ->
-            System.arraycopy(bytes, 0, plain, block * geometry.blockSizeBytes(), length),
+            : OlderVersion.open(
+                older, () -> open(older, disk(older)), geometry, PageIndexes.ofBytes(1 << 20)),
+        block ->
+            System.arraycopy(
+                block.plain(),
+                0,
+                plain,
+                block.number() * geometry.blockSizeBytes(),
+                block.length()),
         link,
         // A busy machine must not look like a slow link.
         link.way(transfer == Transfer.AUTO ? Transfer.PLAIN : transfer, Long.MAX_VALUE));
     AttemptId attempt = new AttemptId("a-" + requests.get());
     segments.putIfAbsent(snapshotId + "/" + segment, plain);
-    try (Disk disk = open(snapshotId)) {
+    try (Disk disk = open(snapshotId, disk(snapshotId))) {
       long bytes = disk.dataBlocks(segment).bytes();
       SegmentReceipt receipt =
           new SegmentReceipt(segment, attempt, 1, bytes, bytes, "ab".repeat(32));
@@ -299,17 +315,15 @@ final class FakeAgent implements AutoCloseable {
     exchange.getResponseBody().write(text.getBytes(StandardCharsets.US_ASCII));
   }
 
-  private void describe(HttpExchange exchange, String snapshotId, int segment) throws IOException {
-    try (Disk disk = open(snapshotId)) {
-      if (exchange.getRequestURI().getPath().endsWith("/map")) {
-        json(
-            exchange,
-            StrictJson.mapper()
-                .writeValueAsString(BlockMapPage.of(disk, segment, StopSignal.NONE)));
-        return;
+  private void list(HttpExchange exchange, String snapshotId) throws IOException {
+    try (Disk disk = open(snapshotId, Lie.LIST)) {
+      List<DiskHashes.Segment> all = new ArrayList<>();
+      for (int segment = 0; segment < disk.geometry().segmentCount(); segment++) {
+        all.add(DiskHashes.Segment.of(disk.hashes(segment)));
       }
-      String digest = disk.digest(disk.dataBlocks(segment), StopSignal.NONE);
-      json(exchange, "{\"sha256\":\"%s\"}".formatted(digest));
+      String list =
+          Base64.getEncoder().encodeToString(new DiskHashes(disk.geometry(), all).encode());
+      json(exchange, StrictJson.mapper().writeValueAsString(new SegmentTransfer.SegmentList(list)));
     } catch (FailureException e) {
       throw new IOException(e);
     }

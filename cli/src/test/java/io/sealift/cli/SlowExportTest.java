@@ -120,11 +120,12 @@ class SlowExportTest extends WithTransfers {
             ApiJson.decode(
                 ApiJson.encode(Objects.requireNonNull(answer.get())), DownloadJson.class));
     Path file = directory.resolve("out.raw.part");
+    DiskDownload download =
+        new DiskDownload(
+            new DiskDownload.Route(offer, () -> offer, 1, Duration.ZERO, Transfer.PLAIN), 0);
     try (PartialDisk part =
-        PartialDisk.open(file, offer.disks().get(0), new DiskLayout.Raw(8L * BLOCK))) {
-      DiskDownload download =
-          new DiskDownload(
-              new DiskDownload.Route(offer, () -> offer, 1, Duration.ZERO, Transfer.PLAIN), 0);
+        PartialDisk.open(
+            file, download.hashes((done, total) -> {}), new DiskLayout.Raw(8L * BLOCK))) {
       List<String> states = new CopyOnWriteArrayList<>();
       agent.fault =
           n -> {

@@ -51,7 +51,6 @@ public final class AgentClient {
   private static final int REQUEST_TIMEOUT = 408;
   private static final int CONFLICT = 409;
 
-  private static final int MISMATCH = 422;
   private static final int TOO_MANY = 429;
   private static final int FIRST_SERVER_ERROR = 500;
   private static final int NO_SPACE = 507;
@@ -239,7 +238,7 @@ public final class AgentClient {
     if (status == NO_SPACE) {
       return new RegionFullException(words);
     }
-    if (status == MISMATCH) {
+    if (words.endsWith("(%s)".formatted(FailureCode.DIGEST_MISMATCH))) {
       return new DigestMismatchException(words);
     }
     if (status == TOO_MANY) {

@@ -24,6 +24,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -46,15 +47,26 @@ public final class HashedDisk {
     this.kept = kept;
   }
 
-  /** Reads the disks with all processors. Fails if one of them changes meanwhile. */
-  public static List<HashedDisk> of(List<LocalDisk> files, TransferProgress progress)
+  /**
+   * Reads the disks with all processors. Fails if one of them changes meanwhile.
+   *
+   * @param geometry returns the blocks and segments for a disk's size
+   */
+  public static List<HashedDisk> of(
+      List<LocalDisk> files, LongFunction<SnapshotGeometry> geometry, TransferProgress progress)
       throws IOException, InterruptedException {
-    return of(files, KEPT_BYTES, progress);
+    return of(files, geometry, KEPT_BYTES, progress);
   }
 
-  static List<HashedDisk> of(List<LocalDisk> files, long keptBytes, TransferProgress progress)
+  static List<HashedDisk> of(
+      List<LocalDisk> files,
+      LongFunction<SnapshotGeometry> geometry,
+      long keptBytes,
+      TransferProgress progress)
       throws IOException, InterruptedException {
-    long total = files.stream().mapToLong(file -> raw(file).maxDataBytes()).sum();
+    List<FileDisk> raw =
+        files.stream().map(file -> new FileDisk(file, geometry.apply(file.sizeBytes()))).toList();
+    long total = raw.stream().mapToLong(FileDisk::maxDataBytes).sum();
     AtomicLong done = new AtomicLong();
     AtomicLong room = new AtomicLong(keptBytes);
     ExecutorService workers =
@@ -62,7 +74,7 @@ public final class HashedDisk {
     try {
       List<HashedDisk> disks = new ArrayList<>();
       for (LocalDisk file : files) {
-        FileDisk disk = raw(file);
+        FileDisk disk = raw.get(disks.size());
         Map<Integer, BlockHashes> kept = new ConcurrentHashMap<>();
         List<Future<DiskHashes.Segment>> running =
             IntStream.range(0, disk.geometry().segmentCount())
@@ -113,8 +125,8 @@ public final class HashedDisk {
     }
   }
 
-  private static FileDisk raw(LocalDisk file) {
-    return new FileDisk(file, SnapshotGeometry.ofSize(file.sizeBytes()));
+  private FileDisk raw() {
+    return new FileDisk(file, hashes.geometry());
   }
 
   /** Returns the digest of an image with these disks. */
@@ -137,14 +149,14 @@ public final class HashedDisk {
   /** Returns the sender of a segment that holds data. */
   SegmentSender sender(int segment, Pages pages) throws LocalFileException, FailureException {
     BlockHashes known = kept.get(segment);
-    return new SegmentSender(raw(file), known == null ? readAgain(segment) : known, pages);
+    return new SegmentSender(raw(), known == null ? readAgain(segment) : known, pages);
   }
 
   /**
    * Hashes a segment again, and fails if it has changed. A file's time does not always show that.
    */
   BlockHashes readAgain(int segment) throws LocalFileException, FailureException {
-    BlockHashes now = raw(file).hashes(segment);
+    BlockHashes now = raw().hashes(segment);
     if (!hashes.contains(now)) {
       throw new LocalFileException("%s changed during the import".formatted(file.shown()));
     }

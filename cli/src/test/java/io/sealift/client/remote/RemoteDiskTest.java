@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
-import io.sealift.delta.SegmentSource;
+import io.sealift.disk.BlockHashes;
 import io.sealift.disk.Blocks;
+import io.sealift.disk.CheckedBlock;
 import io.sealift.disk.Disk;
 import io.sealift.disk.FileDisk;
+import io.sealift.disk.SegmentWriter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -46,6 +48,7 @@ class RemoteDiskTest {
           },
           GEOMETRY);
   private final List<Long> fetched = new CopyOnWriteArrayList<>();
+  private final List<BlockHashes> hashes = new ArrayList<>();
   private final List<RemoteDisk> opened = new ArrayList<>();
   private volatile LongPredicate fails = block -> false;
   private volatile boolean isDamage;
@@ -56,18 +59,22 @@ class RemoteDiskTest {
         public void awaitRight() {}
 
         @Override
-        public void fetch(Blocks blocks, SegmentSource.Arrivals arrivals) throws IOException {
+        public void fetch(Blocks blocks, SegmentWriter writer) throws IOException {
           for (int block : blocks.numbers()) {
             long number = GEOMETRY.firstBlock(blocks.segment()) + block;
             if (fails.test(number)) {
               throw new IOException("block " + number);
             }
             fetched.add(number);
-            assertThatCode(
-                    () ->
-                        arrivals.accept(
-                            block, plain -> stored.read(blocks.segment(), block, plain)))
-                .doesNotThrowAnyException();
+            try (CheckedBlock buffer = new CheckedBlock(BLOCK)) {
+              buffer.load(
+                  hashes.get(blocks.segment()),
+                  block,
+                  plain -> stored.read(blocks.segment(), block, plain));
+              writer.write(buffer);
+            } catch (FailureException e) {
+              throw new AssertionError(e);
+            }
           }
         }
 
@@ -84,6 +91,7 @@ class RemoteDiskTest {
   private RemoteDisk open(int cachedBlocks) throws FailureException {
     new Random(1).nextBytes(content);
     Arrays.fill(content, 10 * BLOCK, 13 * BLOCK, (byte) 0);
+    hashes.addAll(List.of(stored.hashes(0), stored.hashes(1), stored.hashes(2)));
     opened.add(
         new RemoteDisk(
             GEOMETRY,

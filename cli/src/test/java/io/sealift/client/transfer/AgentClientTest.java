@@ -12,14 +12,15 @@ import io.sealift.http.BlockConnection;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.SegmentTransfer;
 import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeSet;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,9 +41,8 @@ class AgentClientTest {
             new SnapshotId("s-1"),
             SnapshotGeometry.ofSize(1 << 20),
             "ticket",
-            new TreeSet<>(),
-            0,
-            Map.of());
+            Optional.empty(),
+            Set.of());
     Endpoint endpoint = new Endpoint("127.0.0.1", silent.getLocalPort());
     client = new AgentClient(new TransferOffer(endpoint, "00".repeat(32), List.of(disk)), SHORT);
   }
@@ -54,7 +54,7 @@ class AgentClientTest {
 
   @Test
   void anAnnouncementThatNobodyAnswersIsGivenUp() {
-    assertThatThrownBy(() -> client.download(disk, 0, channel -> {}))
+    assertThatThrownBy(() -> client.download(disk, 0, Transfer.FULL, channel -> {}))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("nothing has moved for 100 ms");
   }

@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeSet;
+import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,9 +27,8 @@ class SegmentTransfersTest {
                   new SnapshotId("s-1"),
                   SnapshotGeometry.ofSize(1),
                   "",
-                  new TreeSet<>(),
-                  0,
-                  Map.of())));
+                  Optional.empty(),
+                  Set.of())));
 
   /** Transfers a segment whose first tries fail in these ways. */
   private static void transfer(Duration timeout, IOException... failures) throws Exception {

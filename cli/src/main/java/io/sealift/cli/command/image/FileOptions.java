@@ -12,6 +12,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.transfer.HashedDisk;
+import io.sealift.copy.SnapshotGeometry;
 import io.sealift.disk.image.ImageFormat;
 import io.sealift.disk.nbd.NbdAddress;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
@@ -70,6 +72,12 @@ final class FileOptions {
       paramLabel = "DIR",
       description = "Directory for downloads, unpacked and converted disks, and standard input.")
   private @Nullable Path temporaryDirectory;
+
+  private final LongFunction<SnapshotGeometry> geometry;
+
+  FileOptions(LongFunction<SnapshotGeometry> geometry) {
+    this.geometry = geometry;
+  }
 
   /** Reads the value of {@code --data-disk}. */
   static final class DataDisk implements ITypeConverter<DiskInput> {
@@ -134,11 +142,11 @@ final class FileOptions {
   }
 
   /** Reads the disks once, for their digests. */
-  static List<HashedDisk> hash(
-      InspectedFiles source, ProgressDisplay display, Consumer<String> notes)
+  List<HashedDisk> hash(InspectedFiles source, ProgressDisplay display, Consumer<String> notes)
       throws IOException, InterruptedException {
     List<HashedDisk> disks =
-        HashedDisk.of(source.disks(), new ShownTransfer(display, "digest", () -> "reading", notes));
+        HashedDisk.of(
+            source.disks(), geometry, new ShownTransfer(display, "digest", () -> "reading", notes));
     display.remove("digest");
     return disks;
   }

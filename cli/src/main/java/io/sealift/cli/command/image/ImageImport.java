@@ -24,6 +24,7 @@ import io.sealift.client.transfer.HashedDisk;
 import io.sealift.client.transfer.ImageUpload;
 import io.sealift.client.transfer.TransferRefusedException;
 import io.sealift.copy.ImageId;
+import io.sealift.copy.SnapshotGeometry;
 import io.sealift.protocol.VersionNumbers;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,6 +33,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -75,7 +77,7 @@ public final class ImageImport extends FollowingCommand {
       description = "Continue the import with this token.")
   private @Nullable String requestToken;
 
-  @Mixin private FileOptions files = new FileOptions();
+  @Mixin private FileOptions files;
 
   @Mixin private SourceOptions sourceOptions = new SourceOptions();
 
@@ -83,12 +85,10 @@ public final class ImageImport extends FollowingCommand {
 
   private final InputStream input;
 
-  /**
-   * Creates a command that finds its cluster in this environment, and reads {@code -} from the
-   * input.
-   */
-  public ImageImport(InputStream input) {
+  /** Creates a command that reads {@code -} from the input. */
+  public ImageImport(InputStream input, LongFunction<SnapshotGeometry> geometry) {
     this.input = input;
+    this.files = new FileOptions(geometry);
   }
 
   @Override
@@ -164,7 +164,7 @@ public final class ImageImport extends FollowingCommand {
       throws IOException, InterruptedException, CommandFailure {
     List<HashedDisk> disks;
     try (ProgressDisplay display = progress()) {
-      disks = FileOptions.hash(source, display, this::note);
+      disks = files.hash(source, display, this::note);
     }
     ImportState state =
         requestToken == null
