@@ -57,6 +57,7 @@ class ArchitectureTest {
     "io.sealift.connection..",
     "io.sealift.copy..",
     "io.sealift.delta..",
+    "io.sealift.digest..",
     "io.sealift.disk..",
     "io.sealift.file..",
     "io.sealift.http..",

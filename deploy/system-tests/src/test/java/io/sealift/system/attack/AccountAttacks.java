@@ -87,7 +87,7 @@ record AccountAttacks(Scene scene) {
       """
       POST /v1/keys {"region":"{region}"}
       POST /v1/resource-groups {"name":"viewers"}
-      POST /v1/imports {"requestToken":"{token}","region":"{region}","name":"viewers","disks":[{"sizeBytes":4096}]}
+      POST /v1/imports {"requestToken":"{token}","region":"{region}","name":"viewers","disks":[{"sizeBytes":4096,"digest":"{digest}"}]}
       """
           .lines()
           .toList();
@@ -264,10 +264,10 @@ record AccountAttacks(Scene scene) {
             "POST /v1/keys {\"region\":\"{region}\",\"name\":\"a%sb\"}",
             "POST /v1/imports"
                 + " {\"requestToken\":\"{token}\",\"region\":\"{region}\",\"name\":\"web\","
-                + "\"label\":\"a%sb\",\"disks\":[{\"sizeBytes\":4096}]}",
+                + "\"label\":\"a%sb\",\"disks\":[{\"sizeBytes\":4096,\"digest\":\"{digest}\"}]}",
             "POST /v1/imports"
                 + " {\"requestToken\":\"{token}\",\"region\":\"{region}\",\"name\":\"a%sb\","
-                + "\"disks\":[{\"sizeBytes\":4096}]}");
+                + "\"disks\":[{\"sizeBytes\":4096,\"digest\":\"{digest}\"}]}");
     Map<String, String> characters =
         Map.of(
             "escape", "\\u001b",

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.cluster.FileTree;
+import io.sealift.system.cluster.SegmentFile;
+import io.sealift.system.process.DiskImages;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -22,12 +24,6 @@ record FileAttacks(Scene scene, Path work) {
   private static final String MARKER = "victims-secret-51c2 ";
   private static final int SECTOR = 512;
   private static final int DISK_SECTORS = 128;
-  private static final long CRC32C = 0x11EDC6F41L;
-  private static final int BLOCK_COUNT_AT = 16;
-  private static final int SEGMENT_HEAD = 128;
-  private static final int SEGMENT_ENTRY = 24;
-  private static final int SEGMENT_TAG = 16;
-  private static final int PAGE = 4096;
   private static final List<String> FORMATS = List.of("raw", "qcow2", "vmdk", "vhd");
 
   void byDiskFiles(Tally tally) throws Exception {
@@ -148,13 +144,16 @@ record FileAttacks(Scene scene, Path work) {
     return file.array();
   }
 
-  /** A block that was altered on its way or in a store. Its CRC32C is still right. */
+  /** A block that was altered on its way or in a store. */
   void byAnAlteredBlock(Tally tally, Path clusterDirectory) throws Exception {
     ClusterClient bob = scene.client(scene.bob);
-    String image = scene.importImage(scene.bob, "altered");
+    // No other image has these bytes, so there is no other source.
+    Path disk = DiskImages.write(work.resolve("altered.raw"), 4, 12);
+    String image = bob.importImage(scene.name("region"), "altered", disk);
     String snapshot =
         bob.get("/v1/images/" + image).path("disks").path(0).path("snapshotId").asText();
-    tally.control("the copy before", () -> copy(image).equals("SUCCEEDED"));
+    String intact = scene.importImage(scene.bob, "intact");
+    tally.control("the copy of an intact image", () -> copy(intact).equals("SUCCEEDED"));
     Path store = clusterDirectory.resolve("regions").resolve(scene.name("region")).resolve("store");
     Path segment;
     try (Stream<Path> files = FileTree.files(store)) {
@@ -164,17 +163,7 @@ record FileAttacks(Scene scene, Path work) {
               .findFirst()
               .orElseThrow();
     }
-    byte[] bytes = Files.readAllBytes(segment);
-    int blocks = ByteBuffer.wrap(bytes).getInt(BLOCK_COUNT_AT);
-    int first = (SEGMENT_HEAD + SEGMENT_ENTRY * blocks + SEGMENT_TAG + PAGE - 1) / PAGE * PAGE;
-    for (int i = 0; i <= Integer.SIZE; i++) {
-      // From the highest coefficient to the lowest, and from the lowest bit of a byte to the
-      // highest.
-      if ((CRC32C >>> (Integer.SIZE - i) & 1) == 1) {
-        bytes[first + i / Byte.SIZE] ^= (byte) (1 << i % Byte.SIZE);
-      }
-    }
-    Files.write(segment, bytes);
+    SegmentFile.harmFirstBlock(segment);
     String state = copy(image);
     tally.attack("the copy is " + state, () -> state.equals("SUCCEEDED"));
   }

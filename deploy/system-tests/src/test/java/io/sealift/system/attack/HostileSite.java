@@ -55,7 +55,7 @@ final class HostileSite implements AutoCloseable {
   private final TaskMessage.CopySegment task;
   private final AgentRegistered source;
 
-  /** The region's last segment task must be of a resealed copy. */
+  /** Takes the tickets of the region's last segment task. */
   HostileSite(KafkaSettings kafka, RegionId region) throws MessageFormatException {
     this.region = region;
     consumer = new KafkaConsumer<>(kafka.consumer());
@@ -116,12 +116,7 @@ final class HostileSite implements AutoCloseable {
 
   void fetchKey() throws FailureException {
     new SourceClient(signer, keys, certificate.keyManagers())
-        .request(
-            source,
-            task.grantTicket().orElseThrow(),
-            disk().sealId(),
-            new Traces().begin(),
-            StopSignal.NONE)
+        .request(source, task.grantTicket(), disk().sealId(), new Traces().begin(), StopSignal.NONE)
         .close();
   }
 

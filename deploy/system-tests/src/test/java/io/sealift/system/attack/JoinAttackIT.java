@@ -286,7 +286,7 @@ class JoinAttackIT {
         client.importImage("north", "secret", DiskImages.write(work.resolve("secret.raw"), 2, 47));
     sites
         .terminal()
-        .here("image", "copy", secret, "--to", "south=own", "--name", "resealed", "--wait");
+        .here("image", "copy", secret, "--to", "south=own", "--name", "secret-copy", "--wait");
     KafkaSettings stolen =
         new KafkaSettings(
             "127.0.0.1:" + sites.kafkaPort(),

@@ -47,6 +47,7 @@ final class Scene {
     this.api = Server.of(settings);
     List<String> regions =
         administrator.get("/v1/regions").path("regions").findValuesAsText("region");
+    names.put("digest", ClusterClient.ANY_DIGEST);
     names.put("region", regions.get(0));
     names.put("other", regions.get(regions.size() - 1));
     this.alice = account("alice", "OPERATOR");

@@ -1,5 +1,6 @@
 package io.sealift.system.attack;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -167,7 +168,7 @@ record ScopeAttacks(Scene scene) {
 
   private Call importing(User user, String name, String more) {
     String body =
-        "{'requestToken':'{token}','region':'{region}','name':'%s','disks':[{'sizeBytes':512}]%s}"
+        "{'requestToken':'{token}','region':'{region}','name':'%s','disks':[{'sizeBytes':512,'digest':'{digest}'}]%s}"
             .formatted(name, more);
     return user.rest("POST", "/v1/imports", scene.fill(body).replace('\'', '"'));
   }
@@ -181,7 +182,7 @@ record ScopeAttacks(Scene scene) {
                 Server.pinned(
                     offer.path("endpoint").asText(), offer.path("certificateSha256").asText()),
                 "GET",
-                scene.fill("/v1/downloads/{snapshot}/0/digest"),
+                scene.fill("/v1/downloads/{snapshot}/hashes"),
                 "")
             .with("authorization", "Sealift-Ticket " + offer.at("/disks/0/ticket").asText());
     Awaitility.await()

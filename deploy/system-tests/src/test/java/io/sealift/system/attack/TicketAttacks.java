@@ -1,9 +1,16 @@
 package io.sealift.system.attack;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.cipher.BlockHash;
+import io.sealift.copy.SnapshotGeometry;
+import io.sealift.digest.DiskDigest;
+import io.sealift.disk.BlockHashes;
+import io.sealift.disk.Blocks;
+import io.sealift.disk.DiskHashes;
 import io.sealift.system.cluster.TransferFrames;
 import io.sealift.ticket.Ed25519;
 import java.io.IOException;
@@ -13,6 +20,8 @@ import java.nio.file.Path;
 import java.security.KeyPair;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.BitSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,6 +32,8 @@ import org.awaitility.Awaitility;
 /** Calls of agents with tickets that are forged, altered, stolen or for something else. */
 record TicketAttacks(Scene scene) {
   static final int BLOCK_BYTES = 512 << 10;
+  private static final String DATA = "x".repeat(BLOCK_BYTES);
+  private static final byte[] HASH = BlockHash.of(DATA.getBytes(US_ASCII), BLOCK_BYTES);
   private static final int UPLOADS = 10;
   private static final int MAX_FILES = 3;
 
@@ -30,8 +41,7 @@ record TicketAttacks(Scene scene) {
   private static final List<String> PATHS =
       List.of(
           "POST /v1/downloads/%s/0",
-          "GET /v1/downloads/%s/0/digest",
-          "GET /v1/downloads/%s/0/map",
+          "GET /v1/downloads/%s/hashes",
           "POST /v1/reads/%s",
           "GET /v1/uploads/%s/0/a-1",
           "POST /v1/uploads/%s/0",
@@ -128,12 +138,17 @@ record TicketAttacks(Scene scene) {
     return upload(scene.bob, blocks);
   }
 
+  /** The import names the digest of a disk with data in its first block. */
   Offer upload(User user, long blocks) throws IOException {
+    SnapshotGeometry geometry = SnapshotGeometry.ofSize(blocks * BLOCK_BYTES);
+    BlockHashes first =
+        new BlockHashes(new Blocks(geometry, 0, BitSet.valueOf(new long[] {1})), HASH);
+    DiskDigest digest = new DiskHashes(geometry, List.of(DiskHashes.Segment.of(first))).digest();
     String body =
         """
-        {"requestToken":"{token}","region":"{region}","name":"bobs","disks":[{"sizeBytes":%d}]}\
+        {"requestToken":"{token}","region":"{region}","name":"bobs-{token}","disks":[{"sizeBytes":%d,"digest":"%s"}]}\
         """
-            .formatted(blocks * BLOCK_BYTES);
+            .formatted(geometry.sizeBytes(), digest);
     Answer started = user.rest("POST", "/v1/imports", scene.fill(body)).send();
     String job = started.json().path("jobId").asText();
     String path = "/v1/imports/" + job + "/upload";
@@ -149,6 +164,12 @@ record TicketAttacks(Scene scene) {
 
   /** Announces an upload and seals its bytes. Returns the announcement if it is refused. */
   static Call put(Offer offer, String segment, String bitmap, int bytes) throws IOException {
+    return put(offer, segment, bitmap, bytes, DATA);
+  }
+
+  /** The list always has the hash of {@link #DATA}, whatever the blocks hold. */
+  private static Call put(Offer offer, String segment, String bitmap, int bytes, String data)
+      throws IOException {
     Call announcement = offer.call("POST /v1/uploads/%s/" + segment, offer.ticket());
     Answer ready = announcement.send();
     if (!ready.is(200)) {
@@ -156,9 +177,12 @@ record TicketAttacks(Scene scene) {
     }
     StringBuilder body = new StringBuilder();
     try (TransferFrames frames = new TransferFrames()) {
-      body.append(frames.seal(TransferFrames.BLOCK_LIST, 0, bitmap));
+      byte[] named = HexFormat.of().parseHex(bitmap);
+      String hashes = new String(HASH, ISO_8859_1).repeat(BitSet.valueOf(named).cardinality());
+      body.append(
+          frames.seal(TransferFrames.BLOCK_LIST, 0, new String(named, ISO_8859_1) + hashes));
       for (int block = 0; block < bytes / BLOCK_BYTES; block++) {
-        body.append(frames.seal(TransferFrames.BLOCK, block, "x".repeat(BLOCK_BYTES)));
+        body.append(frames.seal(TransferFrames.BLOCK, block, data));
       }
     }
     Server blockPort =
@@ -192,6 +216,10 @@ record TicketAttacks(Scene scene) {
     tally.attack("a block that is missing", verdict(put(bobs, "0", "c0", BLOCK_BYTES)), 400, 409);
     tally.attack(
         "a long bitmap", verdict(put(bobs, "0", "c0".repeat(2_000), 2 * BLOCK_BYTES)), 400);
+    tally.attack(
+        "a block with another hash",
+        verdict(put(bobs, "0", "80", BLOCK_BYTES, "y".repeat(BLOCK_BYTES))),
+        422);
     tally.control("Bob uploads", () -> verdict(put(bobs, "0", "c0", 2 * BLOCK_BYTES)).is(200));
     tally.attack(
         "other blocks for a stored segment", verdict(put(bobs, "0", "80", BLOCK_BYTES)), 409);

@@ -55,7 +55,11 @@ class BadInputIT {
             .put("requestToken", "import-" + name.length())
             .put("region", NORTH)
             .put("name", name);
-    request.withArray("disks").addObject().put("sizeBytes", 1 << 20);
+    request
+        .withArray("disks")
+        .addObject()
+        .put("sizeBytes", 1 << 20)
+        .put("digest", ClusterClient.ANY_DIGEST);
     return request;
   }
 
@@ -131,6 +135,16 @@ class BadInputIT {
         disk("name of an import", r -> r.put("name", "aliyun-web"), "name", 400),
         disk("region of an import", r -> r.put("region", "mars"), "region", 404),
         disk("no disks", r -> r.withArray("disks").removeAll(), "disks", 400),
+        disk(
+            "no digest",
+            r -> ((ObjectNode) r.path("disks").path(0)).remove("digest"),
+            "disks[0].digest",
+            400),
+        disk(
+            "a file's checksum as digest",
+            r -> ((ObjectNode) r.path("disks").path(0)).put("digest", "0".repeat(64)),
+            "disks[0].digest",
+            400),
         disk(
             "absurd size",
             r -> ((ObjectNode) r.path("disks").path(0)).put("sizeBytes", 1L << 50),

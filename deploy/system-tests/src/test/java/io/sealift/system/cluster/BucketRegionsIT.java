@@ -138,7 +138,9 @@ class BucketRegionsIT {
       throws Exception {
     Path disk = disk(status);
     String leaving = client.importImage(NORTH, "out-" + status, disk);
-    String coming = client.importImage(WEST, "in-" + status, disk);
+    // Equal bytes in the target region would make a transfer needless.
+    Path other = disk(-status);
+    String coming = client.importImage(WEST, "in-" + status, other);
     line.use((caller, server) -> refuse(caller, status, code));
     line.disconnect();
     Map<String, String> jobs =
@@ -167,7 +169,8 @@ class BucketRegionsIT {
     jobs.forEach(
         (region, job) -> {
           client.awaitSucceeded(job);
-          terminal.assertExportIsSame(client.imageOf(job, region), region, disk);
+          terminal.assertExportIsSame(
+              client.imageOf(job, region), region, region.equals(WEST) ? disk : other);
         });
   }
 

@@ -33,6 +33,10 @@ import org.awaitility.Awaitility;
 /** What users do with a cluster: REST calls and commands. */
 public final class ClusterClient {
   public static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  /** The digest of a disk for an import that is refused, or never completed. */
+  public static final String ANY_DIGEST = "sld1-" + "0".repeat(64);
+
   private static final Duration POLL = Duration.ofMillis(50);
 
   private final ClientSettings settings;

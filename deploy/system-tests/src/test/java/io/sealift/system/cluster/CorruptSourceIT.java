@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.system.process.DiskImages;
 import io.sealift.system.process.Terminal;
+import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,18 +27,19 @@ import org.junit.jupiter.api.io.TempDir;
 /** Files of an image are altered or missing: its copies and exports fail, and it is repaired. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CorruptSourceIT {
-  private static final TestDisk DISK = new TestDisk(17, 4, 4);
+  private static final int SEGMENTS = 4;
+  private static final int BLOCKS = 4;
   private static final int BAD_SEGMENT = 2;
   private static final Duration AT_ONCE = Duration.ofSeconds(40);
 
   private final Path work;
-  private final Path disk;
+
   private final TestCluster cluster;
   private final ClusterClient client;
 
   CorruptSourceIT(@TempDir Path work) throws Exception {
     this.work = work;
-    this.disk = DISK.write(work.resolve("disk.raw"));
+
     this.cluster = TestCluster.startWithOlderVersions(work.resolve("cluster"));
     this.client = cluster.client();
   }
@@ -44,6 +47,17 @@ class CorruptSourceIT {
   @AfterAll
   void stop() {
     cluster.close();
+  }
+
+  /** Each name has other bytes, because any image with equal bytes is a source for a repair. */
+  private Path disk(String name) throws IOException {
+    return new TestDisk(name.hashCode(), SEGMENTS, BLOCKS).write(work.resolve(name + ".disk"));
+  }
+
+  private void assertExportIsItsDisk(String imageId, String region) throws IOException {
+    DiskImages.assertSame(
+        client.exportImage(imageId, region, work.resolve(imageId)),
+        disk(image(imageId).path("name").asText()));
   }
 
   private JsonNode image(String imageId) {
@@ -71,18 +85,7 @@ class CorruptSourceIT {
   }
 
   private void harm(String imageId) throws Exception {
-    harm(segment(imageId));
-  }
-
-  static void harm(Path segment) throws Exception {
-    try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
-      // In the last of the segment's blocks.
-      long position = file.length() - TestDisk.BLOCK_BYTES / 2;
-      file.seek(position);
-      int value = file.read();
-      file.seek(position);
-      file.write(value ^ 1);
-    }
+    SegmentFile.harmLastBlock(segment(imageId));
   }
 
   private JsonNode verify(String imageId) throws Exception {
@@ -91,8 +94,8 @@ class CorruptSourceIT {
 
   @Test
   void aCorruptBlockFailsItsCopiesByNameAndNobodyElses() throws Exception {
-    String good = client.importImage(NORTH, "good", disk);
-    String bad = client.importImage(NORTH, "bad", Files.copy(disk, work.resolve("bad.raw")));
+    String good = client.importImage(NORTH, "good", disk("good"));
+    String bad = client.importImage(NORTH, "bad", disk("bad"));
     assertThat(verify(bad).path("state").asText()).isEqualTo("SUCCEEDED");
     harm(bad);
     ObjectNode request =
@@ -108,15 +111,13 @@ class CorruptSourceIT {
       JsonNode failure = ClusterClient.target(failed, region).path("failure");
       assertThat(failure.path("code").asText()).isEqualTo("SOURCE_CORRUPT");
       assertThat(failure.path("message").asText())
-          .contains("block %d of segment %d".formatted(DISK.blocksPerSegment() - 1, BAD_SEGMENT));
+          .contains("block %d of segment %d".formatted(BLOCKS - 1, BAD_SEGMENT));
       assertThat(
               client.get("/v1/images/" + client.imageOf(failing, region)).path("status").asText())
           .isEqualTo("CREATE_FAILED");
     }
     client.awaitSucceeded(passing);
-    Path exported =
-        client.exportImage(client.imageOf(passing, SOUTH), SOUTH, work.resolve("good.raw"));
-    assertThat(Files.mismatch(disk, exported)).isEqualTo(-1);
+    assertExportIsItsDisk(client.imageOf(passing, SOUTH), SOUTH);
     JsonNode verification = verify(bad);
     assertThat(verification.path("state").asText()).isEqualTo("FAILED");
     assertThat(verification.path("failure").toString())
@@ -127,8 +128,7 @@ class CorruptSourceIT {
 
   @Test
   void anExportOfACorruptBlockEndsAtOnceAndNamesIt() throws Exception {
-    String bad =
-        client.importImage(NORTH, "exported", Files.copy(disk, work.resolve("exported.raw")));
+    String bad = client.importImage(NORTH, "exported", disk("exported"));
     harm(bad);
     Path output = work.resolve("out.raw");
 
@@ -138,7 +138,7 @@ class CorruptSourceIT {
     // try.
     assertThat(export.exitCode()).as("%s", export).isIn(1, 4);
     assertThat(export.err())
-        .contains("block %d of segment %d".formatted(DISK.blocksPerSegment() - 1, BAD_SEGMENT))
+        .contains("block %d of segment %d".formatted(BLOCKS - 1, BAD_SEGMENT))
         .containsAnyOf("SOURCE_CORRUPT", "DAMAGED");
     assertThat(output).doesNotExist();
     awaitStatus(bad, "DAMAGED");
@@ -146,7 +146,7 @@ class CorruptSourceIT {
 
   @Test
   void aMissingSegmentEndsACopyAtOnceAndMakesTheImageDamaged() throws Exception {
-    String bad = client.importImage(NORTH, "cut", Files.copy(disk, work.resolve("cut.raw")));
+    String bad = client.importImage(NORTH, "cut", disk("cut"));
     Files.delete(segment(bad));
     Path output = work.resolve("cut.out");
     String missing = "segment %d of snapshot".formatted(BAD_SEGMENT);
@@ -164,9 +164,7 @@ class CorruptSourceIT {
 
   /** Imports a disk, and copies it to another region under this key. */
   private String withCopy(String name, String key) throws Exception {
-    String id =
-        client.importImage(
-            NORTH, name, Files.copy(disk, work.resolve(name + ".raw")), "--tag", "a=b");
+    String id = client.importImage(NORTH, name, disk(name), "--tag", "a=b");
     client.awaitSucceeded(
         client.submit(ClusterClient.withEncrypted(ClusterClient.copy(id, NORTH), SOUTH, key)));
     return id;
@@ -205,8 +203,7 @@ class CorruptSourceIT {
 
     assertThat(ids.stream().map(this::withoutDisks)).isEqualTo(before);
     for (String id : ids) {
-      assertThat(Files.mismatch(disk, client.exportImage(id, NORTH, work.resolve(id))))
-          .isEqualTo(-1);
+      assertExportIsItsDisk(id, NORTH);
     }
     assertThat(repairOf("flipped").path("targets").path(0).path("bytesTransferred").asLong())
         .isBetween((long) TestDisk.BLOCK_BYTES, 1L << 20);
@@ -214,27 +211,22 @@ class CorruptSourceIT {
 
   @Test
   void twoCopiesWithDifferentBadBlocksRepairEachOther() throws Exception {
-    String first = client.importImage(NORTH, "both", Files.copy(disk, work.resolve("both.raw")));
+    String first = client.importImage(NORTH, "both", disk("both"));
     String job = client.submit(ClusterClient.copy(first, NORTH, SOUTH));
     client.awaitSucceeded(job);
     String second = client.imageOf(job, SOUTH);
     SnapshotFiles south = cluster.files(SOUTH, image(second).at("/disks/0/snapshotId").asText());
     SnapshotFiles north = files(first);
     harm(first);
-    harm(
-        south
-            .directory()
-            .resolve(south.segments().keySet().stream().sorted().findFirst().orElseThrow()));
+    SegmentFile.harmLastBlock(south.firstSegment());
 
     for (String id : List.of(first, second)) {
       client.post("/v1/images/%s/verify".formatted(id));
     }
 
     await().atMost(ClusterClient.TIMEOUT).until(() -> !north.exist() && !south.exist());
-    assertThat(Files.mismatch(disk, client.exportImage(first, NORTH, work.resolve(first))))
-        .isEqualTo(-1);
-    assertThat(Files.mismatch(disk, client.exportImage(second, SOUTH, work.resolve(second))))
-        .isEqualTo(-1);
+    assertExportIsItsDisk(first, NORTH);
+    assertExportIsItsDisk(second, SOUTH);
   }
 
   @Test
@@ -251,7 +243,7 @@ class CorruptSourceIT {
     assertThat(refused.err()).contains("region west has no healthy copy");
     assertThat(told).contains("is repaired");
     assertThat(withoutDisks(id)).isEqualTo(before);
-    assertThat(Files.mismatch(disk, client.exportImage(id, NORTH, work.resolve(id)))).isEqualTo(-1);
+    assertExportIsItsDisk(id, NORTH);
   }
 
   private JsonNode withoutDisks(String imageId) {

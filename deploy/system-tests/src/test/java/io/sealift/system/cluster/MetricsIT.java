@@ -19,8 +19,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What every role serves at {@code /metrics} after an import, a plain and a sealed copy, and an
- * export.
+ * What every role serves at {@code /metrics} after an import, copies under two keys, and an export.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MetricsIT {
@@ -31,8 +30,8 @@ class MetricsIT {
   private final JsonNode image;
   private final Scrape coordinator;
   private final Scrape source;
-  private final Scrape verbatim;
-  private final Scrape resealed;
+  private final Scrape south;
+  private final Scrape west;
 
   MetricsIT(@TempDir Path work) throws Exception {
     this.cluster = TestCluster.start(work.resolve("cluster"));
@@ -50,8 +49,8 @@ class MetricsIT {
     client.post("/v1/shares", share);
     this.coordinator = page(cluster.metricsEndpoint());
     this.source = page(cluster.management(NORTH, 1));
-    this.verbatim = page(cluster.management(SOUTH, 1));
-    this.resealed = page(cluster.management(WEST, 1));
+    this.south = page(cluster.management(SOUTH, 1));
+    this.west = page(cluster.management(WEST, 1));
   }
 
   @AfterAll
@@ -77,18 +76,16 @@ class MetricsIT {
     assertThat(source.bytes("uploaded")).isEqualTo(plain);
     assertThat(source.bytes("sealed")).isEqualTo(plain);
     assertThat(source.bytes("sendfile")).isBetween(2 * plain, 2 * stored * 1.01);
-    assertThat(verbatim.bytes("verbatim")).isBetween(plain, stored);
-    assertThat(verbatim.bytes("resealed")).isZero();
-    assertThat(resealed.bytes("resealed")).isEqualTo(plain);
-    assertThat(resealed.bytes("verbatim")).isZero();
-    assertThat(resealed.bytes("downloaded")).isEqualTo(plain);
-    assertThat(verbatim.bytes("user-copy")).isBetween(plain, stored * 1.01);
-    assertThat(verbatim.bytes("zero")).isEqualTo(resealed.bytes("zero")).isGreaterThan(plain);
+    assertThat(south.bytes("copied")).isEqualTo(plain);
+    assertThat(west.bytes("copied")).isEqualTo(plain);
+    assertThat(west.bytes("downloaded")).isEqualTo(plain);
+    assertThat(south.bytes("user-copy")).isBetween(plain, stored * 1.01);
+    assertThat(south.bytes("zero")).isEqualTo(west.bytes("zero")).isGreaterThan(plain);
   }
 
   @Test
   void agentsCountSegmentsKeyCallsAndFailures() {
-    for (Scrape agent : new Scrape[] {verbatim, resealed}) {
+    for (Scrape agent : new Scrape[] {south, west}) {
       assertThat(agent.value("sealift_segments_total", "outcome=\"sealed\""))
           .isEqualTo(DISK.segments());
       assertThat(agent.value("sealift_kms_calls_seconds_count")).isPositive();

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
 import io.sealift.signature.Hashes;
+import io.sealift.system.process.DiskImages;
 import io.sealift.system.process.Terminal;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -114,7 +115,11 @@ class RepeatedCommandsIT {
             .put("requestToken", "abandoned")
             .put("region", NORTH)
             .put("name", "abandoned");
-    request.putArray("disks").addObject().put("sizeBytes", Files.size(disk));
+    request
+        .putArray("disks")
+        .addObject()
+        .put("sizeBytes", Files.size(disk))
+        .put("digest", DiskImages.digest(disk).value());
     JsonNode begun = client.post("/v1/imports", request);
     client.awaitState(begun.path("jobId").asText(), NORTH, "CREATING");
 

@@ -38,10 +38,6 @@ record Scrape(List<String> lines) {
 
   /** Bytes that reached or left this agent over a socket as segments. */
   double moved() {
-    return bytes("sendfile")
-        + bytes("user-copy")
-        + bytes("verbatim")
-        + bytes("resealed")
-        + bytes("sealed");
+    return bytes("sendfile") + bytes("user-copy") + bytes("copied") + bytes("sealed");
   }
 }

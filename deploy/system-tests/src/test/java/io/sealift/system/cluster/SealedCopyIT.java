@@ -4,6 +4,7 @@ import static io.sealift.system.cluster.TestCluster.NORTH;
 import static io.sealift.system.cluster.TestCluster.SOUTH;
 import static io.sealift.system.cluster.TestCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -15,6 +16,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.local.LocalKms;
+import io.sealift.agent.testing.InstalledProgram;
+import io.sealift.cipher.BlockHash;
 import io.sealift.client.ClientSettings;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
@@ -22,6 +25,10 @@ import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.kafka.Topics;
 import io.sealift.protocol.WrappedKey;
+import io.sealift.system.process.DiskImages;
+import io.sealift.system.process.Shell;
+import io.sealift.system.process.Terminal;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -30,9 +37,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -160,39 +169,74 @@ class SealedCopyIT {
   }
 
   @Test
-  void onlyTheVerbatimCopyBearsTheSourcesSealId() {
-    Map<String, JsonNode> prepared = prepared();
-    String source =
-        client.get("/v1/images/" + imageId).path("disks").path(0).path("snapshotId").asText();
-    String verbatim = client.snapshotOf(jobId, SOUTH);
-
-    assertThat(sealId(prepared, verbatim)).isEqualTo(sealId(prepared, source));
-    prepared.remove(verbatim);
-    assertThat(prepared.keySet().stream().map(id -> sealId(prepared, id)).distinct())
-        .hasSize(prepared.size());
+  void everyCopyHasItsOwnSealId() {
+    assertThat(prepared().values())
+        .map(snapshot -> snapshot.requiredAt("/prepared/sealId").asText())
+        .hasSize(1 + TARGETS.size())
+        .doesNotHaveDuplicates();
   }
 
   @Test
-  void onlyTheVerbatimCopyBearsTheSourcesDataKey() throws Exception {
-    Map<String, byte[]> dataKeys = dataKeys();
-    String source =
-        client.get("/v1/images/" + imageId).path("disks").path(0).path("snapshotId").asText();
-    String verbatim = client.snapshotOf(jobId, SOUTH);
-
-    assertThat(dataKeys.get(verbatim)).isEqualTo(dataKeys.get(source));
-    dataKeys.remove(verbatim);
-    assertThat(
-            dataKeys.values().stream()
-                .map(List::of)
-                .map(key -> new String(key.get(0), StandardCharsets.ISO_8859_1))
-                .distinct())
-        .hasSize(dataKeys.size());
+  void everyCopyHasItsOwnDataKeyAlsoUnderTheDefaultKey() throws Exception {
+    assertThat(dataKeys().values())
+        .map(HexFormat.of()::formatHex)
+        .hasSize(1 + TARGETS.size())
+        .doesNotHaveDuplicates();
   }
 
-  private static String sealId(Map<String, JsonNode> snapshots, String snapshotId) {
-    JsonNode snapshot = snapshots.get(snapshotId);
-    assertThat(snapshot).as(snapshotId).isNotNull();
-    return snapshot == null ? "" : snapshot.path("prepared").path("sealId").asText();
+  /** The first word of {@code image digest}, which needs no cluster. */
+  private static String digest(Path file) {
+    return Terminal.runHere(Map.of(), "", "image", "digest", file.toString())
+        .succeeded()
+        .out()
+        .split("\\s", 2)[0];
+  }
+
+  @Test
+  void theDigestOfTheFileIsThatOfItsImageInEveryRegionAndUnderEveryKey() {
+    String digest = digest(disk);
+
+    assertThat(
+            Stream.concat(
+                Stream.of(imageId), TARGETS.stream().map(region -> client.imageOf(jobId, region))))
+        .allSatisfy(
+            image -> {
+              assertThat(
+                      client.run("image", "show", image, "--json").json().path("digest").asText())
+                  .isEqualTo(digest);
+              assertThat(client.output("image", "show", image)).contains(digest);
+            });
+    assertThat(
+            client.run("image", "show", "web@" + digest, "--json").json().path("imageId").asText())
+        .isEqualTo(imageId);
+  }
+
+  @Test
+  void aQcow2FileHasTheDigestOfItsRawDisk(@TempDir Path other) {
+    assumeTrue(InstalledProgram.find("qemu-img").isPresent(), "qemu-img is not installed");
+    Path qcow2 = other.resolve("disk.qcow2");
+    Shell.run("qemu-img", "convert", "-O", "qcow2", disk.toString(), qcow2.toString());
+
+    assertThat(digest(qcow2)).isEqualTo(digest(disk));
+  }
+
+  @Test
+  void noStoreAndNoLogRevealsAHash() throws Exception {
+    byte[] block;
+    try (InputStream bytes = Files.newInputStream(disk)) {
+      block = bytes.readNBytes(TestDisk.BLOCK_BYTES);
+    }
+    FileScan scan =
+        new FileScan()
+            .lookFor(BlockHash.of(block, block.length))
+            .lookFor(DiskImages.digest(disk).value().getBytes(StandardCharsets.US_ASCII))
+            .lookFor(digest(disk).getBytes(StandardCharsets.US_ASCII));
+
+    assertThat(scan.find(cluster.directory().resolve("kafka")))
+        .as("the journal has the digest")
+        .isNotEmpty();
+    assertThat(scan.find(cluster.directory().resolve("regions"))).isEmpty();
+    assertThat(scan.find(cluster.directory().resolve("logs"))).doesNotContain(Path.of("all.log"));
   }
 
   /** Every snapshot with a data key, by its id, as the journal has it. */

@@ -91,6 +91,10 @@ class ServeIT {
   }
 
   private byte[] page(long position) throws IOException {
+    return page(disk, position);
+  }
+
+  private static byte[] page(Path disk, long position) throws IOException {
     try (InputStream bytes = Files.newInputStream(disk)) {
       bytes.skipNBytes(position);
       return bytes.readNBytes(4096);
@@ -105,11 +109,11 @@ class ServeIT {
     until(() -> page(url, 0).get().statusCode() == status);
   }
 
-  private String copied(String name) throws Exception {
+  private String copied(String name, Path file) throws Exception {
     String job =
         owner.submit(
             ClusterClient.withEncrypted(
-                ClusterClient.copy(owner.importImage(NORTH, name, disk), NORTH), SOUTH, ""));
+                ClusterClient.copy(owner.importImage(NORTH, name, file), NORTH), SOUTH, ""));
     owner.awaitSucceeded(job);
     return job;
   }
@@ -119,7 +123,7 @@ class ServeIT {
     assumeTrue(
         Shell.exitCode("which", "wget", "nbdkit", "nbdcopy", "qemu-img") == 0,
         "needs wget, nbdkit, nbdcopy and qemu-img");
-    String image = owner.imageOf(copied("web"), SOUTH);
+    String image = owner.imageOf(copied("web", disk), SOUTH);
     try (SealiftProcess north = serve(pullKey(NORTH), "web")) {
       Shell.run(
           Map.of(
@@ -207,20 +211,22 @@ class ServeIT {
 
   @Test
   void aDamagedBlockIsAnErrorUntilItIsRepaired() throws Exception {
-    SnapshotFiles files = cluster.files(SOUTH, owner.snapshotOf(copied("harmed"), SOUTH));
-    CorruptSourceIT.harm(files.directory().resolve(files.segments().keySet().iterator().next()));
+    // Any other image with these bytes would be a source for the repair.
+    Path own = new TestDisk(46, 3, 4).write(work.resolve("harmed.disk"));
+    SnapshotFiles files = cluster.files(SOUTH, owner.snapshotOf(copied("harmed", own), SOUTH));
+    SegmentFile.harmLastBlock(files.firstSegment());
     long damaged = 3L * TestDisk.BLOCK_BYTES;
     cluster.stopAgent(NORTH, 1);
     try {
       assertThat(page("1/harmed.raw", damaged).get().statusCode()).isEqualTo(500);
       assertThatThrownBy(() -> ask("1/harmed.qcow2").get()).hasCauseInstanceOf(IOException.class);
       assertThat(page("1/harmed.raw", TestDisk.SEGMENT_BYTES).get().body())
-          .isEqualTo(page(TestDisk.SEGMENT_BYTES));
+          .isEqualTo(page(own, TestDisk.SEGMENT_BYTES));
     } finally {
       cluster.startAgent(NORTH, 1);
     }
 
-    until(() -> Arrays.equals(page("1/harmed.raw", damaged).get().body(), page(damaged)));
+    until(() -> Arrays.equals(page("1/harmed.raw", damaged).get().body(), page(own, damaged)));
   }
 
   @Test

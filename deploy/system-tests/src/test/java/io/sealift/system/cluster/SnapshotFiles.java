@@ -19,6 +19,11 @@ record SnapshotFiles(Path directory) {
     return Files.exists(directory);
   }
 
+  /** The file of the first segment that holds data. */
+  Path firstSegment() {
+    return directory.resolve(segments().keySet().iterator().next());
+  }
+
   /** Each segment file by its name; none where there is no snapshot. */
   Map<String, Identity> segments() {
     Map<String, Identity> found = new TreeMap<>();

@@ -12,7 +12,6 @@ import io.sealift.system.console.BrowserUpload;
 import io.sealift.system.process.DiskImages;
 import io.sealift.system.process.Terminal;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,7 +53,7 @@ class TransferContractIT {
   /**
    * Two versions of a disk.
    *
-   * @param isDamaged whether the last block of the older version is destroyed where it is kept
+   * @param isDamaged whether the first block of the older version is destroyed where it is kept
    * @param newBlocks the bytes of the blocks that the older version does not have at their offset
    * @param newPages the bytes of the pages that the older version has nowhere
    */
@@ -206,8 +205,7 @@ class TransferContractIT {
   }
 
   private Sent exported(Pair pair, String mode, Path newer, String image) throws Exception {
-    SparseDisk older =
-        pair.isDamaged() ? pair.older().with(4 * MIB - BLOCK, BLOCK, -1) : pair.older();
+    SparseDisk older = pair.isDamaged() ? pair.older().with(0, BLOCK, -1) : pair.older();
     Path file = older.write(work.resolve("replaced.raw"));
     String[] line = {"image", "export", image, "--output=" + file, "--force", "--transfer=" + mode};
     Sent sent = measured(() -> terminal.here(line).path("receivedBytes").asLong());
@@ -250,10 +248,13 @@ class TransferContractIT {
     }
     String image = intactImages.get(pair.name() + region);
     if (image == null) {
-      Path file = pair.older().write(work.resolve("older.raw"));
+      // A page makes each damaged disk unique, so that no repair adds to the traffic.
+      SparseDisk disk =
+          pair.isDamaged() ? pair.older().with(7 * MIB, PAGE, 100 + names) : pair.older();
+      Path file = disk.write(work.resolve("older.raw"));
       image = client.importImage(region, name(), file, "--transfer=full");
       if (pair.isDamaged()) {
-        damageLastBlock(region, image);
+        damageFirstBlock(region, image);
       } else {
         intactImages.put(pair.name() + region, image);
       }
@@ -261,13 +262,9 @@ class TransferContractIT {
     return Optional.of(image);
   }
 
-  private void damageLastBlock(String region, String image) throws IOException {
+  private void damageFirstBlock(String region, String image) throws IOException {
     String snapshot = client.get("/v1/images/" + image).at("/disks/0/snapshotId").asText();
-    SnapshotFiles files = relayed.cluster().files(region, snapshot);
-    Path segment = files.directory().resolve(files.segments().keySet().iterator().next());
-    byte[] bytes = Files.readAllBytes(segment);
-    bytes[bytes.length - BLOCK / 2] ^= 1;
-    Files.write(segment, bytes);
+    SegmentFile.harmFirstBlock(relayed.cluster().files(region, snapshot).firstSegment());
   }
 
   /** Each image has another name, so that it has no other older version than the given one. */

@@ -13,10 +13,10 @@ import java.util.Arrays;
  */
 public final class TransferFrames implements AutoCloseable {
   public static final int BLOCK_LIST = 1;
-  public static final int WANT_BLOCKS = 4;
-  public static final int BLOCK = 5;
-  public static final int DONE = 8;
-  public static final int REFUSAL = 9;
+  public static final int WANT_BLOCKS = 2;
+  public static final int BLOCK = 3;
+  public static final int DONE = 6;
+  public static final int REFUSAL = 7;
 
   /** The body that announces the transfer. */
   public static final String START = "{\"key\":\"%s=\"}".formatted("A".repeat(43));

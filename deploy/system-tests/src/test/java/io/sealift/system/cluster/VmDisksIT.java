@@ -11,6 +11,7 @@ import io.sealift.client.serve.NbdDisks;
 import io.sealift.disk.nbd.NbdServer;
 import io.sealift.system.process.Shell;
 import io.sealift.system.process.Terminal;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -70,6 +71,12 @@ class VmDisksIT {
         "-c",
         "printf %%s $KEY | qemu-img %s --object secret,id=k,file=/dev/stdin --image-opts driver=qcow2,encrypt.key-secret=k,file.filename=%s"
             .formatted(action, disk));
+  }
+
+  /** A disk of the usual size, with bytes that no other image has. */
+  private Path ownDisk(String name) throws IOException {
+    return Files.writeString(
+        work.resolve(name + ".raw"), name + Files.readString(raw).substring(name.length()));
   }
 
   private JsonNode holds(String image) {
@@ -160,7 +167,7 @@ class VmDisksIT {
   }
 
   @Test
-  void aLinkedDiskMovesToANewCopyButNeverToAnotherImport() throws Exception {
+  void aLinkedDiskMovesToANewCopyButNeverToOtherBytes() throws Exception {
     String source = owner.importImage(NORTH, "again", raw);
     owner.awaitSucceeded(owner.submit(ClusterClient.copy(source, NORTH, SOUTH)));
     String disk = file("again.qcow2");
@@ -176,7 +183,7 @@ class VmDisksIT {
 
     qemuImg(disk, COMPARE + raw);
     assertThat(holds(owner.imageOf(job, SOUTH))).hasSize(1);
-    owner.importImage(SOUTH, "other", raw);
+    owner.importImage(SOUTH, "other", ownDisk("other"));
     Path keyFile = Path.of(disk + ".key");
     Files.writeString(keyFile, Files.readString(keyFile).replace("again:1", "other:1"));
     assertRefused("another import", host, "disk", "hold", disk, "--linked", socket);
@@ -195,7 +202,7 @@ class VmDisksIT {
 
   @Test
   void aWrongSocketOrADamagedBlockLeavesNothing(@TempDir Path empty) throws Exception {
-    String image = owner.importImage(SOUTH, "hidden", raw);
+    String image = owner.importImage(SOUTH, "hidden", ownDisk("hidden"));
     String disk = empty.resolve("vm.qcow2").toString();
     assertRefused(
         "does not serve hidden:1",
@@ -209,7 +216,7 @@ class VmDisksIT {
         socket);
     SnapshotFiles files =
         cluster.files(SOUTH, owner.get("/v1/images/" + image).at("/disks/0/snapshotId").asText());
-    CorruptSourceIT.harm(files.directory().resolve(files.segments().keySet().iterator().next()));
+    SegmentFile.harmFirstBlock(files.firstSegment());
 
     assertThat(host.run("disk", "create", "hidden", "-o", disk).err())
         .contains("cannot read hidden:1");

@@ -3,9 +3,9 @@ package io.sealift.system.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.system.cluster.SegmentFile;
 import io.sealift.system.process.ClusterLayout;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,16 +37,13 @@ record FlippedBit(Operator operator, String image, String snapshot) implements R
     try (Stream<Path> files = Files.list(snapshot)) {
       file = Fault.any(files.sorted().toList(), random);
     }
-    try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rwd")) {
-      long position = random.nextLong(bytes.length());
-      bytes.seek(position);
-      int value = bytes.read();
-      bytes.seek(position);
-      bytes.write(value ^ (1 << random.nextInt(Byte.SIZE)));
-      cluster
-          .runLog()
-          .fault("flip byte %d of %s".formatted(position, cluster.directory().relativize(file)));
-    }
+    long position =
+        random.nextLong(
+            file.toString().endsWith(".seg") ? SegmentFile.checkedBytes(file) : Files.size(file));
+    SegmentFile.flip(file, position, random.nextInt(Byte.SIZE));
+    cluster
+        .runLog()
+        .fault("flip byte %d of %s".formatted(position, cluster.directory().relativize(file)));
   }
 
   /** The bit stays flipped. */

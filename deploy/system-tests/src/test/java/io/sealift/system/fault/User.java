@@ -94,8 +94,8 @@ final class User implements Runnable {
                 (isConverted ? source : disk).toString())
             .path("imageId")
             .asText();
-    copy(image, home, away, name + "-verbatim");
-    JsonNode sealed = copy(image, home, away + "=alias/acs/ecs", name + "-resealed");
+    copy(image, home, away, name + "-default");
+    JsonNode sealed = copy(image, home, away + "=alias/acs/ecs", name + "-service");
     export(sealed.path("targets").path(0).path("imageId").asText(), away);
   }
 

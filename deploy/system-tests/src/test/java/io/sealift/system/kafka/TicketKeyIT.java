@@ -12,6 +12,7 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StoreId;
+import io.sealift.digest.DiskDigest;
 import io.sealift.kafka.KafkaHealth;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Principals;
@@ -131,6 +132,7 @@ class TicketKeyIT {
                 new AccountId("acme"),
                 NORTH,
                 new SnapshotId("s-1"),
+                DiskDigest.of(new byte[32]),
                 Set.of(),
                 signer.now().plusSeconds(600)));
     Awaitility.await()

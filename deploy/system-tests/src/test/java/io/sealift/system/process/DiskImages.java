@@ -2,11 +2,23 @@ package io.sealift.system.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.cipher.BlockHash;
+import io.sealift.copy.SnapshotGeometry;
+import io.sealift.digest.DiskDigest;
+import io.sealift.disk.BlockHashes;
+import io.sealift.disk.Blocks;
+import io.sealift.disk.Disk;
+import io.sealift.disk.DiskHashes;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /** Raw disk images of random data and holes, the same for the same seed. */
@@ -36,7 +48,10 @@ public final class DiskImages {
     return file;
   }
 
-  /** Writes a disk with an odd size. Each segment of 64 MiB has a few MiB of data between holes. */
+  /**
+   * Writes a disk with an odd size. Each segment of 64 MiB has a few MiB of data between holes.
+   * Every other MiB can be compressed to half its size.
+   */
   public static Path writeSparse(Path file, int segments, int dataMebibytes, long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     byte[] stretch = new byte[STRETCH_BYTES];
@@ -44,6 +59,9 @@ public final class DiskImages {
       disk.setLength((long) segments * SEGMENT_BYTES - 512);
       for (int at = 0; at < segments * dataMebibytes; at++) {
         random.nextBytes(stretch);
+        for (int i = 0; at % 2 == 1 && i < stretch.length; i++) {
+          stretch[i] &= 0x0f;
+        }
         int within = random.nextInt(SEGMENT_BYTES / STRETCH_BYTES - 1);
         disk.seek((long) (at / dataMebibytes) * SEGMENT_BYTES + (long) within * STRETCH_BYTES);
         disk.write(stretch);
@@ -52,6 +70,30 @@ public final class DiskImages {
       throw new UncheckedIOException(e);
     }
     return file;
+  }
+
+  /** Returns the digest of a raw disk, as an import must name it. */
+  public static DiskDigest digest(Path file) throws IOException {
+    SnapshotGeometry geometry = SnapshotGeometry.ofSize(Files.size(file));
+    List<DiskHashes.Segment> segments = new ArrayList<>();
+    byte[] plain = new byte[geometry.blockSizeBytes()];
+    try (InputStream disk = Files.newInputStream(file)) {
+      for (int segment = 0; segment < geometry.segmentCount(); segment++) {
+        BitSet data = new BitSet();
+        ByteArrayOutputStream hashes = new ByteArrayOutputStream();
+        for (int block = 0; block < geometry.blocksIn(segment); block++) {
+          int length = disk.readNBytes(plain, 0, geometry.blockLength(segment, block));
+          if (!Disk.isZero(plain, length)) {
+            data.set(block);
+            hashes.writeBytes(BlockHash.of(plain, length));
+          }
+        }
+        segments.add(
+            DiskHashes.Segment.of(
+                new BlockHashes(new Blocks(geometry, segment, data), hashes.toByteArray())));
+      }
+    }
+    return new DiskHashes(geometry, segments).digest();
   }
 
   /** Fails at the first byte where a file differs from what it should be. */

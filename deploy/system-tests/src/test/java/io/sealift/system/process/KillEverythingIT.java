@@ -153,6 +153,8 @@ class KillEverythingIT {
   @Test
   void anImportGoesOnWhenEverythingWasKilledDuringItsUpload() {
     int imagesBefore = cluster.get("/v1/images").path("images").size();
+    // With the same bytes as its copies, the region would need no upload.
+    Path other = DiskImages.write(work.resolve("other.raw"), MEBIBYTES, 3);
     try (SealiftProcess importing =
         terminal.start(
             "image",
@@ -164,7 +166,7 @@ class KillEverythingIT {
             "--connections",
             "1",
             "--json",
-            disk.toString())) {
+            other.toString())) {
       Path snapshots = store("b").resolve("snapshots");
       int filesBefore = segmentFilesUnder(snapshots).size();
       Awaitility.await("the second segment")
@@ -185,7 +187,7 @@ class KillEverythingIT {
               .findFirst()
               .orElseThrow();
       assertThat(image.path("status").asText()).isEqualTo("AVAILABLE");
-      assertExportedIsSame(image);
+      terminal.assertExportIsSame(image.path("imageId").asText(), "b", other);
     }
   }
 

@@ -8,11 +8,16 @@ import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.agent.envelope.SealContext;
+import io.sealift.agent.envelope.SealedField;
 import io.sealift.agent.envelope.SegmentSealer;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.local.LocalKms;
+import io.sealift.cipher.BlockHash;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.disk.BlockHashes;
+import io.sealift.disk.Blocks;
+import io.sealift.disk.DiskHashes;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.system.cluster.RegionKeys;
 import java.io.IOException;
@@ -23,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -118,7 +124,9 @@ class LargeBaseIT {
     try (DataKey key = kms.unwrap(small.wrappedKey(), EncryptionContext.of(small));
         OutputStream disk = Files.newOutputStream(newer)) {
       List<SegmentReceipt> receipts = new ArrayList<>();
+      List<DiskHashes.Segment> hashes = new ArrayList<>();
       for (int segment = 0; segment < large.geometry().segmentCount(); segment++) {
+        hashes.add(DiskHashes.Segment.of(anyHashes(large, segment)));
         if (segment % EVERY == 0) {
           receipts.add(writeSegment(directory, key, large, segment, disk));
         } else {
@@ -139,11 +147,22 @@ class LargeBaseIT {
               small.snapshotId(),
               large,
               small.wrappedKey(),
+              false,
               receipts,
+              SealedField.of(
+                  new DiskHashes(large.geometry(), hashes), key, small.snapshotId(), new byte[32]),
               small.lineage(),
               small.catalog());
       Files.write(file, ManifestCodec.encode(manifest, key));
     }
+  }
+
+  /** The search for pages does not read the hashes of the older version. */
+  private static BlockHashes anyHashes(SealContext context, int segment) {
+    BitSet all = new BitSet();
+    all.set(0, context.geometry().blocksIn(segment));
+    return new BlockHashes(
+        new Blocks(context.geometry(), segment, all), new byte[all.length() * BlockHash.LENGTH]);
   }
 
   /**
@@ -157,19 +176,20 @@ class LargeBaseIT {
     byte[] plain = new byte[context.geometry().blockSizeBytes()];
     byte[] zeros = new byte[plain.length];
     Path path = directory.resolve("%08d-a-large.seg".formatted(segment));
-    try (SegmentSealer stream = new SegmentSealer(key, context, segment, salt);
-        SegmentSealer sealer = new SegmentSealer(key, context, segment, salt);
+    try (SegmentSealer stream = new SegmentSealer(key, context, anyHashes(context, segment), salt);
+        SegmentSealer sealer = new SegmentSealer(key, context, anyHashes(context, segment), salt);
         RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
       for (int block = 0; block < context.geometry().blocksIn(segment); block++) {
-        stream.seal(block, zeros, 0, plain.length, plain, 0);
-        sealer.seal(block, plain, 0, plain.length, zeros, 0);
+        stream.seal(block, zeros, plain.length, plain);
+        sealer.seal(block, plain, plain.length, zeros);
         if (block < EVERY) {
           newer.write(plain);
         }
       }
-      file.write(sealer.finishHead());
-      file.setLength(sealer.nextOffset());
-      return sealer.receipt(new AttemptId("a-large"));
+      SegmentSealer.Ends ends = sealer.finish(new AttemptId("a-large"));
+      file.write(ends.head());
+      file.setLength(ends.receipt().storedBytes());
+      return ends.receipt();
     }
   }
 }

@@ -72,7 +72,7 @@ class RolesIT {
   private static void copyWhileOthersAreKilledAndHeld(
       SeparateRoles roles, String source, Path disk) {
     Terminal terminal = roles.terminal();
-    JsonNode copy = copy(terminal, source, "b=alias/acs/ecs", "resealed");
+    JsonNode copy = copy(terminal, source, "b=alias/acs/ecs", "service");
     String jobId = copy.path("jobId").asText();
 
     awaitMore(terminal, jobId, 0);
