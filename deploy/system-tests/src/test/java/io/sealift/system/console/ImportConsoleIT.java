@@ -16,6 +16,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Response;
 import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.system.cluster.ClusterClient;
+import io.sealift.system.cluster.TestCluster;
 import io.sealift.system.cluster.TestDisk;
 import io.sealift.system.process.Shell;
 import java.nio.ByteBuffer;
