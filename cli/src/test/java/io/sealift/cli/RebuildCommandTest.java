@@ -62,6 +62,19 @@ class RebuildCommandTest extends WithCoordinator {
   }
 
   @Test
+  void anAdoptionNeedsOneRegion() {
+    assertEnded(run("rebuild --adopt all"), 2, "--adopt needs exactly one --region");
+  }
+
+  @Test
+  void anEntryThatIsNotFoundFailsTheAdoption() {
+    CliRun run = run("rebuild --region south --adopt e-" + "0".repeat(32));
+
+    assertThat(run.exitCode()).isEqualTo(1);
+    assertThat(run.err()).contains("no unsigned entry e-000");
+  }
+
+  @Test
   void aRebuildSaysWhenRulesWait() {
     assertThat(run("rebuild --region south").out())
         .startsWith("south: ")

@@ -19,8 +19,12 @@ public final class RecoveryApi {
 
   /**
    * @param dryRun report the differences, without changing anything
+   * @param adopt the unsigned entries to believe: their ids from the report of an earlier rebuild,
+   *     or {@code all}
    */
-  public record Rebuild(Optional<Boolean> dryRun) {}
+  public record Rebuild(Optional<Boolean> dryRun, Optional<List<String>> adopt) {
+    public static final String ALL = "all";
+  }
 
   /**
    * @param dryRun list what would be lost, without changing anything

@@ -22,6 +22,10 @@ public record FoundSnapshot(
     CatalogText catalog,
     Optional<String> damage) {
   public FoundSnapshot {
+    if (!prepared.snapshotId().equals(plan.snapshotId())
+        || !committed.snapshotId().equals(plan.snapshotId())) {
+      throw new IllegalArgumentException("a manifest must describe one snapshot");
+    }
     damage = damage.map(ForeignText::of);
   }
 

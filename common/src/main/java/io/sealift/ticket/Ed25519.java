@@ -1,6 +1,7 @@
 package io.sealift.ticket;
 
 import io.sealift.signature.Hashes;
+import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
@@ -8,10 +9,14 @@ import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.interfaces.EdECPrivateKey;
+import java.security.spec.EdECPrivateKeySpec;
 import java.security.spec.InvalidKeySpecException;
+import java.security.spec.NamedParameterSpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Arrays;
 import java.util.Base64;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 
 /**
@@ -21,6 +26,7 @@ import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 public final class Ed25519 {
   private static final String ALGORITHM = "Ed25519";
 
+  private static final String OID = "1.3.101.112";
   private static final int NAME_LENGTH = 32;
   private static final int SIGNATURE_LENGTH = 64;
 
@@ -30,6 +36,22 @@ public final class Ed25519 {
     try {
       return KeyPairGenerator.getInstance(ALGORITHM).generateKeyPair();
     } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JDK has no Ed25519", e);
+    }
+  }
+
+  /** Returns the key pair that has these 32 bytes as its private key. */
+  static KeyPair keyPairOf(byte[] secret) {
+    byte[] point = new byte[org.bouncycastle.math.ec.rfc8032.Ed25519.PUBLIC_KEY_SIZE];
+    org.bouncycastle.math.ec.rfc8032.Ed25519.generatePublicKey(secret, 0, point, 0);
+    AlgorithmIdentifier algorithm = new AlgorithmIdentifier(new ASN1ObjectIdentifier(OID));
+    try {
+      KeyFactory keys = KeyFactory.getInstance(ALGORITHM);
+      return new KeyPair(
+          keys.generatePublic(
+              new X509EncodedKeySpec(new SubjectPublicKeyInfo(algorithm, point).getEncoded())),
+          keys.generatePrivate(new EdECPrivateKeySpec(NamedParameterSpec.ED25519, secret)));
+    } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("this JDK has no Ed25519", e);
     }
   }

@@ -307,9 +307,9 @@ public final class Coordinator implements AutoCloseable {
     return JobEngine.start(
         kafka,
         new JobEngine.Member(coordinatorId, CoordinatorSettings.SESSION_TIMEOUT),
-        () -> new JobDecider(policy, ids),
+        () -> new JobDecider(policy, ids, sealer.signer().verifier()),
         new RecordAuthenticator(sealer, Topics.COPY_REQUESTS, lastUses),
-        new EffectMessages(tickets, administrator),
+        new EffectMessages(tickets, sealer.signer(), administrator),
         new JobEngine.EngineEnvironment(
             clock, telemetry.registry(), followed, mark, health, audits));
   }

@@ -3,6 +3,7 @@ package io.sealift.coordinator.account;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.coordinator.state.Account;
+import io.sealift.ticket.TextSigner;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -77,6 +78,11 @@ public final class SecretSealer {
     byte[] key = new byte[KEY_BYTES];
     new SecureRandom().nextBytes(key);
     return Base64.getEncoder().encodeToString(key) + "\n";
+  }
+
+  /** Returns the signer of catalogue entries. Its keys are derived from the keys of this file. */
+  public TextSigner signer() {
+    return new TextSigner(keys.stream().map(SecretKey::getEncoded).toList());
   }
 
   public String seal(String accessKeyId, String secret) {

@@ -138,7 +138,11 @@ public sealed interface Command
    * Rebuilds the catalogue from a region's store and key ring. Only for administrators. Outcome:
    * the operation's id.
    */
-  record RebuildRegion(String region, Effect effect) implements Command {}
+  record RebuildRegion(String region, Effect effect, List<String> adopt) implements Command {
+    public RebuildRegion {
+      adopt = List.copyOf(adopt);
+    }
+  }
 
   /**
    * Accepts the store that a region's agents have found in place of the lost one. Only for

@@ -30,6 +30,7 @@ import io.sealift.protocol.JobEventMessage;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.TaskMessage;
+import io.sealift.ticket.TextSigner;
 import io.sealift.ticket.TicketSigner;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -48,9 +49,11 @@ public final class EffectMessages {
       JsonMessageCodec.of(DirectiveMessage.class);
   private final JsonMessageCodec<ArchivedWork> archive = JsonMessageCodec.of(ArchivedWork.class);
   private final TicketSigner tickets;
+  private final TextSigner entries;
   private final Administrator administrator;
 
-  public EffectMessages(TicketSigner tickets, Administrator administrator) {
+  public EffectMessages(TicketSigner tickets, TextSigner entries, Administrator administrator) {
+    this.entries = entries;
     this.tickets = tickets;
     this.administrator = administrator;
   }
@@ -172,7 +175,7 @@ public final class EffectMessages {
 
   List<ProducerRecord<String, byte[]>> tasks(Changes changes) {
     TaskTickets fresh = new TaskTickets(tickets::sign, tickets.now(), Policy.TICKET_VALIDITY);
-    TaskMessages writer = new TaskMessages(changes.state(), fresh);
+    TaskMessages writer = new TaskMessages(changes.state(), fresh, entries);
     return changes.tasks().stream()
         .flatMap(
             task -> writer.of(task).map(message -> record(changes.state(), task, message)).stream())

@@ -110,7 +110,8 @@ record CommandDecider(DecisionContext context) implements Decider {
       return verify(account, verify);
     } else if (command instanceof Command.RebuildRegion rebuild) {
       RegionId region = Rebuilding.allowed(state(), account, rebuild);
-      return operate(account, region, Rebuilding.begun(rebuild.effect()));
+      return operate(
+          account, region, Rebuilding.begun(rebuild.effect()).withAdopt(rebuild.adopt()));
     } else if (command instanceof Command.ConfirmRestore confirm) {
       return new Restoring(context).confirm(account, confirm);
     } else if (command instanceof Command.AcceptStore accept) {

@@ -44,6 +44,7 @@ import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.TaskHead;
+import io.sealift.ticket.TextVerifier;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -62,6 +63,7 @@ public final class JobDecider {
   private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
   private final Policy policy;
   private final IdSource ids;
+  private final TextVerifier signatures;
   private final AgentRoster roster = new AgentRoster();
   private final TaskLiveness liveness = new TaskLiveness();
   private final RegionVisits visits = new RegionVisits();
@@ -70,9 +72,10 @@ public final class JobDecider {
   private final DamagedInTurn damaged = new DamagedInTurn();
   private Instant lastExpiry = Instant.EPOCH;
 
-  public JobDecider(Policy policy, IdSource ids) {
+  public JobDecider(Policy policy, IdSource ids, TextVerifier signatures) {
     this.policy = policy;
     this.ids = ids;
+    this.signatures = signatures;
   }
 
   public Policy policy() {
@@ -84,7 +87,7 @@ public final class JobDecider {
   }
 
   private DecisionContext context(Changes changes, Instant now) {
-    return new DecisionContext(changes, policy, roster, liveness, ids, now);
+    return new DecisionContext(changes, policy, roster, liveness, ids, signatures, now);
   }
 
   public void claimed(Changes changes, Instant now) {

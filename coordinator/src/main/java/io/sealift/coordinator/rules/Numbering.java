@@ -1,5 +1,6 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
@@ -30,8 +31,12 @@ public final class Numbering {
    * was not compared yet may hold higher ones.
    */
   public static VersionId next(ClusterState state, FamilyId id) {
-    return id.version(
-        Math.max(new FamilyVersions(state, id).highestNumber(), highestUnknown(state)) + 1);
+    int highest = Math.max(new FamilyVersions(state, id).highestNumber(), highestUnknown(state));
+    if (highest >= VersionId.MAX_NUMBER) {
+      throw RefusedException.conflict(
+          "name", "\"%s\" has no version numbers left; use another name".formatted(id.name()));
+    }
+    return id.version(highest + 1);
   }
 
   /**

@@ -6,6 +6,8 @@ import io.sealift.api.ImportedFrom;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.digest.DiskDigest;
@@ -13,17 +15,23 @@ import io.sealift.protocol.CatalogText;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.StrictJson;
+import io.sealift.ticket.TextSigner;
+import io.sealift.ticket.TextVerifier;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The part of the catalogue that a snapshot's manifest holds, as it was at the commit. With it, the
- * snapshot and its image come back without a journal. docs/formats.md lists the fields.
+ * snapshot and its image come back without a journal. docs/formats.md lists the fields. Its region
+ * can change it, so a coordinator signs it.
  *
  * @param profile only for a snapshot that was copied or taken without an image
  * @param image empty for such a snapshot
@@ -31,7 +39,8 @@ import java.util.function.UnaryOperator;
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record CatalogEntry(
     AccountId owner,
-    DiskDigest digest,
+    SnapshotPlan plan,
+    KeyReference key,
     String name,
     CopyJobId jobId,
     Instant createdAt,
@@ -40,6 +49,10 @@ public record CatalogEntry(
   // Unknown fields are ignored, because a newer release may have written the manifest.
   private static final JsonMessageCodec<CatalogEntry> CODEC =
       JsonMessageCodec.lenient(CatalogEntry.class);
+
+  // The signature is the last field. It covers the text without that field, so that it also covers
+  // the fields that this release does not know.
+  private static final Pattern SIGNATURE = Pattern.compile(",\"signature\":\"([^\"]*)\"}\\z");
 
   /**
    * The image that the snapshot was made for.
@@ -68,7 +81,12 @@ public record CatalogEntry(
   }
 
   /** One disk of the image. A lost disk needs these fields for its repair. */
-  public record Disk(SnapshotId snapshotId, DiskDigest digest, SnapshotGeometry geometry) {}
+  public record Disk(SnapshotId snapshotId, DiskDigest digest, SnapshotGeometry geometry) {
+    /** Whether a snapshot has the bytes of this disk. */
+    public boolean isIn(SnapshotPlan other) {
+      return digest.equals(other.digest()) && geometry.equals(other.geometry());
+    }
+  }
 
   /**
    * Returns the entry of a snapshot that is being committed. A repair takes the place of the broken
@@ -86,7 +104,8 @@ public record CatalogEntry(
                     ofImage(state, first, disk -> disk.equals(place.snapshotId()) ? id : disk));
     return new CatalogEntry(
         snapshot.account(),
-        snapshot.digest(),
+        snapshot.plan(),
+        snapshot.keyReference(),
         place.name(),
         place.jobId(),
         snapshot.createdAt(),
@@ -117,8 +136,24 @@ public record CatalogEntry(
         version.importedFrom());
   }
 
-  public CatalogText text() {
-    return new CatalogText(new String(CODEC.encode(this), StandardCharsets.UTF_8));
+  /** Returns the text for the manifest. Its signature is valid only in this region. */
+  public CatalogText signed(TextSigner signer, RegionId region) {
+    String text = new String(CODEC.encode(this), StandardCharsets.UTF_8);
+    return new CatalogText(
+        "%s,\"signature\":\"%s\"}"
+            .formatted(text.substring(0, text.length() - 1), signer.sign(purpose(region), text)));
+  }
+
+  /** Whether a coordinator has signed exactly this text for the region. */
+  public static boolean isSigned(CatalogText text, TextVerifier verifier, RegionId region) {
+    Matcher field = SIGNATURE.matcher(text.value());
+    return field.find()
+        && verifier.verifies(
+            purpose(region), text.value().substring(0, field.start()) + "}", field.group(1));
+  }
+
+  private static String purpose(RegionId region) {
+    return "sealift/1/catalog/" + region;
   }
 
   /**

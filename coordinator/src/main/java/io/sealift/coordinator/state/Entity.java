@@ -48,6 +48,7 @@ public sealed interface Entity
         Scrub,
         Repair,
         UnreadSnapshots,
+        AdoptedFamily,
         UnknownStore,
         Family,
         FamilyShare,

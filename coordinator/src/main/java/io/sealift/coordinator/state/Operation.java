@@ -123,13 +123,19 @@ public record Operation(
    *
    * @param newer the snapshots that were finished while it runs. The agent's list may lack them
    * @param automatic whether it began because a key became usable that an earlier one needed
+   * @param adopt the unsigned entries that the administrator adopts, and that were not found yet
    */
   @RecordBuilder
   public record Rebuild(
-      Effect effect, RebuildTally tally, List<SnapshotId> newer, boolean automatic)
+      Effect effect,
+      RebuildTally tally,
+      List<SnapshotId> newer,
+      boolean automatic,
+      List<String> adopt)
       implements Kind, OperationRebuildBuilder.With {
     public Rebuild {
       newer = List.copyOf(newer);
+      adopt = List.copyOf(adopt);
     }
 
     public Rebuild plusNewer(List<SnapshotId> more) {

@@ -11,7 +11,7 @@ import java.util.Comparator;
  */
 public record VersionId(FamilyId family, int number) implements Comparable<VersionId> {
 
-  private static final int MAX_NUMBER = 999_999_999;
+  public static final int MAX_NUMBER = 999_999_999;
   private static final Comparator<VersionId> ORDER =
       Comparator.comparing(VersionId::family).thenComparingInt(VersionId::number);
 

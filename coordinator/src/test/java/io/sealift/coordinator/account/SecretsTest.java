@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.copy.RandomIdSource;
 import io.sealift.signature.AccessKey;
+import io.sealift.ticket.TextVerifier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -149,5 +150,19 @@ final class SecretsTest {
     } finally {
       starters.shutdownNow();
     }
+  }
+
+  @Test
+  void aSignatureIsValidAsLongAsItsKeyIsInTheFile() throws IOException {
+    Path file = directory.resolve("secrets.key");
+    String old = "A".repeat(43) + "=";
+    String fresh = "B".repeat(42) + "A=";
+    String signature = SecretSealer.of(file, List.of(old)).signer().sign("entry", "text");
+    TextVerifier both = SecretSealer.of(file, List.of(fresh, old)).signer().verifier();
+    TextVerifier replaced = SecretSealer.of(file, List.of(fresh)).signer().verifier();
+
+    assertThat(both.verifies("entry", "text", signature)).isTrue();
+    assertThat(both.verifies("view", "text", signature)).isFalse();
+    assertThat(replaced.verifies("entry", "text", signature)).isFalse();
   }
 }

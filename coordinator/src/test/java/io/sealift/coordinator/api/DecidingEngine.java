@@ -11,6 +11,7 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.KeyChange;
 import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.TestSigner;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RandomIdSource;
@@ -31,7 +32,9 @@ final class DecidingEngine implements FakeEngine.Decision {
   private final ClusterView view;
   private final JobDecider decider =
       new JobDecider(
-          Policy.defaults(Set.of(TestCluster.EAST, TestCluster.WEST)), new RandomIdSource());
+          Policy.defaults(Set.of(TestCluster.EAST, TestCluster.WEST)),
+          new RandomIdSource(),
+          TestSigner.SIGNER.verifier());
   private final AtomicInteger commands = new AtomicInteger();
   private final Map<String, Entity> seeds = new HashMap<>();
   private final Set<String> written = new TreeSet<>();

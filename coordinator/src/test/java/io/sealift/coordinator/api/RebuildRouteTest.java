@@ -53,7 +53,8 @@ final class RebuildRouteTest {
     assertThat(api.engine.sent())
         .extracting(FakeEngine.Sent::command)
         .containsExactly(
-            new RebuildRegion("east", Effect.ADD), new RebuildRegion("east", Effect.TELL));
+            new RebuildRegion("east", Effect.ADD, List.of()),
+            new RebuildRegion("east", Effect.TELL, List.of()));
   }
 
   @Test
@@ -65,7 +66,7 @@ final class RebuildRouteTest {
                 new CopyJobId("j-rebuild"),
                 new AccountId("admin"),
                 new RegionId("east"),
-                new Operation.Rebuild(Effect.TELL, tally, List.of(), false),
+                new Operation.Rebuild(Effect.TELL, tally, List.of(), false, List.of()),
                 NOW)
             .succeeded("would add 1", NOW));
 
@@ -86,6 +87,7 @@ final class RebuildRouteTest {
     assertThat(api.post(PATH, "{}").message())
         .isEqualTo("account: only an administrator may do this");
     assertThat(rebuild("{\"dryRun\":1}").message()).startsWith("dryRun: ");
+    assertThat(rebuild("{\"adopt\":[\"s-1\"]}").message()).startsWith("adopt: must be \"all\", or");
     assertThat(api.engine.sent()).isEmpty();
 
     api.engine.decides((account, command) -> FakeEngine.refused(Reason.CONFLICT, "region", "busy"));

@@ -9,6 +9,7 @@ import io.sealift.coordinator.job.JobDecider;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.TestSigner;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
@@ -34,7 +35,8 @@ class AgentClockTest {
   private static final RegionId SOUTH = new RegionId("south");
 
   private final JobDecider decider =
-      new JobDecider(Policy.defaults(Set.of(SOUTH)), new RandomIdSource());
+      new JobDecider(
+          Policy.defaults(Set.of(SOUTH)), new RandomIdSource(), TestSigner.SIGNER.verifier());
   private final EngineInputs inputs =
       new EngineInputs(
           decider,

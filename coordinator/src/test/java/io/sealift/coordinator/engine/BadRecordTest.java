@@ -9,6 +9,7 @@ import io.sealift.coordinator.job.JobDecider;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.TestSigner;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
@@ -53,7 +54,8 @@ class BadRecordTest {
   private final ClusterState state = new ClusterState();
   private final EngineInputs inputs =
       new EngineInputs(
-          new JobDecider(Policy.defaults(Set.of(SOUTH)), new RandomIdSource()),
+          new JobDecider(
+              Policy.defaults(Set.of(SOUTH)), new RandomIdSource(), TestSigner.SIGNER.verifier()),
           (known, headers, value, now) -> new AccountId("alice"),
           new RecordedAudits(InstantSource.system()).audits(),
           () -> NOW,

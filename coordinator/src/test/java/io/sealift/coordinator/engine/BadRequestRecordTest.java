@@ -16,6 +16,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.TestRegions;
+import io.sealift.coordinator.state.TestSigner;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
@@ -61,7 +62,8 @@ final class BadRequestRecordTest {
         new EngineInputs(
             new JobDecider(
                 Policy.defaults(Set.of(new RegionId("south"), new RegionId("north"))),
-                new RandomIdSource()),
+                new RandomIdSource(),
+                TestSigner.SIGNER.verifier()),
             new RecordAuthenticator(sealer, Topics.COPY_REQUESTS, new LastUses()),
             audits.audits(),
             () -> NOW,

@@ -22,6 +22,7 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.TestSigner;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.Generation;
@@ -101,7 +102,9 @@ class EngineOwnershipTest {
   }
 
   private EngineOwnership ownership() {
-    JobDecider decider = new JobDecider(Policy.defaults(Set.of(SOUTH)), new RandomIdSource());
+    JobDecider decider =
+        new JobDecider(
+            Policy.defaults(Set.of(SOUTH)), new RandomIdSource(), TestSigner.SIGNER.verifier());
     EngineMetrics metrics = new EngineMetrics(meters);
     RequestAuthenticator defective =
         (known, headers, value, now) -> {
@@ -110,6 +113,7 @@ class EngineOwnershipTest {
     EffectMessages effects =
         new EffectMessages(
             new TicketSigner("tk-1"),
+            TestSigner.SIGNER,
             new EffectMessages.Administrator() {
               @Override
               public AccountId accountId() {

@@ -17,6 +17,7 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.TestRegions;
+import io.sealift.coordinator.state.TestSigner;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
@@ -56,6 +57,7 @@ class EngineTracesTest {
   private final EffectMessages effects =
       new EffectMessages(
           new TicketSigner("tk-1"),
+          TestSigner.SIGNER,
           new EffectMessages.Administrator() {
             @Override
             public AccountId accountId() {
@@ -78,7 +80,10 @@ class EngineTracesTest {
           new EngineMetrics(new SimpleMeterRegistry()));
 
   private static JobDecider decider() {
-    return new JobDecider(Policy.defaults(Set.of(new RegionId("south"))), new RandomIdSource());
+    return new JobDecider(
+        Policy.defaults(Set.of(new RegionId("south"))),
+        new RandomIdSource(),
+        TestSigner.SIGNER.verifier());
   }
 
   private static ConsumerRecord<String, byte[]> command() {

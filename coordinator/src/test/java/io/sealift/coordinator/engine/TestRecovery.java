@@ -8,6 +8,7 @@ import io.sealift.api.WeeklyHours;
 import io.sealift.coordinator.state.AccessKeyUse;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.AdoptedFamily;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FinishedRestore;
@@ -62,7 +63,8 @@ final class TestRecovery {
               List.of("what is left alone"),
               4),
           SOME,
-          false);
+          false,
+          List.of());
 
   private TestRecovery() {}
 
@@ -112,6 +114,7 @@ final class TestRecovery {
         "repair",
         new Repair(new SnapshotId("s-1"), new CopyJobId("j-1"), List.of(new SnapshotId("s-2")), 1));
     addAccessKeys(all, account);
+    all.put("adopted-family", new AdoptedFamily(new FamilyId(account, "web"), 7));
     all.put("held-family", new HeldFamily(new FamilyId(account, "web"), TestEntities.AT));
     all.put("unknown-store", new UnknownStore(TestEntities.SOUTH));
     all.put(

@@ -74,7 +74,7 @@ class NeededKeysTest {
           new ManifestProblem(
               id, FailureCode.KEY_NOT_FOUND, "no key", Optional.of(named), Optional.of(version)));
     }
-    cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.ADD));
+    cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.ADD, List.of()));
     stores.work();
   }
 
@@ -247,12 +247,12 @@ class NeededKeysTest {
         .put(new Account(ROOT, AccountRole.ADMINISTRATOR, List.of(), cluster.now));
     cluster.agents(NORTH, 4, 4);
     cluster.report(start);
-    cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.TELL));
+    cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.TELL, List.of()));
     stores.work();
     assertThat(UnknownStore.isIn(cluster.state, NORTH)).isTrue();
     assertThat(agentsMayRotate()).isFalse();
 
-    cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.ADD));
+    cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.ADD, List.of()));
     stores.work();
     cluster.report(start);
 
@@ -265,7 +265,7 @@ class NeededKeysTest {
     RegionKey removed = cluster.key(key).orElseThrow();
     new Changes(cluster.state, cluster.now).remove(removed.key());
     stores.keys.add(removed.description());
-    cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.ADD));
+    cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.ADD, List.of()));
     Map<Right, Changes.RightStatus> told = new HashMap<>();
 
     for (ReportMessage report : stores.reports(cluster.take(TaskMessage.ReadManifests.class))) {

@@ -58,7 +58,7 @@ class RebuildTest {
   }
 
   private TaskMessage.ReadManifests begin(RegionId region, Effect effect) {
-    cluster.accepted(ROOT, new Command.RebuildRegion(region.value(), effect));
+    cluster.accepted(ROOT, new Command.RebuildRegion(region.value(), effect, List.of()));
     return cluster.take(TaskMessage.ReadManifests.class);
   }
 
@@ -332,7 +332,7 @@ class RebuildTest {
 
   @Test
   void aRebuildIsRefusedWhereItWouldBeUnsafe() {
-    Command.RebuildRegion rebuild = new Command.RebuildRegion(NORTH.value(), Effect.ADD);
+    Command.RebuildRegion rebuild = new Command.RebuildRegion(NORTH.value(), Effect.ADD, List.of());
     assertThat(cluster.refusal(ACME, rebuild))
         .isEqualTo("FORBIDDEN account: only an administrator may do this");
     begin(NORTH, Effect.TELL);
@@ -387,7 +387,7 @@ class RebuildTest {
     cluster.done(
         ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.DELETE));
     TaskMessage deletion = cluster.take(TaskMessage.DeleteSnapshots.class);
-    cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.ADD));
+    cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.ADD, List.of()));
     List<ReportMessage> listed = stores.reports(cluster.take(TaskMessage.ReadManifests.class));
 
     stores.perform(deletion);

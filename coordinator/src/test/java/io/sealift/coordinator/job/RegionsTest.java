@@ -206,7 +206,7 @@ class RegionsTest {
     assertThat(web.availableIn(SOUTH)).isEmpty();
     assertThat(web.waitingReason(2, SOUTH)).endsWith("sealift rebuild --region south-1");
 
-    web.administer(new Command.RebuildRegion(SOUTH.value(), Operation.Effect.ADD));
+    web.administer(new Command.RebuildRegion(SOUTH.value(), Operation.Effect.ADD, List.of()));
     web.pass(Replicator.PAUSE);
 
     assertThat(web.availableIn(SOUTH)).containsExactly(1, 2);

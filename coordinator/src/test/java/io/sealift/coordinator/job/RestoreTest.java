@@ -209,7 +209,8 @@ class RestoreTest {
     Account root = TestAccounts.account(new AccountId("root"), AccountRole.ADMINISTRATOR);
     cluster.state.apply(root.key(), root);
     cluster.accepted(
-        new AccountId("root"), new Command.RebuildRegion(SOUTH.value(), Operation.Effect.ADD));
+        new AccountId("root"),
+        new Command.RebuildRegion(SOUTH.value(), Operation.Effect.ADD, List.of()));
     stores.work();
 
     assertThat(cluster.state.image(finished.imageId())).contains(finished);

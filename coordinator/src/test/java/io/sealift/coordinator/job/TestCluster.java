@@ -25,6 +25,7 @@ import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.TestSigner;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
@@ -86,7 +87,7 @@ final class TestCluster {
 
   TestCluster(Policy policy) {
     this.policy = policy;
-    this.decider = new JobDecider(policy, this::next);
+    this.decider = new JobDecider(policy, this::next, TestSigner.SIGNER.verifier());
     claim();
   }
 
@@ -100,7 +101,7 @@ final class TestCluster {
 
   /** Another coordinator decides from now on. It knows the journal, but no agent yet. */
   void takeOver(Policy settings) {
-    decider = new JobDecider(settings, this::next);
+    decider = new JobDecider(settings, this::next, TestSigner.SIGNER.verifier());
     claim();
   }
 
@@ -117,7 +118,7 @@ final class TestCluster {
     events.addAll(changes.events());
     changes.records().forEach((key, entity) -> journal.add(Map.entry(key, entity)));
     var tickets = new TaskTickets(t -> "ticket", now.plus(clockError), Policy.TICKET_VALIDITY);
-    TaskMessages writer = new TaskMessages(state, tickets);
+    TaskMessages writer = new TaskMessages(state, tickets, TestSigner.SIGNER);
     changes.tasks().forEach(task -> writer.of(task).ifPresent(tasks::add));
   }
 
@@ -383,6 +384,12 @@ final class TestCluster {
   /** For tests that call one decider directly. */
   DecisionContext context(Changes changes) {
     return new DecisionContext(
-        changes, decider.policy(), decider.roster(), new TaskLiveness(), this::next, now);
+        changes,
+        decider.policy(),
+        decider.roster(),
+        new TaskLiveness(),
+        this::next,
+        TestSigner.SIGNER.verifier(),
+        now);
   }
 }

@@ -159,7 +159,8 @@ class VersionRestoreTest {
     web.work();
 
     for (RegionId region : List.of(NORTH, SOUTH)) {
-      cluster.done(ADMIN, new Command.RebuildRegion(region.value(), Operation.Effect.ADD));
+      cluster.done(
+          ADMIN, new Command.RebuildRegion(region.value(), Operation.Effect.ADD, List.of()));
       web.work();
     }
     web.set(TestRule.to(SOUTH).keep(1).noGrace());

@@ -47,7 +47,8 @@ class WaitingOperationTest {
     Account administrator = TestAccounts.account(ACME, AccountRole.ADMINISTRATOR);
     cluster.state.apply(administrator.key(), administrator);
     cluster.agents(NORTH, 4, 4);
-    cluster.accepted(ACME, new Command.RebuildRegion(NORTH.value(), Operation.Effect.ADD));
+    cluster.accepted(
+        ACME, new Command.RebuildRegion(NORTH.value(), Operation.Effect.ADD, List.of()));
     return cluster.take(TaskMessage.ReadManifests.class);
   }
 
@@ -92,7 +93,8 @@ class WaitingOperationTest {
     cluster.state.apply(
         operation.key(),
         operation.withKind(
-            new Operation.Rebuild(Operation.Effect.ADD, RebuildTally.NONE, List.of(), true)));
+            new Operation.Rebuild(
+                Operation.Effect.ADD, RebuildTally.NONE, List.of(), true, List.of())));
     assertThat(cluster.refusal(ACME, cancel)).contains("recovery needs");
   }
 

@@ -15,6 +15,7 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.SegmentRef;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TestSigner;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import java.time.Duration;
@@ -85,7 +86,7 @@ class ReplayTest {
   }
 
   private static JobDecider decider(Cluster cluster) {
-    JobDecider decider = new JobDecider(cluster.policy, cluster.ids);
+    JobDecider decider = new JobDecider(cluster.policy, cluster.ids, TestSigner.SIGNER.verifier());
     Instant now = cluster.scheduler.now();
     for (RegionId region : Cluster.Size.USUAL.regions()) {
       decider.agent(TestAgents.agent("agent-1", region, 4, 4, now), now);

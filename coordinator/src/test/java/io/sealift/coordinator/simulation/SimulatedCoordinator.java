@@ -16,6 +16,7 @@ import io.sealift.coordinator.job.message.TaskTickets;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.TestSigner;
 import io.sealift.copy.CopyJobId;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.DirectiveMessage;
@@ -133,7 +134,7 @@ final class SimulatedCoordinator {
     ownership =
         new Ownership(
             claimed,
-            new JobDecider(cluster.policy, cluster.ids),
+            new JobDecider(cluster.policy, cluster.ids, TestSigner.SIGNER.verifier()),
             EngineTime.after(claimed.state(), wallClock(), nanos()),
             cluster.committed);
     List<CopyJobId> running =
@@ -215,7 +216,7 @@ final class SimulatedCoordinator {
 
   private List<TaskMessage> tasks(Ownership held, Changes changes, Instant now) {
     TaskTickets tickets = new TaskTickets(ticket -> "ticket", now, Policy.TICKET_VALIDITY);
-    TaskMessages writer = new TaskMessages(held.claimed.state(), tickets);
+    TaskMessages writer = new TaskMessages(held.claimed.state(), tickets, TestSigner.SIGNER);
     List<TaskMessage> messages = new ArrayList<>();
     for (CopyTask task : changes.tasks()) {
       writer.of(task).ifPresent(messages::add);

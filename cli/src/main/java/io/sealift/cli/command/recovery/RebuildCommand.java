@@ -62,17 +62,27 @@ public final class RebuildCommand extends ClientCommand {
   @Option(names = "--dry-run", description = "List the differences, and change nothing.")
   private boolean dryRun;
 
+  @Option(
+      names = "--adopt",
+      paramLabel = "ENTRY",
+      description = "Believe this unsigned entry of one region, or all.")
+  private List<String> adopt = new ArrayList<>();
+
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
+    if (!adopt.isEmpty() && regions.size() != 1) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--adopt needs exactly one --region: the region that you trust");
+    }
+    Rebuild request =
+        new Rebuild(Optional.of(dryRun), Optional.of(adopt).filter(ids -> !ids.isEmpty()));
     Map<String, OperationAccepted> begun = new LinkedHashMap<>();
     Map<String, CommandFailure> failed = new LinkedHashMap<>();
     for (String region : wanted(client)) {
       PathSteps.require("REGION", region);
       try {
-        begun.put(
-            region,
-            client.call(RecoveryApi.REBUILD_REGION.of(region), new Rebuild(Optional.of(dryRun))));
+        begun.put(region, client.call(RecoveryApi.REBUILD_REGION.of(region), request));
       } catch (RestFailure e) {
         // Other regions may have begun, and their reports must not be lost.
         if (!e.refused() || (begun.isEmpty() && e.status() != CONFLICT)) {

@@ -3,6 +3,7 @@ package io.sealift.coordinator.api.rest;
 import io.sealift.api.RecoveryApi;
 import io.sealift.api.RecoveryApi.AcceptKeyRing;
 import io.sealift.api.RecoveryApi.Rebuild;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
@@ -12,10 +13,15 @@ import io.sealift.coordinator.command.Command.AcceptStore;
 import io.sealift.coordinator.command.Command.RebuildRegion;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.copy.RegionId;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 
 /** Helps administrators recover after the journal or a region's store or key ring is lost. */
 public record RebuildResource(Commands commands) {
+
+  private static final Pattern ENTRY = Pattern.compile(Rebuild.ALL + "|e-[0-9a-f]{32}");
+  private static final int MAX_ADOPTED = 100;
 
   public void addTo(Routes routes) {
     routes.post(RecoveryApi.REBUILD_REGION, this::rebuildRegion);
@@ -37,11 +43,22 @@ public record RebuildResource(Commands commands) {
   private CompletionStage<Response> rebuildRegion(Call call) {
     call.requireAdministrator();
     Rebuild body = call.body(Rebuild.class);
+    List<String> adopt = body.adopt().orElse(List.of()).stream().distinct().toList();
+    if (adopt.size() > MAX_ADOPTED || !adopt.stream().allMatch(ENTRY.asMatchPredicate())) {
+      throw RefusedException.invalid(
+          "adopt",
+          "must be \"all\", or at most %d ids of entries from the report of a rebuild; they begin with e-"
+              .formatted(MAX_ADOPTED));
+    }
+    if (!adopt.isEmpty()) {
+      call.audit().sets("adopt", String.join(",", adopt));
+    }
     return commands.send(
         call,
         new RebuildRegion(
             call.id("region", RegionId::new).value(),
-            body.dryRun().orElse(false) ? Effect.TELL : Effect.ADD),
+            body.dryRun().orElse(false) ? Effect.TELL : Effect.ADD,
+            adopt),
         OperationsResource::accepted);
   }
 

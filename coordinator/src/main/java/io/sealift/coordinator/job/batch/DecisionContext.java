@@ -1,12 +1,14 @@
 package io.sealift.coordinator.job.batch;
 
 import io.sealift.copy.IdSource;
+import io.sealift.ticket.TextVerifier;
 import java.time.Instant;
 
 /**
  * Everything that a decision may read or change. It includes the time and the source of ids, so
  * that a simulation can repeat each decision. Confined to the engine's thread.
  *
+ * @param signatures recognises what the coordinators of this cluster have signed
  * @param now the time of day, which users see. Waits and deadlines use {@link Changes#time}
  */
 public record DecisionContext(
@@ -15,4 +17,5 @@ public record DecisionContext(
     AgentRoster roster,
     TaskLiveness liveness,
     IdSource ids,
+    TextVerifier signatures,
     Instant now) {}

@@ -46,7 +46,7 @@ public record Rebuilding(DecisionContext context) implements Decider {
   }
 
   public static Operation.Rebuild begun(Operation.Effect effect) {
-    return new Operation.Rebuild(effect, RebuildTally.NONE, List.of(), false);
+    return new Operation.Rebuild(effect, RebuildTally.NONE, List.of(), false, List.of());
   }
 
   /** Starts a rebuild if a key can be used again that an earlier one needed. */
@@ -57,8 +57,7 @@ public record Rebuilding(DecisionContext context) implements Decider {
         && mayDelete(state, region)) {
       changes().remove(unread.key());
       CopyJobId id = newJobId();
-      Operation.Rebuild again =
-          new Operation.Rebuild(Operation.Effect.ADD, RebuildTally.NONE, List.of(), true);
+      Operation.Rebuild again = begun(Operation.Effect.ADD).withAutomatic(true);
       lifecycle().operate(Operation.begun(id, Account.FIRST_ADMINISTRATOR, region, again, now()));
     }
   }

@@ -21,13 +21,14 @@ import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.Transfer;
+import io.sealift.ticket.TextSigner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Builds the message of a task for agents from the state, and adds the tickets. */
-public record TaskMessages(ClusterState state, TaskTickets tickets) {
+/** Builds the message of a task for agents from the state, with tickets and signatures. */
+public record TaskMessages(ClusterState state, TaskTickets tickets, TextSigner entries) {
   /** Returns the message of a task, or empty if its target no longer exists. */
   public Optional<TaskMessage> of(CopyTask task) {
     if (task.work() instanceof CopyTask.Delete delete) {
@@ -152,7 +153,7 @@ public record TaskMessages(ClusterState state, TaskTickets tickets) {
               snapshot.plan(),
               snapshot.prepared().orElseThrow(),
               files,
-              CatalogEntry.of(state, snapshot).text()));
+              CatalogEntry.of(state, snapshot).signed(entries, snapshot.region())));
     }
     return new TaskMessage.CommitTarget(task.head(), commits);
   }

@@ -8,6 +8,7 @@ import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.Numbering;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CatalogEntry;
+import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
@@ -27,6 +28,7 @@ import io.sealift.copy.SnapshotId;
 import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.FoundSnapshot;
 import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.SnapshotPlan;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -35,11 +37,13 @@ import java.util.function.Consumer;
  * Adds a snapshot that only its manifest knows, with its image and its owner. The other disks of
  * the image are lost until they are found, too.
  *
- * <p>An agent wrote the report, so nothing here changes an object of another region or account.
+ * <p>An agent wrote the report, so {@link EntryTrust} must accept the entry first. Even then,
+ * nothing here changes an object of another region or account.
  *
  * @param notes takes one line for each image, snapshot without an image, and account
  */
-record CatalogAdditions(DecisionContext context, RegionId region, Consumer<String> notes)
+record CatalogAdditions(
+    DecisionContext context, RegionId region, EntryTrust trust, Consumer<String> notes)
     implements Decider {
   /** Adds the snapshot, or returns why it must not be added. */
   Optional<String> add(FoundSnapshot found) {
@@ -55,11 +59,22 @@ record CatalogAdditions(DecisionContext context, RegionId region, Consumer<Strin
     if (found.keyOwner().filter(owner -> !owner.equals(entry.owner())).isPresent()) {
       return Optional.of("its key belongs to another account than its manifest names");
     }
+    SnapshotPlan plan = entry.plan();
+    if (!plan.snapshotId().equals(found.snapshotId())
+        || !plan.digest().equals(found.plan().digest())
+        || !plan.geometry().equals(found.plan().geometry())
+        || !entry.key().equals(found.key())) {
+      return Optional.of("its catalogue entry describes another snapshot than its manifest");
+    }
     if (state()
         .snapshot(found.snapshotId())
-        .filter(lost -> !isOwn(lost, entry, entry.digest()))
+        .filter(lost -> !isOwn(lost, entry, plan.digest()))
         .isPresent()) {
       return Optional.of("its manifest does not fit the catalogue");
+    }
+    Optional<String> doubt = trust.accept(found.catalog(), entry);
+    if (doubt.isPresent()) {
+      return doubt;
     }
     account(entry.owner());
     Snapshot snapshot = snapshot(found, entry);
@@ -102,18 +117,18 @@ record CatalogAdditions(DecisionContext context, RegionId region, Consumer<Strin
         region,
         entry.owner(),
         entry.name(),
-        found.plan().geometry(),
-        found.key(),
+        entry.plan().geometry(),
+        entry.key(),
         Snapshot.Status.AVAILABLE,
         entry.jobId(),
-        found.plan().source(),
+        entry.plan().source(),
         Optional.of(found.prepared()),
         Optional.empty(),
         0,
         Optional.of(found.committed()),
         entry.createdAt(),
-        entry.digest(),
-        found.plan().compressed(),
+        entry.plan().digest(),
+        entry.plan().compressed(),
         Optional.empty());
   }
 
@@ -193,6 +208,11 @@ record CatalogAdditions(DecisionContext context, RegionId region, Consumer<Strin
     }
     group(snapshot.account(), described.attributes().resourceGroup());
     Optional<Image> unfinished = state().image(described.imageId());
+    // A signature stays valid after a deletion, so the administrator must hear of this case.
+    boolean wasDeleted =
+        state().families().images(described.version()).isEmpty()
+            && described.version().number()
+                <= Family.of(state(), described.version().family()).deletedUpTo();
     VersionId version = unfinished.map(Image::version).orElseGet(() -> freeVersion(described));
     Image image =
         new Image(
@@ -224,7 +244,7 @@ record CatalogAdditions(DecisionContext context, RegionId region, Consumer<Strin
               new ImageProfile(
                   image.imageId(), ImageProfile.Status.CURRENT, described.traits(), List.of()));
     }
-    notes.accept(image.words() + " was added");
+    notes.accept(image.words() + " was added" + (wasDeleted ? "; it had been deleted" : ""));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job.region;
 
+import io.sealift.api.RecoveryApi;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.lifecycle.Decider;
@@ -12,6 +13,7 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.ReportMessage.ManifestPage;
 import io.sealift.protocol.ReportMessage.ManifestsRead;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -38,9 +40,18 @@ public record RebuildReports(DecisionContext context) implements Decider {
       return;
     }
     Operation ended = compare(asked.get(), StoreComparison::end);
-    changes().put(ended.succeeded(words((Operation.Rebuild) ended.kind()), now()));
-    changes().remove(task.get().key());
     Operation.Rebuild rebuild = (Operation.Rebuild) ended.kind();
+    List<String> unused =
+        rebuild.adopt().stream().filter(id -> !id.equals(RecoveryApi.Rebuild.ALL)).toList();
+    changes()
+        .put(
+            unused.isEmpty()
+                ? ended.succeeded(words(rebuild), now())
+                : ended.failed(
+                    "no unsigned entry %s can be adopted: it has changed, or is in the catalogue already; %s"
+                        .formatted(String.join(", ", unused), words(rebuild)),
+                    now()));
+    changes().remove(task.get().key());
     if (rebuild.effect() == Operation.Effect.ADD
         && (rebuild.tally().added() > 0 || Restore.holds(state(), ended.region()))) {
       // The journal may have forgotten damage, and a rebuild reads no blocks.
@@ -76,7 +87,7 @@ public record RebuildReports(DecisionContext context) implements Decider {
                   false,
                   FinishedRestore.highestVersion(state())));
     }
-    Operation further = operation.withKind(rebuild.withTally(comparison.tally()));
+    Operation further = operation.withKind(comparison.progress());
     changes().ensure(further);
     return further;
   }

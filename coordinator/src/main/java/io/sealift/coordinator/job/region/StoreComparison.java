@@ -29,13 +29,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Corrects the journal by one page of a region's store. The store is the truth: finished targets
- * become available, unknown snapshots are added, and missing ones are lost. No file is deleted.
- * Confined to the engine's thread.
+ * Corrects the journal by one page of a region's store. Finished targets become available, unknown
+ * snapshots with a trusted entry are added, and missing ones are lost. No file is deleted. Confined
+ * to the engine's thread.
  */
 final class StoreComparison implements Decider {
   private final DecisionContext context;
   private final Operation operation;
+  private final EntryTrust trust;
   private final CatalogAdditions additions;
 
   private RebuildTally tally;
@@ -44,8 +45,11 @@ final class StoreComparison implements Decider {
     this.context = context;
     this.operation = operation;
 
+    this.trust =
+        new EntryTrust(context, operation.region(), ((Operation.Rebuild) operation.kind()).adopt());
     this.additions =
-        new CatalogAdditions(context, operation.region(), line -> tally = tally().withNote(line));
+        new CatalogAdditions(
+            context, operation.region(), trust, line -> tally = tally().withNote(line));
 
     this.tally = ((Operation.Rebuild) operation.kind()).tally();
   }
@@ -59,9 +63,15 @@ final class StoreComparison implements Decider {
     return tally;
   }
 
+  /** Returns the rebuild as far as it has come. */
+  Operation.Rebuild progress() {
+    return ((Operation.Rebuild) operation.kind()).withTally(tally).withAdopt(trust.adopt());
+  }
+
   void page(ManifestPage page) {
+    // Nobody signs keys, so only the keys of a trusted region create their owners.
     page.keys().stream()
-        .filter(key -> key.region().equals(operation.region()))
+        .filter(key -> trust.adoptsAll() && key.region().equals(operation.region()))
         .flatMap(key -> key.owner().stream())
         .forEach(additions::account);
     tally = new KeyComparison(changes()).page(tally, page);
@@ -83,7 +93,11 @@ final class StoreComparison implements Decider {
     if (Restore.holds(state(), operation.region())) {
       endPartlyFinished();
     }
-    if (UnknownStore.isIn(state(), operation.region())) {
+    // The store stays unknown if none of it was believed, because its numbers must not be given
+    // again.
+    boolean awaitsAdoption =
+        tally.has(trust.advice()) && state().snapshots().isEmpty(operation.region());
+    if (UnknownStore.isIn(state(), operation.region()) && !awaitsAdoption) {
       changes().remove(UnknownStore.KIND + operation.region());
     }
     int count = tally.lost().count();
@@ -147,10 +161,18 @@ final class StoreComparison implements Decider {
     }
     if (known.isEmpty() || (known.get().isLost() && known.get().committed().isEmpty())) {
       Optional<String> refusal = additions.add(found);
+      if (trust.foundUnsigned()) {
+        tally = tally.withLine(trust.advice());
+      }
       tally = refusal.isPresent() ? tally.countLeftAlone(id, refusal.get()) : tally.countAdded();
       if (refusal.isEmpty() && ((Operation.Rebuild) operation.kind()).automatic()) {
         holdFamiliesOf(id);
       }
+    } else if (!known.get().digest().equals(found.plan().digest())) {
+      String reason = "its manifest has another digest than the catalogue";
+      problem(
+          new ManifestProblem(
+              id, FailureCode.SOURCE_CORRUPT, reason, Optional.empty(), Optional.empty()));
     } else if (isInterrupted(known.get())) {
       finish(known.get(), found);
     } else {

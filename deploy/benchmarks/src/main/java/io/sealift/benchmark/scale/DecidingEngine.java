@@ -20,6 +20,7 @@ import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.TaskMessage;
+import io.sealift.ticket.TextSigner;
 import io.sealift.ticket.TicketSigner;
 import java.io.IOException;
 import java.time.Duration;
@@ -44,7 +45,7 @@ final class DecidingEngine {
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
   DecidingEngine(Policy policy) {
-    this.decider = new JobDecider(policy, ids);
+    this.decider = new JobDecider(policy, ids, new TextSigner(List.of(new byte[32])).verifier());
     decider.claimed(new Changes(state, now), now);
   }
 
@@ -98,7 +99,7 @@ final class DecidingEngine {
     decider.advance(changes, now);
     changes.records().values().forEach(record -> record.ifPresent(entities::encode));
     TaskTickets tickets = new TaskTickets(signer::sign, signer.now(), Policy.TICKET_VALIDITY);
-    TaskMessages writer = new TaskMessages(state, tickets);
+    TaskMessages writer = new TaskMessages(state, tickets, new TextSigner(List.of(new byte[32])));
     List<TaskMessage> published = new ArrayList<>();
     changes.tasks().forEach(task -> writer.of(task).ifPresent(published::add));
     published.forEach(tasks::encode);

@@ -149,6 +149,7 @@ class RebuildIT {
 
       Workplace administrator = new Workplace(work, client.environment());
       List<String> steps = steps();
+
       JsonNode told = rebuild(administrator, steps.get(0));
       assertThat(told.path(SOUTH).path("lines").toString())
           .contains(key)
@@ -158,9 +159,13 @@ class RebuildIT {
       assertThat(ALL).allSatisfy(region -> assertThat(client.images(region)).isEmpty());
       assertThat(files(cluster)).isEqualTo(before);
 
-      JsonNode added = rebuild(administrator, steps.get(1));
+      JsonNode unsigned = rebuild(administrator, steps.get(1));
+      assertThat(unsigned.path(SOUTH).path("result").asText())
+          .isEqualTo("snapshots: 0 added, 0 known, 0 lost, 1 skipped; keys: 1 added");
+      rebuild(administrator, steps.get(2).replace("REGION", WEST));
+      JsonNode added = rebuild(administrator, steps.get(3));
       assertThat(added.path(SOUTH).path("result").asText())
-          .isEqualTo("snapshots: 1 added, 0 known, 0 lost, 0 skipped; keys: 1 added");
+          .startsWith("snapshots: 1 added, 0 known, 0 lost, 0 skipped");
       assertThat(client.get("/v1/keys/" + key).path("state").asText()).isEqualTo("ENABLED");
       for (String region : ALL) {
         client.assertUnwraps(diskKeys.get(ALL.indexOf(region)));
@@ -173,8 +178,8 @@ class RebuildIT {
       assertThat(client.get("/v1/lookup", Map.of("image", "web:1")).path("copies"))
           .hasSize(ALL.size());
       assertThat(client.get("/v1/restore").path("confirmed").asBoolean()).isFalse();
-      user(client, steps.get(2).replace("ACCOUNT", "team")).assertExportIsSame("mail", WEST, disk);
-      administrator.run(steps.get(3));
+      user(client, steps.get(4).replace("ACCOUNT", "team")).assertExportIsSame("mail", WEST, disk);
+      administrator.run(steps.get(5));
       assertThat(client.get("/v1/restore").path("confirmed").asBoolean()).isTrue();
 
       JsonNode again = rebuild(administrator, steps.get(1));

@@ -76,9 +76,10 @@ record TestEngine(TopicReader reader, JobEngine engine) implements AutoCloseable
         JobEngine.start(
             kafka,
             new JobEngine.Member(id, Duration.ofSeconds(6)),
-            () -> new JobDecider(Policy.defaults(regions), ids),
+            () -> new JobDecider(Policy.defaults(regions), ids, TestSigner.SIGNER.verifier()),
             authenticator,
-            new EffectMessages(new TicketSigner("tk" + ids.next()), ADMINISTRATOR),
+            new EffectMessages(
+                new TicketSigner("tk" + ids.next()), TestSigner.SIGNER, ADMINISTRATOR),
             new JobEngine.EngineEnvironment(
                 Clock.systemUTC(),
                 new SimpleMeterRegistry(),

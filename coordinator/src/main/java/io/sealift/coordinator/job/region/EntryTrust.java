@@ -1,0 +1,174 @@
+package io.sealift.coordinator.job.region;
+
+import io.sealift.api.ImageStatus;
+import io.sealift.api.RecoveryApi;
+import io.sealift.api.Remedy;
+import io.sealift.coordinator.job.batch.DecisionContext;
+import io.sealift.coordinator.job.lifecycle.Decider;
+import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.state.AdoptedFamily;
+import io.sealift.coordinator.state.CatalogEntry;
+import io.sealift.coordinator.state.CatalogEntry.OfImage;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Garbage;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.CatalogText;
+import io.sealift.signature.Hashes;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether a rebuild believes a catalogue entry: a coordinator has signed it, an
+ * administrator adopts it, or it only describes a copy of an adopted version. Confined to the
+ * engine's thread.
+ */
+final class EntryTrust implements Decider {
+  /** No cluster gets this far by itself, and it leaves nine tenths of a name's numbers. */
+  private static final int MAX_UNSIGNED_NUMBER = 100_000_000;
+
+  /** The clock of the lost server may have been wrong. */
+  private static final Duration MAX_AHEAD = Duration.ofDays(3_650);
+
+  private final DecisionContext context;
+  private final RegionId region;
+  private final List<String> adopt;
+  private boolean foundUnsigned;
+
+  EntryTrust(DecisionContext context, RegionId region, List<String> adopt) {
+    this.context = context;
+    this.region = region;
+    this.adopt = new ArrayList<>(adopt);
+  }
+
+  @Override
+  public DecisionContext context() {
+    return context;
+  }
+
+  /** Returns the administrator's list without the ids that were found. */
+  List<String> adopt() {
+    return adopt;
+  }
+
+  boolean adoptsAll() {
+    return adopt.contains(RecoveryApi.Rebuild.ALL);
+  }
+
+  /** Whether an entry was refused that an administrator could adopt. */
+  boolean foundUnsigned() {
+    return foundUnsigned;
+  }
+
+  /** Returns the line that a report has if it lists unsigned entries. */
+  String advice() {
+    return Remedy.of(
+            "if you trust this region, adopt them all",
+            "rebuild",
+            "--region",
+            region,
+            "--adopt",
+            RecoveryApi.Rebuild.ALL)
+        .after("some entries are not signed: they are forged, or secrets.key was replaced");
+  }
+
+  /** Accepts the entry, or returns why it must not be believed. */
+  Optional<String> accept(CatalogText text, CatalogEntry entry) {
+    if (CatalogEntry.isSigned(text, context.signatures(), region)) {
+      return Optional.empty();
+    }
+    Optional<VersionId> version = entry.image().map(OfImage::version);
+    String claim =
+        "no coordinator has signed that it is %s of account %s"
+            .formatted(version.map(VersionId::toString).orElse("a snapshot"), entry.owner());
+    if (!isPlausible(entry)) {
+      return Optional.of(claim + ", and its number or time is impossible");
+    }
+    // The id is a hash, so that the region cannot change an entry after an administrator has read
+    // about it.
+    String id =
+        "e-" + Hashes.sha256Hex(text.value().getBytes(StandardCharsets.UTF_8)).substring(0, 32);
+    if (adopt.remove(id) || adoptsAll()) {
+      version
+          .filter(adopted -> !isAdopted(adopted))
+          .ifPresent(
+              adopted -> changes().put(new AdoptedFamily(adopted.family(), adopted.number())));
+    } else if (entry.image().filter(image -> isCopy(entry, image)).isEmpty()) {
+      foundUnsigned = true;
+      return Optional.of(
+          Remedy.of("to adopt it", "rebuild", "--region", region, "--adopt", id).after(claim));
+    }
+    return Optional.empty();
+  }
+
+  private boolean isPlausible(CatalogEntry entry) {
+    return entry.image().stream().allMatch(image -> image.version().number() <= MAX_UNSIGNED_NUMBER)
+        && Stream.concat(
+                Stream.of(entry.createdAt()), entry.image().map(OfImage::createdAt).stream())
+            .allMatch(at -> !at.isBefore(Instant.EPOCH) && at.isBefore(now().plus(MAX_AHEAD)));
+  }
+
+  private boolean isAdopted(VersionId version) {
+    return version.number() <= AdoptedFamily.highest(state(), version.family());
+  }
+
+  /** Such an entry adds only a place to read from, and every read is checked against the digest. */
+  private boolean isCopy(CatalogEntry entry, OfImage claimed) {
+    FamilyVersions family = new FamilyVersions(state(), claimed.version().family());
+    int position = claimed.snapshots().indexOf(entry.plan().snapshotId());
+    return isAdopted(claimed.version())
+        && family.id().account().equals(entry.owner())
+        && entry.profile().isEmpty()
+        && position >= 0
+        && claimed.disks().get(position).isIn(entry.plan())
+        && claimed.attributes().resourceGroup().stream()
+            .allMatch(new AccountResources(state(), entry.owner())::hasGroup)
+        && family.images(claimed.version()).anyMatch(known -> isSame(known, claimed))
+        && family
+            .in(claimed.version(), region)
+            .map(own -> own.imageId().equals(claimed.imageId()) && awaitsDisk(own, position))
+            .orElseGet(() -> hasNewIds(claimed));
+  }
+
+  private boolean isSame(Image known, OfImage claimed) {
+    List<Snapshot> disks = known.disks(state()).toList();
+    ImageProfile.Traits traits = ImageProfile.of(state(), known.imageId()).traits();
+    List<String> names = List.of(known.attributes().name(), known.version().family().name());
+    return known.isFinished()
+        && traits.ofCopy().equals(claimed.traits().ofCopy())
+        && names.contains(claimed.attributes().name())
+        && claimed.traits().family().stream().allMatch(names::contains)
+        && disks.size() == claimed.disks().size()
+        && IntStream.range(0, disks.size())
+            .allMatch(i -> claimed.disks().get(i).isIn(disks.get(i).plan()));
+  }
+
+  /**
+   * Whether the image came back from the manifest of another disk, and this one was never found.
+   */
+  private boolean awaitsDisk(Image image, int position) {
+    return image.status() == ImageStatus.LOST
+        && image
+            .disks(state())
+            .skip(position)
+            .limit(1)
+            .anyMatch(disk -> disk.committed().isEmpty());
+  }
+
+  private boolean hasNewIds(OfImage claimed) {
+    return state().image(claimed.imageId()).isEmpty()
+        && claimed.snapshots().stream().distinct().count() == claimed.disks().size()
+        && claimed.snapshots().stream()
+            .allMatch(
+                id -> state().snapshot(id).isEmpty() && state().find(Garbage.key(id)).isEmpty());
+  }
+}

@@ -1,0 +1,276 @@
+package io.sealift.coordinator.job;
+
+import static io.sealift.coordinator.job.TestCluster.ACME;
+import static io.sealift.coordinator.job.TestCluster.NORTH;
+import static io.sealift.coordinator.job.TestCluster.SOUTH;
+import static io.sealift.coordinator.job.TestCluster.copy;
+import static io.sealift.coordinator.job.TestCluster.to;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sealift.api.AccountRole;
+import io.sealift.api.ImageStatus;
+import io.sealift.api.RefusedException;
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.rules.Numbering;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.Operation.Effect;
+import io.sealift.coordinator.state.TestDigests;
+import io.sealift.coordinator.state.UnknownStore;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.CatalogText;
+import io.sealift.protocol.FoundSnapshot;
+import io.sealift.protocol.SnapshotPlan;
+import io.sealift.protocol.TaskMessage;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * A rebuild believes only the entries that a coordinator has signed, or an administrator adopts.
+ */
+class SignedEntriesTest {
+  private static final AccountId ROOT = new AccountId("root");
+  private static final FamilyId WEB = new FamilyId(ACME, "web");
+
+  private final TestCluster cluster = new TestCluster();
+  private final TestStores stores = new TestStores(cluster);
+  private Image original;
+  private Image copy;
+
+  @BeforeEach
+  void fillTwoRegions() {
+    start();
+    original = stores.imported(ACME);
+    CopyJobId job =
+        cluster.accepted(ACME, new Command.SubmitCopy(copy("t-copy", original, to(SOUTH))));
+    stores.work();
+    copy = cluster.image(cluster.target(job, SOUTH));
+  }
+
+  private void start() {
+    Entity root = TestAccounts.account(ROOT, AccountRole.ADMINISTRATOR);
+    cluster.state.apply(root.key(), root);
+    List.of(NORTH, SOUTH).forEach(region -> cluster.agents(region, 4, 4));
+  }
+
+  private void loseJournal() {
+    stores.replaceJournal(Map.of());
+    start();
+  }
+
+  /** The new coordinator does not know the key that signed the entries. */
+  private void loseServer() {
+    for (Image image : List.of(original, copy)) {
+      forge(image, text -> text.replaceAll("\"signature\":\"[^\"]*", "\"signature\":\"lost"));
+    }
+    loseJournal();
+  }
+
+  private void forge(Image image, UnaryOperator<String> change) {
+    for (SnapshotId id : image.snapshots()) {
+      FoundSnapshot found = manifest(id);
+      String forged = change.apply(found.catalog().value());
+      assertThat(forged).isNotEqualTo(found.catalog().value());
+      store(found, found.plan(), new CatalogText(forged));
+    }
+  }
+
+  private FoundSnapshot manifest(SnapshotId id) {
+    return Objects.requireNonNull(stores.manifests.get(id));
+  }
+
+  private void store(FoundSnapshot old, SnapshotPlan plan, CatalogText catalog) {
+    stores.manifests.put(
+        old.snapshotId(),
+        new FoundSnapshot(
+            plan,
+            old.prepared(),
+            old.key(),
+            old.keyOwner(),
+            old.committed(),
+            catalog,
+            old.damage()));
+  }
+
+  private void changeDigest(SnapshotId id) {
+    FoundSnapshot found = manifest(id);
+    SnapshotPlan plan = found.plan();
+    store(
+        found,
+        new SnapshotPlan(
+            id, plan.geometry(), TestDigests.of("backdoor"), plan.compressed(), plan.source()),
+        found.catalog());
+  }
+
+  private Operation rebuild(RegionId region, String... adopt) {
+    CopyJobId id =
+        cluster.accepted(
+            ROOT, new Command.RebuildRegion(region.value(), Effect.ADD, List.of(adopt)));
+    stores.perform(cluster.take(TaskMessage.ReadManifests.class));
+    return cluster.operation(id);
+  }
+
+  private static List<String> lines(Operation rebuild) {
+    return ((Operation.Rebuild) rebuild.kind()).tally().lines();
+  }
+
+  private static String[] listedIds(Operation rebuild) {
+    return lines(rebuild).stream()
+        .filter(line -> line.contains("--adopt e-"))
+        .map(line -> line.substring(line.lastIndexOf(' ') + 1))
+        .toArray(String[]::new);
+  }
+
+  private List<Image> images() {
+    return List.copyOf(cluster.state.all(Image.class, Image.KIND));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      quoteCharacter = '`',
+      value = {
+        "\"number\":1,\"number\":2",
+        ":\"web\",:\"payroll\"",
+        ":\"acme\",:\"ghost\"",
+        "the shop,a shop"
+      })
+  void aChangedEntryAddsNothing(String genuine, String forged) {
+    forge(copy, text -> text.replace(genuine, forged));
+    loseJournal();
+    rebuild(NORTH);
+
+    assertThat(listedIds(rebuild(SOUTH))).hasSize(2);
+
+    assertThat(images()).containsExactly(original);
+    assertThat(cluster.state.snapshots().isEmpty(SOUTH)).isTrue();
+    assertThat(cluster.state.account(new AccountId("ghost"))).isEmpty();
+    assertThat(Numbering.next(cluster.state, WEB).number()).isEqualTo(2);
+  }
+
+  @Test
+  void aSignatureIsValidOnlyInItsRegion() {
+    original.snapshots().forEach(id -> stores.putBack(SOUTH, manifest(id)));
+    loseJournal();
+
+    assertThat(listedIds(rebuild(SOUTH))).hasSize(2);
+    assertThat(images()).containsExactly(copy);
+  }
+
+  @Test
+  void aSignedEntryFitsNoOtherSnapshotAndNoOtherBytes() {
+    FoundSnapshot second = manifest(copy.snapshots().get(1));
+    store(second, second.plan(), manifest(copy.snapshots().get(0)).catalog());
+    changeDigest(copy.snapshots().get(0));
+    loseJournal();
+
+    assertThat(lines(rebuild(SOUTH, "all")))
+        .hasSize(2)
+        .allMatch(line -> line.endsWith("another snapshot than its manifest"));
+    assertThat(images()).isEmpty();
+  }
+
+  @Test
+  void aKnownSnapshotWithOtherBytesIsDamaged() {
+    changeDigest(copy.snapshots().get(0));
+
+    rebuild(SOUTH);
+
+    assertThat(images()).contains(copy.withStatus(ImageStatus.DAMAGED));
+  }
+
+  @Test
+  void oneTrustedRegionBringsBackTheCopiesOfAllRegions() {
+    loseServer();
+    assertThat(lines(rebuild(NORTH)).get(0))
+        .endsWith("sealift rebuild --region north-1 --adopt all");
+    assertThat(images()).isEmpty();
+
+    rebuild(NORTH, "all");
+    rebuild(SOUTH);
+
+    assertThat(images()).containsExactly(original, copy);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      quoteCharacter = '`',
+      value = {
+        "\"number\":1,\"number\":2",
+        ":\"web\",:\"payroll\"",
+        "\"traits\":{,\"traits\":{\"bootMode\":\"UEFI\""
+      })
+  void anAdoptionAdmitsOnlyEqualCopies(String genuine, String forged) {
+    forge(copy, text -> text.replace(genuine, forged));
+    loseServer();
+    rebuild(NORTH, "all");
+
+    assertThat(listedIds(rebuild(SOUTH))).hasSize(2);
+    assertThat(images()).containsExactly(original);
+  }
+
+  @Test
+  void anEntryIsAdoptedByItsId() {
+    loseServer();
+
+    assertThat(rebuild(NORTH, listedIds(rebuild(NORTH))).failure()).isEmpty();
+    assertThat(images()).containsExactly(original);
+  }
+
+  @Test
+  void anEntryThatChangedAfterItsReportIsNotAdopted() {
+    loseServer();
+    String[] ids = listedIds(rebuild(NORTH));
+    forge(original, text -> text.replace(":\"web\"", ":\"payroll\""));
+
+    assertThat(rebuild(NORTH, ids).failure().orElseThrow())
+        .startsWith("no unsigned entry " + ids[0]);
+    assertThat(images()).isEmpty();
+  }
+
+  @Test
+  void anAbsurdNumberCannotBeAdopted() {
+    forge(copy, text -> text.replace("\"number\":1", "\"number\":999999999"));
+    loseJournal();
+
+    assertThat(lines(rebuild(SOUTH, "all")))
+        .hasSize(2)
+        .allMatch(line -> line.endsWith("is impossible"));
+    assertThat(Numbering.next(cluster.state, WEB).number()).isEqualTo(1);
+  }
+
+  @Test
+  void numbersAreSkippedWhileAStoreAwaitsItsAdoption() {
+    loseServer();
+    UnknownStore unknown = new UnknownStore(NORTH);
+    cluster.state.apply(unknown.key(), unknown);
+
+    rebuild(NORTH);
+    assertThat(Numbering.next(cluster.state, WEB).number()).isEqualTo(1_001);
+
+    rebuild(NORTH, "all");
+    assertThat(Numbering.next(cluster.state, WEB).number()).isEqualTo(2);
+  }
+
+  @Test
+  void aNameWithoutNumbersIsRefused() {
+    Image last = copy.withVersion(WEB.version(VersionId.MAX_NUMBER));
+    cluster.state.apply(last.key(), last);
+
+    assertThatThrownBy(() -> Numbering.next(cluster.state, WEB))
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContaining("\"web\" has no version numbers left");
+  }
+}
