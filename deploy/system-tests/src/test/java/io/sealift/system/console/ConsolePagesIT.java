@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.FilePayload;
+import io.sealift.system.cluster.TestCluster;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
