@@ -1,5 +1,8 @@
 package io.sealift.agent;
 
+import io.sealift.agent.attempt.Reporter;
+import java.util.function.UnaryOperator;
+
 import io.sealift.agent.attempt.RunningAttempts;
 import io.sealift.agent.intake.CertificateRenewal;
 import io.sealift.agent.intake.DirectiveListener;
@@ -83,7 +86,7 @@ public final class RegionAgent implements AutoCloseable {
   private final Schedule stalls = new Schedule("stalls");
   private @Nullable TopicMonitor watch;
 
-  private RegionAgent(RegionAgentSettings settings, Telemetry telemetry, AuditTrail audit)
+  private RegionAgent(RegionAgentSettings settings, Telemetry telemetry, AuditTrail audit, UnaryOperator<Reporter> reports)
       throws StoreException, IOException {
     Clock clock = Clock.systemUTC();
     Optional<OwnCertificate> certificate =
@@ -117,7 +120,7 @@ public final class RegionAgent implements AutoCloseable {
             new SecureRandom());
     this.keyRingWatch =
         new KeyRingWatch(settings, keyRing, knownKeys, reporter::hint, entry::isEmpty);
-    this.services = servicesOrClose(settings, telemetry);
+    this.services = servicesOrClose(settings, telemetry, reports.apply(reporter));
     if (services.slots() < settings.limits().slots()) {
       LOGGER
           .atWarn()
@@ -149,14 +152,14 @@ public final class RegionAgent implements AutoCloseable {
     return services.registration(tasks.freeSlots(), entry.status(keys), keys);
   }
 
-  private AgentServices servicesOrClose(RegionAgentSettings settings, Telemetry telemetry)
+  private AgentServices servicesOrClose(RegionAgentSettings settings, Telemetry telemetry, Reporter reports)
       throws StoreException {
     boolean made = false;
     try {
 
       Kms kms = keyService(settings, telemetry);
       AgentServices wired =
-          new AgentServices(settings, entry.opened(), kms, reporter, telemetry, this::isReady);
+          new AgentServices(settings, entry.opened(), kms, reports, telemetry, this::isReady);
       made = true;
       return wired;
     } finally {
@@ -187,6 +190,12 @@ public final class RegionAgent implements AutoCloseable {
    */
   public static RegionAgent start(RegionAgentSettings settings, Telemetry telemetry)
       throws StoreException, KmsException, IOException {
+    return start(settings, telemetry, UnaryOperator.identity());
+  }
+
+  /** The same, with a wrapper around the reports of its work. Tests make a hostile agent with it. */
+  public static RegionAgent start(RegionAgentSettings settings, Telemetry telemetry, UnaryOperator<Reporter> reports)
+      throws StoreException, KmsException, IOException {
     telemetry.tagAll("region", settings.region().value());
     AuditTrail audit =
         AuditTrail.open(
@@ -197,7 +206,7 @@ public final class RegionAgent implements AutoCloseable {
             Clock.systemUTC());
     boolean running = false;
     try {
-      RegionAgent agent = new RegionAgent(settings, telemetry, audit);
+      RegionAgent agent = new RegionAgent(settings, telemetry, audit, reports);
       agent.joinOrClose(settings);
       running = true;
       return agent;

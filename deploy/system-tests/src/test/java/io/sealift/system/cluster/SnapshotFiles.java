@@ -1,5 +1,9 @@
 package io.sealift.system.cluster;
 
+import io.sealift.agent.envelope.EnvelopeException;
+import io.sealift.agent.envelope.Manifest;
+import io.sealift.agent.envelope.ManifestCodec;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -17,6 +21,11 @@ record SnapshotFiles(Path directory) {
 
   boolean exist() {
     return Files.exists(directory);
+  }
+
+  /** The manifest, not authenticated. */
+  Manifest manifest() throws IOException, EnvelopeException {
+    return ManifestCodec.parse(Files.readAllBytes(directory.resolve("manifest.json"))).claims();
   }
 
   /** The file of the first segment that holds data. */

@@ -1,5 +1,8 @@
 package io.sealift.system.cluster;
 
+import io.sealift.agent.attempt.Reporter;
+import java.util.function.UnaryOperator;
+
 import io.sealift.agent.RegionAgent;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
@@ -79,6 +82,9 @@ public final class TestCluster implements AutoCloseable {
 
   /** The same for other settings of keys. */
   final Map<String, KeySettings> keys = new ConcurrentHashMap<>();
+
+  /** The same for a wrapper around their reports. */
+  final Map<String, UnaryOperator<Reporter>> reports = new ConcurrentHashMap<>();
 
   private TestCluster(
       TestKafka kafka, Path directory, int runningPerRegion, CatalogPolicy catalog) {
@@ -264,9 +270,8 @@ public final class TestCluster implements AutoCloseable {
                 AuditSettings.IN_LOG.size(),
                 AuditSettings.IN_LOG.kept()));
     try {
-      agents.put(
-          agentName(region, number),
-          new RunningAgent(RegionAgent.start(settings, telemetry), telemetry));
+      RegionAgent agent = RegionAgent.start(settings, telemetry, reports.getOrDefault(region, real -> real));
+      agents.put(agentName(region, number), new RunningAgent(agent, telemetry));
     } catch (StoreException | KmsException e) {
       throw new IOException("cannot start the agent of " + region, e);
     }
