@@ -1,5 +1,6 @@
 package io.sealift.system.cluster;
 
+import io.sealift.coordinator.state.TestSigner;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.api.AccountRole;
 import io.sealift.audit.AuditTrail;
