@@ -1,5 +1,6 @@
 package io.sealift.cipher;
 
+import io.sealift.file.DataFormat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,7 +16,7 @@ import java.util.zip.CRC32;
  * Encrypts and authenticates files of any length under a passphrase.
  *
  * <pre>
- *   file  = "SLBK" ‖ 01 ‖ frame …
+ *   file  = "SLBK" ‖ 02 ‖ frame …
  *   frame = length of sealed (4 B) ‖ CRC-32 of sealed (4 B) ‖ sealed
  *   sealed = {@link PasswordSeal} of: file id (16 B) ‖ number (8 B) ‖ last (1 B) ‖ up to 64 KiB
  * </pre>
@@ -23,7 +24,8 @@ import java.util.zip.CRC32;
  * <p>The checksum tells damage from a wrong passphrase. Confined to one thread.
  */
 public final class Passphrase {
-  private static final byte[] MAGIC = {'S', 'L', 'B', 'K', 1};
+  private static final byte[] MAGIC = {'S', 'L', 'B', 'K', DataFormat.CURRENT};
+  private static final byte[] OLDER_MAGIC = {'S', 'L', 'B', 'K', DataFormat.UNNUMBERED};
   private static final int ITERATIONS = 210_000;
   private static final int ID_LENGTH = 16;
   private static final int PLACE_LENGTH = ID_LENGTH + Long.BYTES + 1;
@@ -174,7 +176,11 @@ public final class Passphrase {
 
     private void frame() throws IOException {
       boolean first = number == 0;
-      require(!first || Arrays.equals(next(MAGIC.length), MAGIC));
+      byte[] magic = first ? next(MAGIC.length) : MAGIC;
+      if (Arrays.equals(magic, OLDER_MAGIC)) {
+        throw new DataFormat.OtherFormatException("the backup " + name, DataFormat.UNNUMBERED);
+      }
+      require(Arrays.equals(magic, MAGIC));
       ByteBuffer head = ByteBuffer.wrap(next(Long.BYTES));
       int length = head.getInt();
       require(length > 0 && length < 2 * DATA_LENGTH);

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The golden file pins the format. It is never edited. */
 class PassphraseTest {
-  private static final Path GOLDEN = Path.of("src/test/resources/golden/backup.v1.bin");
+  private static final Path GOLDEN = Path.of("src/test/resources/golden/backup.v2.bin");
   private static final String TEXT = "correct horse battery";
   private static final int MAGIC = 5;
   private static final int DATA = 64 << 10;

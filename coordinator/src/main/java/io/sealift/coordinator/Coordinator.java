@@ -126,10 +126,12 @@ public final class Coordinator implements AutoCloseable {
     this.telemetry = telemetry;
     Directories.create(settings.dataDirectory());
     CoordinatorFiles files = new CoordinatorFiles(settings.dataDirectory());
+    // Before any file is written, because the mark refuses a cluster of another format.
+    this.mark = JournalMark.open(files.journalMark());
     this.coordinatorId =
         settings.coordinatorId().isPresent() ? settings.coordinatorId().get() : files.ownId(ids);
     this.sealer = SecretSealer.open(files.secrets());
-    this.mark = JournalMark.open(files.journalMark());
+
     boolean isNew = !Files.exists(files.administrator());
     this.administrator =
         new AdministratorAccount(

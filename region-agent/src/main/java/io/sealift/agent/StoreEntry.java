@@ -10,6 +10,7 @@ import io.sealift.agent.store.StoreLocation;
 import io.sealift.agent.store.StoreMarker;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.RegionId;
+import io.sealift.file.DataFormat;
 import io.sealift.protocol.AgentMessage.StoreOffered;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.StoreIdentity;
@@ -55,7 +56,10 @@ final class StoreEntry implements AutoCloseable {
     try {
       this.opened = openWithRetries();
     } catch (StoreException e) {
-      offer(Optional.empty());
+      // The cluster of a store with another format must not be changed either.
+      if (DataFormat.refusalIn(e).isEmpty()) {
+        offer(Optional.empty());
+      }
       location.close();
       throw e;
     }

@@ -6,6 +6,7 @@ import io.sealift.client.download.Address;
 import io.sealift.client.report.Advised;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.file.DataFormat;
 import io.sealift.protocol.ForeignText;
 import io.sealift.tls.CertificateProblem;
 import java.io.IOException;
@@ -36,6 +37,11 @@ public final class CommandFailures
 
   /** Prints the failure, and returns the exit code. */
   static int report(Exception problem, CommandLine command) {
+    Optional<DataFormat.OtherFormatException> format = DataFormat.refusalIn(problem);
+    if (format.isPresent()) {
+      print(command.getErr(), String.valueOf(format.get().getMessage()));
+      return ExitCode.REFUSED.value();
+    }
     ProgramName program = ProgramName.of(command.getCommandSpec());
     String message =
         problem instanceof RestFailure refusal

@@ -2,24 +2,32 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.state.Entity;
 import io.sealift.copy.Generation;
+import io.sealift.file.DataFormat;
+import io.sealift.kafka.Topics;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.MessageFormatException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes journal records. The record's key is the entity's key. The value is the
- * entity as JSON, or null for a tombstone. The header {@code generation} holds the writer's
- * generation as a decimal number, also for tombstones.
+ * entity as JSON, or null for a tombstone. The header {@code generation} holds the {@link
+ * DataFormat} and the writer's generation, as in {@code 2:17}, also for tombstones. So any record
+ * tells the format, whatever compaction has removed.
  *
  * <p>The owner of the engine must understand every record, because it writes entities back. A
  * coordinator that only shows entities may be one release older than the owner.
  */
 public final class JournalCodec {
   public static final String GENERATION_HEADER = "generation";
+  private static final Pattern GENERATION = Pattern.compile("(?:(\\d{1,4}):)?(\\d{1,18})");
+  private static final String SUBJECT = "the journal in Kafka's topic " + Topics.JOURNAL;
   private static final JsonMessageCodec<Entity> ENTITIES =
       JsonMessageCodec.withoutDuplicateCheck(Entity.class);
   private static final JsonMessageCodec<Entity> SHOWN = JsonMessageCodec.lenient(Entity.class);
@@ -52,18 +60,41 @@ public final class JournalCodec {
   }
 
   public static byte[] encode(Generation generation) {
-    return Long.toString(generation.number()).getBytes(StandardCharsets.US_ASCII);
+    return text(generation).getBytes(StandardCharsets.US_ASCII);
   }
 
+  static String text(Generation generation) {
+    return DataFormat.CURRENT + ":" + generation.number();
+  }
+
+  /** Reads what {@link #text} writes. Empty if the text is no generation. */
+  static Optional<Generation> parse(String subject, String text)
+      throws DataFormat.OtherFormatException {
+    Matcher parts = GENERATION.matcher(text);
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    DataFormat.require(
+        subject, parts.group(1) == null ? DataFormat.UNNUMBERED : Integer.parseInt(parts.group(1)));
+    return Optional.of(new Generation(Long.parseLong(parts.group(2))));
+  }
+
+  /**
+   * Returns the generation of a record's writer.
+   *
+   * @throws UncheckedIOException for another format, so that no reader takes it for a damaged
+   *     record
+   */
   public static Generation generation(Headers headers) throws MessageFormatException {
     @Nullable Header header = headers.lastHeader(GENERATION_HEADER);
     if (header == null) {
       throw new MessageFormatException("generation: header is absent");
     }
     try {
-      return new Generation(Long.parseLong(new String(header.value(), StandardCharsets.US_ASCII)));
-    } catch (IllegalArgumentException e) {
-      throw new MessageFormatException("generation: header is not a number", e);
+      return parse(SUBJECT, new String(header.value(), StandardCharsets.US_ASCII))
+          .orElseThrow(() -> new MessageFormatException("generation: header is not a number"));
+    } catch (DataFormat.OtherFormatException e) {
+      throw new UncheckedIOException(e);
     }
   }
 }

@@ -186,8 +186,10 @@ public final class JournalFollower implements RecordHandler {
     Change change;
     boolean valid;
     try {
+      // The header comes first, because it tells the format.
+      Generation writer = JournalCodec.generation(record.headers());
       change = change(record);
-      valid = isValid(change, JournalCodec.generation(record.headers()));
+      valid = isValid(change, writer);
       if (record.offset() >= end) {
         if (valid) {
           state.apply(change.key(), change.value());

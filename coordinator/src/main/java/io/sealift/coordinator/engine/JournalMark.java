@@ -29,19 +29,20 @@ public final class JournalMark {
   /**
    * Opens the file. If it does not exist, no generation was seen yet.
    *
-   * @throws IOException if the file cannot be read or has no valid content
+   * @throws IOException if the file cannot be read, has no valid content, or is of another format
    */
   public static JournalMark open(Path file) throws IOException {
     if (!Files.exists(file)) {
       return new JournalMark(file, Generation.NONE);
     }
     String text = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
-    if (!text.matches("\\d{1,18}")) {
+    Optional<Generation> seen = JournalCodec.parse("the cluster in " + file.getParent(), text);
+    if (seen.isEmpty()) {
       throw new IOException(
           "cannot use %s: it does not contain a generation of the journal; delete it, and try again"
               .formatted(file));
     }
-    return new JournalMark(file, new Generation(Long.parseLong(text)));
+    return new JournalMark(file, seen.get());
   }
 
   public synchronized Generation newest() {
@@ -54,7 +55,7 @@ public final class JournalMark {
     }
     newest = generation;
     try {
-      AtomicFile.writePrivate(file, generation.number() + "\n");
+      AtomicFile.writePrivate(file, JournalCodec.text(generation) + "\n");
     } catch (IOException e) {
       // The journal itself is fine, so this is only a warning. A loss of records would go unnoticed
       // after a restart.

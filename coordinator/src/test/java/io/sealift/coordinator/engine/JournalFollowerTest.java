@@ -12,8 +12,10 @@ import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.Generation;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.file.DataFormat;
 import io.sealift.kafka.Topics;
 import io.sealift.protocol.StrictJson;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,5 +149,23 @@ class JournalFollowerTest {
     read(1, GARBAGE);
 
     assertThat(shown()).isEmpty();
+  }
+
+  @Test
+  void aRecordOfAnotherFormatIsRefusedBeforeItIsDecoded() {
+    Map.of("7", "an older data format (1, not 2)", "3:7", "a newer data format (3, not 2)")
+        .forEach(
+            (header, found) -> {
+              ConsumerRecord<String, byte[]> record = record(7, "snapshot/s-1", new byte[] {'{'});
+              record
+                  .headers()
+                  .add(JournalCodec.GENERATION_HEADER, header.getBytes(StandardCharsets.UTF_8));
+
+              assertThatThrownBy(() -> follower.handle(record))
+                  .hasCauseInstanceOf(DataFormat.OtherFormatException.class)
+                  .hasMessageContaining(
+                      "the journal in Kafka's topic %s has %s", Topics.JOURNAL, found);
+            });
+    assertThat(seen).isEmpty();
   }
 }

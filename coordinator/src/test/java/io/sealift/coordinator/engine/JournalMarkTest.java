@@ -51,4 +51,12 @@ class JournalMarkTest {
         .isInstanceOf(IOException.class)
         .hasMessageContaining(file.toString());
   }
+
+  @Test
+  void theMarkOfAnOlderFormatIsRefused() throws Exception {
+    Files.writeString(file, "7\n");
+
+    assertThatThrownBy(() -> JournalMark.open(file))
+        .hasMessageStartingWith("the cluster in %s has an older data format", directory);
+  }
 }

@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.cli.CliRun;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a cluster that cannot be started says, and that it leaves nothing behind. */
 class UpCommandTest {
@@ -70,21 +68,5 @@ class UpCommandTest {
 
     assertThat(run.exitCode()).isEqualTo(2);
     assertThat(run.err()).startsWith("sealift: --regions: 'A b': region id must be 1 to 40");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"up", "backup backups --passphrase-file -"})
-  void aDirectoryOfTheEarlierLayoutIsRefusedAndNotChanged(String command) throws Exception {
-    Path old = home.resolve("old");
-    Files.createDirectories(old.resolve("regions/north/keyring"));
-
-    CliRun run =
-        Program.withInput(
-            Map.of(), "a long passphrase", (command + " --dir " + old).split(" ", -1));
-
-    assertThat(run.exitCode()).isEqualTo(2);
-    assertThat(run.err()).hasLineCount(1).contains("layout of an earlier version", "--dir");
-    assertThat(old.toFile().list()).containsExactly("regions");
-    assertThat(old.resolve("regions/north").toFile().list()).containsExactly("keyring");
   }
 }

@@ -2,6 +2,7 @@ package io.sealift.agent.store;
 
 import io.sealift.copy.AgentId;
 import io.sealift.protocol.StoreIdentity;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -11,7 +12,8 @@ import java.util.Optional;
 public interface StoreLocation extends AutoCloseable {
 
   /**
-   * Tries the operations that a store needs, and leaves no file behind.
+   * Tries the operations that a store needs, and leaves no file behind. Refuses a store of another
+   * format before it writes.
    *
    * @throws StoreException with one line for the operator. The code is {@code STORE_UNAVAILABLE} if
    *     waiting may help
@@ -35,8 +37,11 @@ public interface StoreLocation extends AutoCloseable {
   /** What an operator should do if the region's store is not here. */
   String advice();
 
-  /** Reads the start of the {@link StoreMarker}'s file. */
-  Optional<byte[]> readMarker(int maxBytes) throws StoreException;
+  /** Reads the start of a file. {@link StoreLayout} has the names. */
+  Optional<byte[]> read(String name, int maxBytes) throws StoreException;
+
+  /** Returns the names that the snapshots' manifests have, or will have. Creates nothing. */
+  List<String> manifests() throws StoreException;
 
   /** Writes the marker's file durably, unless another agent was faster. */
   void createMarker(byte[] content) throws StoreException;

@@ -1,27 +1,35 @@
 package io.sealift.agent.store;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.copy.ClusterId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.StoreId;
+import io.sealift.file.DataFormat;
 import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * The file {@code store.json} of a store. It contains the store's id, its region and its cluster.
+ * The file {@code store.json} of a store. It contains the store's format, id, region and cluster.
  * So a store can be distinguished from an empty directory or bucket.
  */
 public final class StoreMarker {
   private static final int MAX_BYTES = 4096;
 
+  private static final Pattern MANIFEST_START =
+      Pattern.compile("\\{\"manifest\":\\{\"format\":\"sealift-manifest\",\"version\":(\\d),");
+
   private final StoreLocation location;
   private final Content content;
 
-  private record Content(RegionId region, StoreId storeId, Optional<ClusterId> clusterId) {}
+  private record Content(
+      int format, RegionId region, StoreId storeId, Optional<ClusterId> clusterId) {}
 
   private StoreMarker(StoreLocation location, Content content) {
     this.location = location;
@@ -37,7 +45,9 @@ public final class StoreMarker {
       throws StoreException {
     if (read(location).isEmpty()) {
       location.createMarker(
-          json(new Content(region, new StoreId(StoreId.PREFIX + ids.next()), Optional.empty())));
+          json(
+              region,
+              new StoreIdentity(new StoreId(StoreId.PREFIX + ids.next()), Optional.empty())));
     }
     StoreMarker marker =
         read(location)
@@ -72,13 +82,44 @@ public final class StoreMarker {
     return read(location).map(StoreMarker::identity);
   }
 
-  private static Optional<StoreMarker> read(StoreLocation location) throws StoreException {
-    Optional<byte[]> file = location.readMarker(MAX_BYTES);
+  /**
+   * Refuses a store of another format, and writes nothing. If the marker was deleted, a manifest
+   * tells the format. Otherwise a new marker would turn the old snapshots into damaged ones.
+   */
+  public static void requireCurrentFormat(StoreLocation location) throws StoreException {
+    if (read(location).isPresent()) {
+      return;
+    }
+    for (String manifest : location.manifests()) {
+      byte[] start = location.read(manifest, MAX_BYTES).orElse(new byte[0]);
+      Matcher version = MANIFEST_START.matcher(new String(start, StandardCharsets.UTF_8));
+      if (version.lookingAt()) {
+        requireFormat(location, Integer.parseInt(version.group(1)));
+        return;
+      }
+    }
+  }
+
+  private static void requireFormat(StoreLocation location, int found) throws StoreException {
     try {
-      return file.isEmpty()
-          ? Optional.empty()
-          : Optional.of(
-              new StoreMarker(location, StrictJson.mapper().readValue(file.get(), Content.class)));
+      DataFormat.require("the store " + location, found);
+    } catch (DataFormat.OtherFormatException e) {
+      throw new StoreException(FailureCode.STORE_FAILED, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static Optional<StoreMarker> read(StoreLocation location) throws StoreException {
+    Optional<byte[]> file = location.read(StoreLayout.MARKER, MAX_BYTES);
+    if (file.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      JsonNode fields = StrictJson.mapper().readTree(file.get());
+      if (fields.has("storeId")) {
+        requireFormat(location, fields.path("format").asInt(DataFormat.UNNUMBERED));
+      }
+      return Optional.of(
+          new StoreMarker(location, StrictJson.mapper().readValue(file.get(), Content.class)));
     } catch (IOException e) {
       throw new StoreException(
           FailureCode.STORE_FAILED,
@@ -88,7 +129,8 @@ public final class StoreMarker {
     }
   }
 
-  private static byte[] json(Content content) {
+  private static byte[] json(RegionId region, StoreIdentity store) {
+    Content content = new Content(DataFormat.CURRENT, region, store.storeId(), store.clusterId());
     return StrictJson.mapper().valueToTree(content).toString().getBytes(StandardCharsets.UTF_8);
   }
 
@@ -99,8 +141,7 @@ public final class StoreMarker {
   /** Records the cluster that has accepted the store. */
   public void keep(StoreIdentity accepted) throws StoreException {
     if (!accepted.equals(identity())) {
-      location.replaceMarker(
-          json(new Content(content.region(), accepted.storeId(), accepted.clusterId())));
+      location.replaceMarker(json(content.region(), accepted));
     }
   }
 }

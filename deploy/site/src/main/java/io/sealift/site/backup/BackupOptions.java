@@ -147,6 +147,7 @@ final class BackupOptions implements ProgramName.SiteOption {
 
   private Installation site(MachineLayout layout, Map<String, String> environment)
       throws IOException, CommandFailure {
+    layout.requireCurrentFormat();
     SettingsPart settings = new SettingsPart(layout, machine());
     if (!layout.isPackage()) {
       layout.requireAtHome();
@@ -156,7 +157,7 @@ final class BackupOptions implements ProgramName.SiteOption {
 
   private Installation trial(Path root) throws IOException, CommandFailure {
     TrialLayout trial = new TrialLayout(root);
-    trial.requireCurrentLayout();
+    trial.requireCurrentFormat();
     for (RegionId region : trial.regions()) {
       trial.site(region).followMove();
     }

@@ -1,5 +1,6 @@
 package io.sealift.site.broker;
 
+import io.sealift.file.DataFormat;
 import io.sealift.file.Directories;
 import io.sealift.file.DiskReserve;
 import java.io.IOException;
@@ -28,6 +29,9 @@ final class BrokerStorage {
   private static final String CLEAN_STOP = ".kafka_cleanshutdown";
   private static final String FORMATTED = "meta.properties";
 
+  /** An empty file, which no power cut can damage. */
+  private static final String CURRENT_FORMAT = "sealift-format-" + DataFormat.CURRENT;
+
   private final Path data;
   private final DiskReserve roomToStart;
   private final DiskReserve roomToRecover;
@@ -44,6 +48,7 @@ final class BrokerStorage {
    * @throws IOException also if the disk is too full for a start
    */
   static BrokerStorage open(Path directory) throws IOException {
+    requireCurrentFormat(directory);
     Directories.create(directory);
     BrokerStorage storage = new BrokerStorage(directory);
     Optional<String> shortage = storage.shortage();
@@ -58,10 +63,20 @@ final class BrokerStorage {
     return storage;
   }
 
+  /** Refuses the storage of an older cluster, because a start of Kafka would change its files. */
+  static void requireCurrentFormat(Path directory) throws IOException {
+    Path data = directory.resolve(DATA);
+    if (Files.exists(data.resolve(FORMATTED)) && Files.notExists(data.resolve(CURRENT_FORMAT))) {
+      throw new DataFormat.OtherFormatException(
+          "the cluster in " + directory, DataFormat.UNNUMBERED);
+    }
+  }
+
   /** Formats the storage. A power cut leaves either all of the format or nothing. */
   private void format(Path fresh) throws IOException {
     Directories.delete(fresh);
     format(Files.createDirectory(fresh).toString());
+    Files.createFile(fresh.resolve(CURRENT_FORMAT));
     Directories.syncAll(fresh);
     Files.move(fresh, data, StandardCopyOption.ATOMIC_MOVE);
     Directories.sync(data.resolveSibling(""));
@@ -109,6 +124,7 @@ final class BrokerStorage {
   }
 
   static void setAside(Path directory) throws IOException {
+    requireCurrentFormat(directory);
     if (Files.exists(directory.resolve(DATA))) {
       Files.move(
           directory.resolve(DATA),

@@ -4,7 +4,10 @@ import io.sealift.authority.RoleCertificate;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ShellWord;
+import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.engine.JournalMark;
 import io.sealift.file.AtomicFile;
+import io.sealift.file.DataFormat;
 import io.sealift.file.Directories;
 import io.sealift.file.Owners;
 import java.io.IOException;
@@ -131,6 +134,18 @@ public record MachineLayout(Path settings, Path data) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), bytes)) {
       AtomicFile.writePrivate(file, text);
+    }
+  }
+
+  /**
+   * Refuses a server of another format before a command changes its files. Its roles do the same
+   * for directories in other places. Other problems of the file are left to the coordinator.
+   */
+  public void requireCurrentFormat() throws IOException {
+    try {
+      JournalMark.open(new CoordinatorFiles(data.resolve("coordinator")).journalMark());
+    } catch (IOException e) {
+      DataFormat.rethrowRefusal(e);
     }
   }
 

@@ -18,6 +18,7 @@ import io.sealift.config.ConfigValues;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.StoreId;
+import io.sealift.file.DataFormat;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.protocol.StoreIdentity;
 import java.io.IOException;
@@ -125,6 +126,15 @@ public final class StoreAndKeySettings {
       }
     } catch (StoreException | KmsException e) {
       throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /** Refuses a directory with a store of another format. Its agent reports all other problems. */
+  public static void requireCurrentFormat(Path store) throws IOException {
+    try (StoreLocation location = RegionAgentSettings.storeLocation(store, Optional.empty())) {
+      StoreMarker.requireCurrentFormat(location);
+    } catch (StoreException e) {
+      DataFormat.rethrowRefusal(e);
     }
   }
 

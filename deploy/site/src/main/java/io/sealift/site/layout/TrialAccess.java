@@ -83,7 +83,7 @@ public record TrialAccess(TrialLayout trial) {
    */
   public void requireMarkedOrNew(Map<String, String> environment)
       throws IOException, CommandFailure {
-    trial.requireCurrentLayout();
+    trial.requireCurrentFormat();
     Path root = trial.root();
     // In a directory like /tmp, another user could change files and links after the check.
     boolean isTrusted =

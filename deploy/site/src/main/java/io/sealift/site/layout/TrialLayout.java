@@ -1,9 +1,8 @@
 package io.sealift.site.layout;
 
 import io.sealift.client.ClientSettings;
-import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
+import io.sealift.file.DataFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,17 +86,13 @@ public record TrialLayout(Path root) {
     return servers.stream().findFirst();
   }
 
-  /** Refuses the directory of a development version, whose regions were no sites. */
-  public void requireCurrentLayout() throws IOException, CommandFailure {
-    if (directories().stream()
-        .anyMatch(
-            site ->
-                Files.exists(site.resolve("keyring"))
-                    && Files.notExists(Role.AGENT.fileIn(site)))) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
-          "%s has the layout of an earlier version of 'sealift up', and was not changed: export its images with that version, or name a new directory with --dir"
-              .formatted(root));
+  /** Refuses a cluster of another format. In the first ones, the regions were no sites. */
+  public void requireCurrentFormat() throws IOException {
+    for (Path site : directories()) {
+      if (Files.exists(site.resolve("keyring")) && Files.notExists(Role.AGENT.fileIn(site))) {
+        throw new DataFormat.OtherFormatException("the cluster in " + root, DataFormat.UNNUMBERED);
+      }
+      MachineLayout.in(site).requireCurrentFormat();
     }
   }
 }

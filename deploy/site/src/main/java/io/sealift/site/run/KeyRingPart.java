@@ -14,6 +14,7 @@ import io.sealift.client.report.ExitCode;
 import io.sealift.config.ConfigException;
 import io.sealift.copy.ClusterId;
 import io.sealift.copy.RegionId;
+import io.sealift.file.DataFormat;
 import io.sealift.file.Owners;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.StoreIdentity;
@@ -162,7 +163,7 @@ public record KeyRingPart(
    * Returns the store's cluster, if it tells. A store that is damaged or hangs must not prevent the
    * backup of its keys.
    */
-  public Set<String> cluster() throws InterruptedException {
+  public Set<String> cluster() throws IOException, InterruptedException {
     FutureTask<Optional<ClusterId>> read =
         new FutureTask<>(() -> identity().flatMap(StoreIdentity::clusterId));
     Thread reader = new Thread(read, "store-marker");
@@ -173,6 +174,7 @@ public record KeyRingPart(
           .map(id -> Set.of(id.value()))
           .orElse(Set.of());
     } catch (ExecutionException | TimeoutException e) {
+      DataFormat.rethrowRefusal(e);
       return Set.of();
     }
   }

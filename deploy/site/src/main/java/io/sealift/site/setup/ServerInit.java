@@ -87,6 +87,7 @@ public final class ServerInit implements Callable<Integer> {
     RegionId own = RegionOption.parse("--region", region);
     requireHost();
     MachineLayout layout = options.layout();
+    layout.requireCurrentFormat();
     SavedContexts contexts = SavedContexts.of(environment);
     ServerSetup server = ServerSetup.of(layout, host, own);
     server.apply(options.given());

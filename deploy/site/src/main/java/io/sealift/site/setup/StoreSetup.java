@@ -29,6 +29,7 @@ public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreChange c
       Map<String, String> environment)
       throws IOException, CommandFailure {
 
+    StoreAndKeySettings.requireCurrentFormat(Path.of(agent.get(SettingsFile.STORE)));
     Map<String, String> given = agent.storeAndKeys();
     given.keySet().retainAll(options.values().keySet());
     try {

@@ -117,7 +117,7 @@ public final class TrialCluster implements AutoCloseable {
     TrialLayout layout = settings.layout();
     TrialAccess access = new TrialAccess(layout);
     access.requireOwner();
-    layout.requireCurrentLayout();
+    layout.requireCurrentFormat();
     if (layout.server().isEmpty()) {
       TrialSites planned = new TrialSites(settings, environment);
       opened(access.lock());

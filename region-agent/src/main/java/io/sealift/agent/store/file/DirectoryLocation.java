@@ -5,6 +5,7 @@ import io.sealift.agent.store.SharedFiles;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.agent.store.StoreLocation;
+import io.sealift.agent.store.StoreMarker;
 import io.sealift.copy.AgentId;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
@@ -15,14 +16,17 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** A directory that holds a store, or will hold one. */
 public record DirectoryLocation(Path root) implements StoreLocation {
 
   @Override
   public void check(AgentId agentId) throws StoreException {
+    StoreMarker.requireCurrentFormat(this);
     StoreCheck.require(root, agentId);
   }
 
@@ -54,11 +58,20 @@ public record DirectoryLocation(Path root) implements StoreLocation {
   }
 
   @Override
-  public Optional<byte[]> readMarker(int maxBytes) throws StoreException {
-    if (!Files.exists(marker())) {
+  public List<String> manifests() {
+    // StoreCheck explains a directory that cannot be listed.
+    return Stream.ofNullable(root.resolve(StoreLayout.SNAPSHOTS).toFile().list())
+        .flatMap(Stream::of)
+        .map(snapshot -> String.join("/", StoreLayout.SNAPSHOTS, snapshot, StoreLayout.MANIFEST))
+        .toList();
+  }
+
+  @Override
+  public Optional<byte[]> read(String name, int maxBytes) throws StoreException {
+    if (!Files.exists(root.resolve(name))) {
       return Optional.empty();
     }
-    try (InputStream file = Files.newInputStream(marker())) {
+    try (InputStream file = Files.newInputStream(root.resolve(name))) {
       return Optional.of(file.readNBytes(maxBytes));
     } catch (IOException e) {
       throw StoreException.of("read the region's store", e);

@@ -6,9 +6,11 @@ import io.sealift.agent.store.SharedFiles;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.agent.store.StoreLocation;
+import io.sealift.agent.store.StoreMarker;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.FailureCode;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -37,6 +39,7 @@ public final class BucketLocation implements StoreLocation {
     try {
       // A list comes first, because some servers create a missing bucket at the first write.
       bucket.requireListable();
+      StoreMarker.requireCurrentFormat(this);
       boolean unused = hasConditions();
     } catch (StoreException e) {
       if (e.code().isOutage() && BucketErrors.mistake(e).isPresent()) {
@@ -64,8 +67,15 @@ public final class BucketLocation implements StoreLocation {
   }
 
   @Override
-  public Optional<byte[]> readMarker(int maxBytes) throws StoreException {
-    return bucket.read(StoreLayout.MARKER, maxBytes).map(SharedFiles.Content::bytes);
+  public List<String> manifests() throws StoreException {
+    return bucket.names(ObjectNames.SNAPSHOTS).stream()
+        .filter(name -> ObjectNames.fileOf(name).equals(StoreLayout.MANIFEST))
+        .toList();
+  }
+
+  @Override
+  public Optional<byte[]> read(String name, int maxBytes) throws StoreException {
+    return bucket.read(name, maxBytes).map(SharedFiles.Content::bytes);
   }
 
   @Override

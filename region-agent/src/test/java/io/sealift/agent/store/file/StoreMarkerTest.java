@@ -7,6 +7,7 @@ import io.sealift.agent.store.StoreAdmission;
 import io.sealift.agent.store.StoreAdmission.Verdict;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreMarker;
+import io.sealift.copy.AgentId;
 import io.sealift.copy.ClusterId;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
@@ -111,5 +112,23 @@ class StoreMarkerTest {
     admission.heard(new StoreAccepted(NORTH, new StoreId("st-1"), OTHER_CLUSTER));
     assertThat(admission.await(Duration.ofMinutes(1))).isEqualTo(Verdict.ACCEPTED);
     assertThat(admission.identity().clusterId()).contains(OTHER_CLUSTER);
+  }
+
+  @Test
+  void aStoreOfAnOlderFormatIsNoDamageAndGetsNoNewMarker() throws Exception {
+    DirectoryLocation location = new DirectoryLocation(directory);
+    Path marker =
+        Files.writeString(
+            directory.resolve("store.json"), "{\"region\":\"north\",\"storeId\":\"st-1\"}");
+    Files.createDirectories(directory.resolve("snapshots/s-unfinished"));
+    Files.writeString(
+        Files.createDirectories(directory.resolve("snapshots/s-1")).resolve("manifest.json"),
+        "{\"manifest\":{\"format\":\"sealift-manifest\",\"version\":1,");
+    String refusal = "the store %s has an older data format".formatted(directory);
+
+    assertThatThrownBy(() -> open(directory)).hasMessageStartingWith(refusal);
+    Files.delete(marker);
+    assertThatThrownBy(() -> location.check(AgentId.of(NORTH, 1))).hasMessageStartingWith(refusal);
+    assertThat(directory.toFile().list()).containsExactly("snapshots");
   }
 }

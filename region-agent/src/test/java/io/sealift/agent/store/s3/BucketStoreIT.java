@@ -81,7 +81,8 @@ class BucketStoreIT extends SegmentStoreContract {
     // Without the test of conditions, which takes seconds.
     StoreLocation location = location(settings());
     location.replaceMarker(
-        "{\"region\":\"north\",\"storeId\":\"st-1\"}".getBytes(StandardCharsets.UTF_8));
+        "{\"format\":2,\"region\":\"north\",\"storeId\":\"st-1\"}"
+            .getBytes(StandardCharsets.UTF_8));
     return new BucketStore(
         location,
         new Bucket(settings(), meters),
@@ -290,5 +291,21 @@ class BucketStoreIT extends SegmentStoreContract {
     buffered.closeIdle();
     buffered.open("second", 100, whole).orElseThrow().close();
     buffered.forget("");
+  }
+
+  @Test
+  void aBucketOfAnOlderFormatIsRefusedAlsoWithoutItsMarker() throws Exception {
+    BucketSettings settings = server.bucket("older");
+    try (Bucket objects = new Bucket(settings, meters)) {
+      String manifest = "snapshots/s-1/manifest.json";
+      objects.write(
+          manifest,
+          "{\"manifest\":{\"format\":\"sealift-manifest\",\"version\":1,"
+              .getBytes(StandardCharsets.UTF_8));
+
+      assertThatThrownBy(() -> location(settings).check(new AgentId("north-1")))
+          .hasMessageStartingWith("the store %s has an older data format", settings.url());
+      assertThat(objects.names("")).containsExactly(manifest);
+    }
   }
 }

@@ -4,6 +4,7 @@ import io.sealift.api.Remedy;
 import io.sealift.cipher.Passphrase;
 import io.sealift.client.report.Advised;
 import io.sealift.file.AtomicFile;
+import io.sealift.file.DataFormat;
 import io.sealift.file.Directories;
 import io.sealift.file.Owners;
 import java.io.IOException;
@@ -150,6 +151,10 @@ public record BackupSeries(Path root, String part) {
         previous = backup.contents(passphrase);
       } catch (Passphrase.DamagedException e) {
         continue;
+      } catch (DataFormat.OtherFormatException e) {
+        throw new IOException(
+            "the backups in %s have an older data format: use another directory"
+                .formatted(directory()));
       } catch (Passphrase.WrongException e) {
         throw new IOException(
             "the backups in %s have another passphrase: use that one, or another directory"

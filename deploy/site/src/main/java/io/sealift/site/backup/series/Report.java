@@ -4,6 +4,7 @@ import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.file.DataFormat;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -37,11 +38,12 @@ public final class Report {
     this.err = err;
   }
 
-  /** Does the work. If it fails, the other parts can still be done. */
-  public void attempt(String part, Work work) throws InterruptedException {
+  /** Does the work. If it fails, the other parts can still be done, unless the format is wrong. */
+  public void attempt(String part, Work work) throws IOException, InterruptedException {
     try {
       work.run();
     } catch (IOException | UncheckedIOException e) {
+      DataFormat.rethrowRefusal(e);
       if (Thread.interrupted()) {
         throw (InterruptedException) new InterruptedException().initCause(e);
       }

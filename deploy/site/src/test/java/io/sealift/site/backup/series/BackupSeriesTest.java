@@ -45,7 +45,7 @@ class BackupSeriesTest {
   @Test
   void theGoldenBackupStillOpens() throws IOException {
     Backup golden =
-        new BackupSeries(Path.of("src/test/resources/golden/backup.v1"), "part").list().get(0);
+        new BackupSeries(Path.of("src/test/resources/golden/backup.v2"), "part").list().get(0);
 
     try (InputStream input = golden.open(PASSPHRASE)) {
       BackupContents contents = BackupContents.readFrom(input);

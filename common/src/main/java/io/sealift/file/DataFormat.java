@@ -1,0 +1,50 @@
+package io.sealift.file;
+
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The format of a cluster's data. Stores, the journal, the embedded broker and backups carry this
+ * one number. Data of format 1 has none. A release reads only its own format, and refuses any other
+ * one before it writes.
+ */
+public final class DataFormat {
+  public static final int CURRENT = 2;
+  public static final int UNNUMBERED = 1;
+
+  /** Data has another format. This is no damage, so nothing may repair or replace the data. */
+  public static final class OtherFormatException extends IOException {
+    public OtherFormatException(String subject, int found) {
+      super(
+          "%s has %s data format (%d, not %d), and was not changed: export the images with the release that wrote it, and import them into a new cluster"
+              .formatted(subject, found < CURRENT ? "an older" : "a newer", found, CURRENT));
+    }
+  }
+
+  private DataFormat() {}
+
+  /** Refuses any other format. The subject names the data and its place. */
+  public static void require(String subject, int found) throws OtherFormatException {
+    if (found != CURRENT) {
+      throw new OtherFormatException(subject, found);
+    }
+  }
+
+  /** Throws the refusal that has caused this failure. Does nothing for any other failure. */
+  public static void rethrowRefusal(Throwable failure) throws OtherFormatException {
+    Optional<OtherFormatException> refusal = refusalIn(failure);
+    if (refusal.isPresent()) {
+      throw refusal.get();
+    }
+  }
+
+  /** Returns the refusal that has caused this failure, if there is one. */
+  public static Optional<OtherFormatException> refusalIn(Throwable failure) {
+    return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+        .filter(OtherFormatException.class::isInstance)
+        .map(OtherFormatException.class::cast)
+        .findFirst();
+  }
+}
