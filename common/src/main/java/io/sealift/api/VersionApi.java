@@ -83,7 +83,7 @@ public final class VersionApi {
   public record FamilyName(String name) {}
 
   /**
-   * @param image a version, as {@code web:7}, or the id of one of its images
+   * @param image a version, as {@code web:7} or {@code web@DIGEST}, or the id of one of its images
    * @param force withdraws the latest version also if no earlier one is complete
    */
   public record VersionChange(String image, Optional<Boolean> force) {}
@@ -103,7 +103,8 @@ public final class VersionApi {
   public record VersionsDeleted(int deletedImages) {}
 
   /**
-   * @param image an id, or a name as {@code web}, {@code web:7} or {@code ACCOUNT/web}
+   * @param image an id, or a name as {@code web}, {@code web:7}, {@code web@DIGEST} or {@code
+   *     ACCOUNT/web}
    * @param region by default, a region with a usable image
    */
   public record ImageLookup(Optional<String> image, Optional<String> region) {}

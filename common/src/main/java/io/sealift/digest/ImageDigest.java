@@ -16,7 +16,7 @@ import java.util.List;
  * @param value {@code sl1-} and 64 lower-case hexadecimal digits
  */
 public record ImageDigest(@JsonValue String value) {
-  private static final String PREFIX = "sl1-";
+  public static final String PREFIX = "sl1-";
   private static final byte[] LABEL = "sealift image 1\n".getBytes(StandardCharsets.US_ASCII);
 
   @JsonCreator

@@ -21,6 +21,9 @@ public record CommittedSnapshot(
     String dataSegments,
     long plainBytes,
     long storedBytes) {
+  /** Twice the largest disk. A region reports the sizes, and their sums must not overflow. */
+  private static final long MAX_BYTES = 2 * SnapshotGeometry.MAX_SIZE_BYTES;
+
   public CommittedSnapshot {
     if (!Hex.hasDigits(manifestDigest, 64)) {
       throw new IllegalArgumentException("manifest digest must be 64 hexadecimal digits");
@@ -29,7 +32,7 @@ public record CommittedSnapshot(
     if (digits == 0 || digits % 2 != 0 || !Hex.hasDigits(dataSegments, digits)) {
       throw new IllegalArgumentException("data segments must be bytes in hexadecimal digits");
     }
-    if (plainBytes < 0 || storedBytes < 1) {
+    if (plainBytes < 0 || storedBytes < 1 || Math.max(plainBytes, storedBytes) > MAX_BYTES) {
       throw new IllegalArgumentException(
           "sizes out of range: %d bytes plain, %d stored".formatted(plainBytes, storedBytes));
     }

@@ -21,8 +21,15 @@ public record SegmentReceipt(
     long plainBytes,
     long storedBytes,
     String digest) {
+  /** Twice the largest segment. A region reports the sizes, and their sums must not overflow. */
+  private static final long MAX_BYTES = 32L << 30;
+
   public SegmentReceipt {
-    if (segment < 0 || sealedBlocks < 1 || plainBytes < 1 || storedBytes < 1) {
+    if (segment < 0
+        || sealedBlocks < 1
+        || plainBytes < 1
+        || storedBytes < 1
+        || Math.max(plainBytes, storedBytes) > MAX_BYTES) {
       throw new IllegalArgumentException(
           "segment receipt out of range: segment %d, %d blocks, %d bytes plain, %d stored"
               .formatted(segment, sealedBlocks, plainBytes, storedBytes));

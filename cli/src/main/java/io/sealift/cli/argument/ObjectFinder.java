@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * ends with a list of them.
  */
 public record ObjectFinder(ApiClient client) {
-  private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N}.:_/-]{0,255}");
+  private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N}.:_/@-]{0,299}");
   private static final int NOT_FOUND = 404;
 
   /** The kinds of objects that users name. */

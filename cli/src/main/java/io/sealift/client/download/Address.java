@@ -32,7 +32,7 @@ public final class Address {
    */
   private static final Pattern SERVED =
       Pattern.compile(
-          "(://[^/?#]*/)([0-9a-f]{32}(?=/)|%s(?=/((latest|[0-9]+|m-[a-z0-9]+)/|$)))"
+          "(://[^/?#]*/)([0-9a-f]{32}(?=/)|%s(?=/((latest|[0-9]+|(m|sl1)-[a-z0-9]+)/|$)))"
               .formatted(UrlSecret.FORM));
 
   private static final int MAX_PORT = 65_535;

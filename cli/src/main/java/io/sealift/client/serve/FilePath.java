@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.sealift.api.ImageJson;
 import io.sealift.client.ImageNames;
 import io.sealift.copy.ImageId;
+import io.sealift.digest.ImageDigest;
 import io.sealift.disk.image.ImageFormat;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
  * The path of a served file below the secret: {@code
  * VERSION/[ACCOUNT/]NAME[-diskN].FORMAT[.sha256]}.
  *
- * @param version the id of an image, the number of a version, or {@code latest}
+ * @param version the id of an image, the number or digest of a version, or {@code latest}
  * @param owner {@code ACCOUNT/} for a shared name, and otherwise empty
  * @param stem the file's name without its endings
  */
@@ -28,7 +29,7 @@ record FilePath(String version, String owner, String stem, ImageFormat format, b
 
   private static final Pattern FORM =
       Pattern.compile(
-          "(m-[a-z0-9]{1,32}|latest|[1-9]\\d{0,8})/([\\w.-]+/|)([\\p{L}\\p{N}.:_-]+?)(?=\\.)(?:\\.(qcow2|raw))?(\\.sha256)?");
+          "(m-[a-z0-9]{1,32}|sl1-[0-9a-f]{64}|latest|[1-9]\\d{0,8})/([\\w.-]+/|)([\\p{L}\\p{N}.:_-]+?)(?=\\.)(?:\\.(qcow2|raw))?(\\.sha256)?");
   private static final Pattern FURTHER_DISK = Pattern.compile("(.+)-disk[1-9]\\d?");
 
   /** Reads a path as it is in a URL. {@code NAME.sha256} means the qcow2 file's checksum. */
@@ -72,7 +73,7 @@ record FilePath(String version, String owner, String stem, ImageFormat format, b
   List<String> references() {
     Matcher further = FURTHER_DISK.matcher(stem);
     return (further.matches() ? Stream.of(stem, further.group(1)) : Stream.of(stem))
-        .map(name -> owner + name + ":" + version)
+        .map(name -> owner + name + (version.startsWith(ImageDigest.PREFIX) ? "@" : ":") + version)
         .toList();
   }
 

@@ -134,7 +134,7 @@ public final class JobDecider {
       CopyJob job = changes.state().job(id).orElseThrow();
       if (before) {
         // A repeated request is answered again.
-        changes.tell(new JobEvents(ids, now).accepted(job));
+        changes.tell(new JobEvents(ids, now).accepted(job, job.digest(changes.state())));
       }
       return new RequestVerdict.Accepted(job);
     } catch (RefusedException e) {

@@ -3,6 +3,7 @@ package io.sealift.coordinator.rules;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.api.AccountRole;
+import io.sealift.api.ImageName;
 import io.sealift.api.KeyPermission;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.AccountCommand;
@@ -101,7 +102,7 @@ public final class AccountRules {
             "image", "there is no account with the name before the slash");
       }
       FieldRules.name("image", image.substring(slash + 1));
-      if (ImageReference.hasVersion(image)
+      if (ImageName.hasVersion(image)
           || state
               .image(image)
               .filter(found -> !found.version().family().name().equals(image))

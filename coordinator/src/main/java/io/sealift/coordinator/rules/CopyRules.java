@@ -192,9 +192,10 @@ public final class CopyRules {
     }
     String given = request.imageId().orElseThrow();
     String id =
-        ImageReference.find(state, own.account(), given)
-            .filter(
-                named -> named.image().isEmpty() && !options.contains(CopyOption.ALWAYS_NEW_IMAGE))
+        Optional.of(given)
+            .filter(text -> !options.contains(CopyOption.ALWAYS_NEW_IMAGE))
+            .flatMap(text -> ImageReference.find(state, own.account(), text))
+            .filter(named -> named.image().isEmpty())
             .map(named -> named.exactlyIn(region).imageId().value())
             .orElse(given);
     CopySource image =

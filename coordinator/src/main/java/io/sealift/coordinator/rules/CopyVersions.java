@@ -55,6 +55,12 @@ record CopyVersions(
           "you have an image %s, too; give the copy a name, also if it is to be the next version of that one"
               .formatted(family));
     }
+    if (own.find(version.number()).isEmpty()) {
+      source
+          .build(state)
+          .ifPresent(
+              build -> ImportRules.requireNotWithdrawn(state, own.id(), field + ".name", build));
+    }
     return Optional.of(version);
   }
 

@@ -86,13 +86,16 @@ public final class Hubs {
         .filter(found -> found.size() == disks.size());
   }
 
-  /** Whether a job, also a repair, brings one of these disks to the hub. */
+  /**
+   * Whether a job, also a repair, brings one of these disks to the hub. An import does not count,
+   * because it only claims its digests.
+   */
   public static boolean isComing(ClusterState state, RegionId hub, List<Snapshot> disks) {
     Set<DiskDigest> digests = disks.stream().map(Snapshot::digest).collect(Collectors.toSet());
     return state
         .references()
         .targetsIn(hub)
-        .filter(target -> target.account().equals(disks.get(0).account()))
+        .filter(target -> !target.imported() && target.account().equals(disks.get(0).account()))
         .flatMap(target -> target.snapshots().stream())
         .flatMap(id -> state.snapshot(id).stream())
         .anyMatch(disk -> digests.contains(disk.digest()));

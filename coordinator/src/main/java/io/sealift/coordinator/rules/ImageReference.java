@@ -1,5 +1,6 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.ImageName;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.Account;
@@ -12,25 +13,24 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
+import io.sealift.digest.ImageDigest;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A user's name for an image: {@code web}, {@code web:latest}, {@code web:7}, {@code
- * ACCOUNT/web:7}, or an id. A name without an account is always the caller's own.
+ * A user's name for an image: {@code web}, {@code web:latest}, {@code web:7}, {@code web@DIGEST},
+ * {@code ACCOUNT/web:7}, or an id. A name without an account is always the caller's own.
  *
- * @param number empty for the latest version
+ * @param number empty for the latest version; 0 if no version fits
  * @param image present if the user gave an id
  */
 public record ImageReference(
     FamilyVersions family, Optional<Integer> number, Optional<Image> image) {
 
-  private static final Pattern FORM = Pattern.compile("(?:([^/]+)/)?([^/]+?)(?::([0-9]+|latest))?");
   private static final Pattern ID = Pattern.compile(ImageId.PREFIX + "[a-z0-9]{20}");
   private static final String FIELD = "imageId";
   private static final int MAX_DIGITS = 9;
@@ -48,20 +48,40 @@ public record ImageReference(
               Optional.of(version.number()),
               byId));
     }
-    Matcher parts = FORM.matcher(text);
-    if (!parts.matches() || looksLikeId(text)) {
-      return Optional.empty();
-    }
+    return ImageName.parse(text)
+        .filter(name -> !looksLikeId(text))
+        .flatMap(name -> find(state, caller, name));
+  }
+
+  private static Optional<ImageReference> find(
+      ClusterState state, AccountId caller, ImageName name) {
+    Optional<ImageDigest> digest = name.digest().map(ImageReference::digest);
     Optional<Integer> number =
-        Optional.ofNullable(parts.group(3))
+        name.version()
             .filter(digits -> !digits.equals("latest"))
             .map(digits -> digits.length() > MAX_DIGITS ? 0 : Integer.parseInt(digits));
-    return (parts.group(1) == null
+    return (name.account().isEmpty()
             ? Optional.of(caller)
-            : state.account(parts.group(1)).map(Account::accountId))
-        .map(owner -> new FamilyVersions(state, new FamilyId(owner, parts.group(2)), caller))
+            : name.account().flatMap(state::account).map(Account::accountId))
+        .map(owner -> new FamilyVersions(state, new FamilyId(owner, name.name()), caller))
         .filter(family -> family.newestFirst().findAny().isPresent())
-        .map(family -> new ImageReference(family, number, Optional.empty()));
+        .map(
+            family ->
+                new ImageReference(
+                    family,
+                    digest
+                        .map(wanted -> family.newestWith(wanted).map(Version::number).orElse(0))
+                        .or(() -> number),
+                    Optional.empty()));
+  }
+
+  private static ImageDigest digest(String text) {
+    try {
+      return new ImageDigest(text);
+    } catch (IllegalArgumentException e) {
+      throw RefusedException.invalid(FIELD, "the digest after @ " + e.getMessage())
+          .remedy("to see the digest of a file", "image digest", "FILE");
+    }
   }
 
   public static ImageReference require(ClusterState state, AccountId caller, String text) {
@@ -76,11 +96,6 @@ public record ImageReference(
           FIELD, "only the owner of %s can change it".formatted(text));
     }
     return found;
-  }
-
-  static boolean hasVersion(String text) {
-    Matcher parts = FORM.matcher(text);
-    return parts.matches() && parts.group(3) != null;
   }
 
   /**
@@ -99,7 +114,7 @@ public record ImageReference(
     if (looksLikeId(name)) {
       throw RefusedException.invalid(field, "looks like the id of an image; choose another name");
     }
-    if (hasVersion(name)) {
+    if (ImageName.hasVersion(name)) {
       throw RefusedException.invalid(
           field,
           "must not end in \":%s\", because Sealift numbers the versions; use a label"
@@ -112,7 +127,9 @@ public record ImageReference(
    * {@code web:latest}.
    */
   public Optional<VersionId> named(String text) {
-    return number.isPresent() || hasVersion(text) ? Optional.of(version().id()) : Optional.empty();
+    return number.isPresent() || ImageName.hasVersion(text)
+        ? Optional.of(version().id())
+        : Optional.empty();
   }
 
   /** Returns the named version, or the latest. */

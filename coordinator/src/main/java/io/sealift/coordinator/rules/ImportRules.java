@@ -6,6 +6,7 @@ import io.sealift.api.ImportedFrom;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
@@ -48,6 +49,7 @@ public final class ImportRules {
     ImageReference.requireNewName("name", request.name());
     request.label().ifPresent(FieldRules::versionLabel);
     request.importedFrom().ifPresent(ImportRules::requireValid);
+    requireNotWithdrawn(state, new FamilyId(account, request.name()), "name", request.build());
     requireAdmitted(own, policy, region, attributes);
     QuotaRules.requireNotUsedUp(state, account, region);
     Transfer transfer =
@@ -79,12 +81,14 @@ public final class ImportRules {
 
   /**
    * Returns the newest finished version, if the import would only repeat it and a copy is usable.
+   * Refuses a withdrawn build, as the import would.
    */
   public static Optional<VersionId> upToDate(
       ClusterState state, AccountId account, ImportRequest request) {
     FieldRules.name("name", request.name());
     FamilyVersions family = new FamilyVersions(state, new FamilyId(account, request.name()));
     Build wanted = request.build();
+    requireNotWithdrawn(state, family.id(), "name", wanted);
     return family
         .newestFirst()
         .filter(family::isFinished)
@@ -97,6 +101,18 @@ public final class ImportRules {
                     .filter(family::isUsable)
                     .flatMap(image -> image.build(state).stream())
                     .anyMatch(wanted::matches));
+  }
+
+  /** Refuses a new version that would bring a withdrawn build back, as a repeated CI job does. */
+  static void requireNotWithdrawn(ClusterState state, FamilyId id, String field, Build wanted) {
+    for (Family.Withdrawn withdrawn : Family.of(state, id).withdrawn()) {
+      if (wanted.matches(withdrawn.build())) {
+        VersionId version = id.version(withdrawn.number());
+        throw RefusedException.conflict(
+                field, "this build equals %s, which is withdrawn".formatted(version))
+            .remedy("to allow it again", "image release", version);
+      }
+    }
   }
 
   /**

@@ -15,7 +15,6 @@ import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
-import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.VersionNumbers;
 import java.util.List;
 import java.util.Optional;
@@ -65,13 +64,13 @@ public final class Numbering {
   }
 
   /**
-   * Returns the version of an existing image under another name: the newest one if its bytes are
+   * Returns the version of an existing image under another name: the newest one if its build is
    * equal, or else the next. Users also copy several images to one region, and then to another. So
-   * an older version with equal bytes counts too, if the target regions have only older ones.
+   * an older version with an equal build counts too, if the target regions have only older ones.
    */
   static VersionId under(ClusterState state, FamilyId id, Image content, List<RegionId> targets) {
     FamilyVersions family = new FamilyVersions(state, id);
-    List<DiskDigest> origins = family.digests(content);
+
     Stream<Version> unreached =
         family
             .newestFirst()
@@ -85,18 +84,20 @@ public final class Numbering {
             .filter(version -> version.has(Version.Status.RELEASED));
     return Stream.concat(family.newestFirst().limit(1), unreached)
         .map(Version::id)
-        .filter(version -> family.holds(version, origins))
+        .filter(version -> family.hasBuildOf(version, content))
         .findFirst()
         .orElseGet(() -> next(state, id));
   }
 
-  /** Returns the version of an image that changes its family: that of its copies, or the next. */
+  /**
+   * Returns the version of an image that changes its family: that of an equal build, or the next.
+   */
   static VersionId moved(ClusterState state, FamilyId id, Image image) {
     FamilyVersions family = new FamilyVersions(state, id);
     return family
         .newestFirst()
         .map(Version::id)
-        .filter(version -> family.holds(version, family.digests(image)))
+        .filter(version -> family.hasBuildOf(version, image))
         .filter(version -> family.in(version, image.region()).isEmpty())
         .findFirst()
         .orElseGet(() -> next(state, id));

@@ -61,10 +61,8 @@ public record CopyJob(
   /** Returns the digest of the job's image, while one of its targets has that image. */
   public Optional<ImageDigest> digest(ClusterState state) {
     return targets.stream()
-        .flatMap(
-            region ->
-                state.target(new TargetId(jobId, region)).flatMap(TargetCopy::imageId).stream())
-        .flatMap(id -> state.image(id).flatMap(image -> image.digest(state)).stream())
+        .flatMap(region -> state.target(new TargetId(jobId, region)).stream())
+        .flatMap(target -> target.digest(state).stream())
         .findFirst();
   }
 }

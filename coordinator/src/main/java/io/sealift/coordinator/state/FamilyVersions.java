@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.api.Build;
 import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.copy.AccountId;
@@ -152,13 +153,29 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
     return images(version).flatMap(image -> image.digest(state).stream()).findFirst();
   }
 
-  /** Returns the digests of an image's disks. Empty for a failed image. */
-  public List<DiskDigest> digests(Image image) {
-    return image.disks(state).map(Snapshot::digest).toList();
+  /** Returns what the version's images hold, without the claim of an unfinished import. */
+  public Stream<Build> builds(VersionId version) {
+    return images(version)
+        .filter(image -> !image.onlyClaimsDigest())
+        .flatMap(image -> image.build(state).stream());
   }
 
-  /** Whether the version holds disks with these digests. */
+  /** Returns the version that {@code NAME@DIGEST} means. */
+  public Optional<Version> newestWith(ImageDigest digest) {
+    return newestFirst()
+        .filter(version -> builds(version.id()).map(Build::digest).anyMatch(digest::equals))
+        .findFirst();
+  }
+
+  /** Whether the version has the bytes of this image, for the same machine. */
+  public boolean hasBuildOf(VersionId version, Image image) {
+    return image.build(state).filter(build -> builds(version).anyMatch(build::equals)).isPresent();
+  }
+
+  /** Whether the version has disks with these digests, or its import claims them. */
   public boolean holds(VersionId version, List<DiskDigest> digests) {
-    return images(version).map(this::digests).anyMatch(digests::equals);
+    return images(version)
+        .map(image -> image.disks(state).map(Snapshot::digest).toList())
+        .anyMatch(digests::equals);
   }
 }

@@ -122,10 +122,18 @@ public record Image(
     return snapshots.stream().flatMap(id -> state.snapshot(id).stream());
   }
 
-  /** Empty if the image has failed. Until it is finished, its job only claims this digest. */
+  /** Empty if the image has failed. See also {@link #onlyClaimsDigest}. */
   public Optional<ImageDigest> digest(ClusterState state) {
     List<DiskDigest> found = disks(state).map(Snapshot::digest).toList();
     return found.size() == snapshots.size() ? Optional.of(ImageDigest.of(found)) : Optional.empty();
+  }
+
+  /**
+   * Whether the image is an import that has not ended. Anybody can claim a digest, so it does not
+   * count as having these bytes. A copy does, because its source had them.
+   */
+  public boolean onlyClaimsDigest() {
+    return !isFinished() && source.isEmpty();
   }
 
   /** Returns the digest with the machine that starts from the image. */

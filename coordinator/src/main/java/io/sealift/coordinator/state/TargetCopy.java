@@ -8,6 +8,7 @@ import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.digest.ImageDigest;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.Transfer;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -79,6 +80,11 @@ public record TargetCopy(
         .flatMap(cluster::snapshot)
         .flatMap(Snapshot::source)
         .map(SourceSnapshot::region);
+  }
+
+  /** Returns the digest of the target's image, unless that has failed or was deleted. */
+  public Optional<ImageDigest> digest(ClusterState cluster) {
+    return imageId.flatMap(cluster::image).flatMap(image -> image.digest(cluster));
   }
 
   @Override

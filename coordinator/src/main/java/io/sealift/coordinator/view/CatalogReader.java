@@ -51,7 +51,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
       Optional<AccessScope> scope,
       ImageQuery query,
       Instant now) {
-    List<Image> all = query.select(state.images(), account);
+    List<Image> all = query.select(state, account);
     List<Image> wanted = scope.map(limit -> limit.select(account, all)).orElse(all);
     return query.page().of(wanted, image -> json(state, account, image, now));
   }

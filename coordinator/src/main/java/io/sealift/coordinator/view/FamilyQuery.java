@@ -17,7 +17,8 @@ import java.util.Set;
  * Selects families and a page. They are ordered by name.
  *
  * @param name the exact name
- * @param search a part of the name, of a label, or of an image's id or tag
+ * @param search a part of the name, of a label, or of an image's id or tag; or the beginning of a
+ *     digest
  * @param owner the account's own families (default), or those with an image that is shared with it
  * @param versions 1 to 100000; how many of the newest versions each family shows, besides the
  *     latest of each region. By default, all
@@ -76,6 +77,8 @@ public record FamilyQuery(
                     || family
                         .images(version.id())
                         .anyMatch(
-                            image -> ImageQuery.isFound(image.seenBy(family.viewer()), search)));
+                            image ->
+                                ImageQuery.isFound(
+                                    family.state(), image.seenBy(family.viewer()), search)));
   }
 }

@@ -2,6 +2,7 @@ package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.sealift.api.ImageStatus;
+import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.state.ImageIndex.Relation;
@@ -10,6 +11,7 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
+import io.sealift.digest.ImageDigest;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +22,8 @@ import java.util.stream.Stream;
  * Selects images, their order and a page.
  *
  * @param name the exact name
- * @param search a part of the name, the id or a tag's {@code key=value}
+ * @param search a part of the name, the id or a tag's {@code key=value}, or the beginning of the
+ *     digest
  * @param owner the account's own images (default), or images that are shared with it
  * @param sourceImageId selects copies of this image
  * @param keyId selects images with exactly this key; the default key selects none
@@ -37,7 +40,8 @@ public record ImageQuery(
     Optional<ImageOrder> order,
     @JsonUnwrapped ListPage page) {
   /** Returns the matching images. Only a filter or another order visits all of the account's. */
-  List<Image> select(ImageIndex index, AccountId account) {
+  List<Image> select(ClusterState state, AccountId account) {
+    ImageIndex index = state.images();
     Set<Relation> relation = Set.of(owner.orElse(Relation.OWN));
     List<List<Image>> regions =
         region.map(Set::of).orElse(index.regions()).stream()
@@ -50,12 +54,12 @@ public record ImageQuery(
         ? new MergedList<>(regions, ImageIndex.NEWEST_FIRST)
         : regions.stream()
             .flatMap(List::stream)
-            .filter(this::wants)
+            .filter(image -> wants(state, image))
             .sorted(wanted.comparator())
             .toList();
   }
 
-  private boolean wants(Image image) {
+  private boolean wants(ClusterState state, Image image) {
     return (name.isEmpty()
             || name.get().equals(image.attributes().name())
             || name.get().equals(image.version().family().name()))
@@ -63,14 +67,15 @@ public record ImageQuery(
         && (sourceImageId.isEmpty()
             || sourceImageId.equals(image.source().map(Image.Source::imageId)))
         && (keyId.isEmpty() || (image.isEncrypted() && keyId.get().equals(image.keyReference())))
-        && (search.isEmpty() || isFound(image, search.get()));
+        && (search.isEmpty() || isFound(state, image, search.get()));
   }
 
-  static boolean isFound(Image image, TextSearch search) {
+  static boolean isFound(ClusterState state, Image image, TextSearch search) {
     return search.finds(image.attributes().name())
         || search.finds(image.version().family().name())
         || (search.part().contains(":") && search.finds(image.version().toString()))
         || search.finds(image.imageId().value())
+        || search.findsDigest(() -> image.digest(state).map(ImageDigest::value))
         || image.attributes().tags().entrySet().stream()
             .anyMatch(tag -> search.finds(tag.getKey() + "=" + tag.getValue()));
   }

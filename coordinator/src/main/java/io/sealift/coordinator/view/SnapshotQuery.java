@@ -36,6 +36,7 @@ public record SnapshotQuery(
     return (keyId.isEmpty() || isUnder(snapshot, keyId.get()))
         && (search.isEmpty()
             || search.get().finds(snapshot.name())
+            || search.get().findsDigest(() -> Optional.of(snapshot.digest().value()))
             || search.get().finds(snapshot.snapshotId().value()));
   }
 

@@ -137,7 +137,7 @@ final class ProblemsTest {
     Image web = api.cluster.image("web", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
     ReplicationRule all =
         new ReplicationRule(true, List.of(), List.of(), empty(), 0, false, empty());
-    api.cluster.put(new Family(web.version().family(), 1, Optional.of(all)));
+    api.cluster.put(new Family(web.version().family(), 1, Optional.of(all), List.of()));
     api.cluster.put(new UnknownStore(WEST));
   }
 

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.engine;
 
+import io.sealift.api.Build;
 import io.sealift.api.ImportedFrom;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Family;
@@ -8,12 +9,14 @@ import io.sealift.coordinator.state.FamilyShare;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.Version;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
+import io.sealift.digest.ImageDigest;
 import io.sealift.protocol.Transfer;
 import java.util.List;
 import java.util.Map;
@@ -56,9 +59,20 @@ final class TestVersions {
         "suspended-family-share",
         new Suspended.OfFamily(share),
         "family",
-        new Family(WEB, 7, Optional.of(rule)),
+        new Family(
+            WEB,
+            7,
+            Optional.of(rule),
+            List.of(
+                new Family.Withdrawn(
+                    6,
+                    new Build(
+                        ImageDigest.of(List.of(TestDigests.of("web"))),
+                        Optional.of("UEFI"),
+                        Optional.of("arm64"),
+                        Optional.of("Debian"))))),
         "family-without-rule",
-        new Family(WEB, 7, Optional.empty()),
+        new Family(WEB, 7, Optional.empty(), List.of()),
         "image-version",
         new Version(
             WEB.version(8),

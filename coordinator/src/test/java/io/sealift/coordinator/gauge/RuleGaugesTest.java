@@ -40,7 +40,7 @@ class RuleGaugesTest {
       new ClusterGauges(view, new LiveAgents(), new ProgressAggregator(), registry);
 
   private FamilyId rule(String name, Optional<ReplicationRule> rule) {
-    Family family = new Family(new FamilyId(new AccountId("alice"), name), 0, rule);
+    Family family = new Family(new FamilyId(new AccountId("alice"), name), 0, rule, List.of());
     view.apply(family.key(), family);
     return family.id();
   }

@@ -71,7 +71,7 @@ class RuleCostTest {
                 id.version(1));
         state.apply(image.key(), image);
       }
-      Family family = new Family(id, 0, web.versions.rule());
+      Family family = new Family(id, 0, web.versions.rule(), List.of());
       state.apply(family.key(), family);
     }
     for (int turn = 0; turn < count / 50; turn++) {

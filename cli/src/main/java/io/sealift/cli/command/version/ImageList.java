@@ -4,6 +4,7 @@ import io.sealift.api.FamilyJson;
 import io.sealift.api.ImageApi;
 import io.sealift.api.ImageApi.ImagesJson;
 import io.sealift.api.ImageJson;
+import io.sealift.api.ImageName;
 import io.sealift.api.ListFilter;
 import io.sealift.api.VersionApi;
 import io.sealift.cli.argument.Regions;
@@ -91,7 +92,7 @@ public final class ImageList extends ClientCommand {
       if (families.isEmpty() && name != null) {
         note(
             "no image is named \"%s\"%s"
-                .formatted(name, name.contains(":") ? "; leave out the version" : ""));
+                .formatted(name, ImageName.hasVersion(name) ? "; leave out the version" : ""));
       } else if (families.isEmpty() && search == null && !shared && isInteractive()) {
         note("this access key sees no images; each account has its own");
       }

@@ -1,5 +1,6 @@
 package io.sealift.cli.command.version;
 
+import io.sealift.api.ImageName;
 import io.sealift.api.VersionApi;
 import io.sealift.api.VersionApi.ShareChange;
 import io.sealift.api.VersionApi.SharesChanged;
@@ -38,7 +39,7 @@ public final class ImageShare extends ClientCommand {
     SharesChanged answer = client.call(VersionApi.CHANGE_SHARES, change);
     String image = answer.image();
     String extent =
-        image.matches(".*:[0-9]+") ? "in all regions" : "all versions, also future ones";
+        ImageName.hasVersion(image) ? "in all regions" : "all versions, also future ones";
     boolean isSingle = ObjectFinder.Kind.IMAGE.isWholeId(image);
     printout.result(answer);
     printout.line(

@@ -1,5 +1,6 @@
 package io.sealift.cli.command.version;
 
+import io.sealift.api.ImageName;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
@@ -52,7 +53,7 @@ final class ShareArguments {
     if (region == null) {
       return Families.reference(client, name);
     }
-    if (!name.matches(".*:([0-9]+|latest)") && !ObjectFinder.Kind.IMAGE.hasIdForm(name)) {
+    if (!ImageName.hasVersion(name) && !ObjectFinder.Kind.IMAGE.hasIdForm(name)) {
       throw new CommandFailure(
           ExitCode.USAGE,
           "--region: needs a version, as %s:latest; a share of all versions holds in all regions"

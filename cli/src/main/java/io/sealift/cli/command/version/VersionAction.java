@@ -12,6 +12,7 @@ import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
+import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
@@ -29,12 +30,14 @@ import picocli.CommandLine.Parameters;
 @Command
 public final class VersionAction extends ClientCommand {
 
+  private static final int NOT_FOUND = 404;
+
   private final ApiRoute<VersionChange, FamilyJson> route;
   private final String outcome;
 
   @Parameters(
       paramLabel = "VERSION",
-      description = "The version, as web:7, or the id of one of its images.")
+      description = "The version, as web:7 or web@DIGEST, or the id of one of its images.")
   private String version = "";
 
   /** The outcome is the state of the version afterwards, in words. */
@@ -46,7 +49,21 @@ public final class VersionAction extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    ImageJson image = new ObjectFinder(client).image(version, Optional.empty()).image();
+    ImageJson image;
+    try {
+      image = new ObjectFinder(client).image(version, Optional.empty()).image();
+    } catch (CommandFailure | RestFailure e) {
+      boolean isMissing =
+          e instanceof RestFailure rest
+              ? rest.status() == NOT_FOUND
+              : ((CommandFailure) e).exitCode() == ExitCode.NOT_FOUND;
+      if (isMissing
+          && route.equals(VersionApi.RELEASE_VERSION)
+          && releaseDeleted(client, printout)) {
+        return ExitCode.DONE;
+      }
+      throw e;
+    }
     // The request names a fixed version, so that a repeated one cannot roll back twice.
     String reference =
         route.equals(VersionApi.ROLLBACK_VERSION)
@@ -61,6 +78,21 @@ public final class VersionAction extends ClientCommand {
       adviseAfterWithdrawal(family, image.version());
     }
     return ExitCode.DONE;
+  }
+
+  /** Ends the withdrawal of a version that was deleted. Returns false if there is no such one. */
+  private boolean releaseDeleted(ApiClient client, Printout printout)
+      throws IOException, InterruptedException {
+    try {
+      printout.result(client.call(route, new VersionChange(version, Optional.empty())));
+    } catch (RestFailure e) {
+      if (e.status() == NOT_FOUND) {
+        return false;
+      }
+      throw e;
+    }
+    printout.line(version + " was deleted; its build may be imported again");
+    return true;
   }
 
   private void adviseAfterWithdrawal(FamilyJson family, int withdrawn) {

@@ -20,9 +20,9 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.IdSource;
-import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.RequestToken;
+import io.sealift.digest.ImageDigest;
 import io.sealift.protocol.JobEventMessage;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -36,8 +36,8 @@ import java.util.stream.Collectors;
 public record JobEvents(IdSource ids, Instant now) {
   private static final String TYPE = "io.sealift.";
 
-  public JobEventMessage accepted(CopyJob job) {
-    return event("job.accepted", job.jobId().value(), jobData(job));
+  public JobEventMessage accepted(CopyJob job, Optional<ImageDigest> digest) {
+    return event("job.accepted", job.jobId().value(), jobData(job, digest));
   }
 
   public JobEventMessage refused(RefusedRequest request) {
@@ -58,16 +58,17 @@ public record JobEvents(IdSource ids, Instant now) {
     return event("job.refused", subject, data);
   }
 
-  public JobEventMessage ended(CopyJob job) {
-    return event("job." + word(job.state()), job.jobId().value(), jobData(job));
+  public JobEventMessage ended(CopyJob job, Optional<ImageDigest> digest) {
+    return event("job." + word(job.state()), job.jobId().value(), jobData(job, digest));
   }
 
-  public JobEventMessage target(TargetCopy target, long plainBytes) {
+  public JobEventMessage target(ClusterState state, TargetCopy target, long plainBytes) {
     Map<String, Object> data = new LinkedHashMap<>();
     data.put("jobId", target.jobId().value());
     data.put("account", target.account().value());
     data.put("region", target.region().value());
     target.imageId().ifPresent(id -> data.put("imageId", id.value()));
+    target.digest(state).ifPresent(digest -> data.put("digest", digest.value()));
     data.put("snapshotIds", target.snapshots().stream().map(Object::toString).toList());
     if (target.state() instanceof TargetState.Available available) {
       data.put("bytesTotal", plainBytes);
@@ -88,6 +89,7 @@ public record JobEvents(IdSource ids, Instant now) {
       String change, ClusterState state, Snapshot snapshot, Map<String, Object> details) {
     Map<String, Object> data = new LinkedHashMap<>(details);
     data.put("snapshotId", snapshot.snapshotId().value());
+    data.put("digest", snapshot.digest().value());
     data.put("account", snapshot.account().value());
     data.put("region", snapshot.region().value());
     data.put(
@@ -120,11 +122,15 @@ public record JobEvents(IdSource ids, Instant now) {
    * @param lastImage the image with which a deleted version ended
    */
   public JobEventMessage version(
-      String change, FamilyVersions family, Version version, Optional<ImageId> lastImage) {
+      String change, FamilyVersions family, Version version, Optional<Image> lastImage) {
     Map<String, Object> data = new LinkedHashMap<>();
     data.put("account", family.id().account().value());
     data.put("name", family.id().name());
     data.put("version", version.number());
+    family
+        .digest(version.id())
+        .or(() -> lastImage.flatMap(image -> image.digest(family.state())))
+        .ifPresent(digest -> data.put("digest", digest.value()));
     version.label().ifPresent(label -> data.put("label", label));
     version
         .importedFrom()
@@ -146,7 +152,7 @@ public record JobEvents(IdSource ids, Instant now) {
                     image -> image.imageId().value(),
                     (one, other) -> one,
                     TreeMap::new)));
-    lastImage.ifPresent(id -> data.put("lastImage", id.value()));
+    lastImage.ifPresent(image -> data.put("lastImage", image.imageId().value()));
     return event("version." + change, family.id().toString(), data);
   }
 
@@ -230,12 +236,13 @@ public record JobEvents(IdSource ids, Instant now) {
     return event("restore.confirmed", "restore", Map.of("account", administrator.value()));
   }
 
-  private static Map<String, Object> jobData(CopyJob job) {
+  private static Map<String, Object> jobData(CopyJob job, Optional<ImageDigest> digest) {
     Map<String, Object> data = new LinkedHashMap<>();
     data.put("jobId", job.jobId().value());
     data.put("account", job.account().value());
     data.put("requestToken", job.requestToken().value());
     data.put("kind", job.kind().name());
+    digest.ifPresent(known -> data.put("digest", known.value()));
     data.put("regions", job.targets().stream().map(Object::toString).toList());
     return data;
   }

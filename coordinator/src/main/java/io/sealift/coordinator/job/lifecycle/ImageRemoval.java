@@ -8,17 +8,19 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.copy.ImageId;
+import io.sealift.copy.SnapshotId;
 import java.util.List;
 import java.util.Optional;
 
 /** Removes images from the journal. The caller has checked the {@link DeletionRules}. */
 public record ImageRemoval(DecisionContext context) implements Decider {
   public void delete(Image image, CatalogCommand.Retention snapshots) {
-    if (snapshots == CatalogCommand.Retention.DELETE) {
-      DeletionRules.snapshotsOnlyOf(state(), image)
-          .forEach(id -> lifecycle().discard(image.region(), id));
-    }
+    List<SnapshotId> unused = DeletionRules.snapshotsOnlyOf(state(), image);
+    // The image goes first, because the event of its version needs the digests of the snapshots.
     forget(image.imageId());
+    if (snapshots == CatalogCommand.Retention.DELETE) {
+      unused.forEach(id -> lifecycle().discard(image.region(), id));
+    }
   }
 
   /** Removes an image with its profile, shares and holds. Its snapshots stay. */

@@ -33,6 +33,7 @@ import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.digest.DiskDigest;
+import io.sealift.digest.ImageDigest;
 import io.sealift.protocol.Transfer;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +60,7 @@ public record JobFactory(DecisionContext context) implements Decider {
             Optional.empty(),
             changes().cause(),
             plan.targets().stream().flatMap(target -> target.version().stream()).findFirst());
-    accept(job, request);
+    accept(job, request, plan.sourceImage().flatMap(image -> image.digest(state())));
     for (CopyPlan.Target target : plan.targets()) {
       if (target.isPresent()) {
         addPresent(job, plan, target);
@@ -95,7 +96,7 @@ public record JobFactory(DecisionContext context) implements Decider {
             wanted.transfer(),
             Optional.empty());
     changes().put(target);
-    changes().tell(events().target(target, plan.bytes()));
+    changes().tell(events().target(state(), target, plan.bytes()));
   }
 
   /**
@@ -126,7 +127,7 @@ public record JobFactory(DecisionContext context) implements Decider {
                 .map(Image::version)
                 .findFirst());
     changes().put(job);
-    changes().tell(events().accepted(job));
+    changes().tell(events().accepted(job, Optional.empty()));
     var unnamed = new Image.Attributes("", Optional.empty(), Optional.empty(), Map.of());
     addTarget(
         job,
@@ -318,7 +319,11 @@ public record JobFactory(DecisionContext context) implements Decider {
             Optional.empty(),
             changes().cause(),
             plan.version());
-    accept(job, request);
+    accept(
+        job,
+        request,
+        Optional.of(
+            ImageDigest.of(plan.disks().stream().map(ImportRequest.Disk::digest).toList())));
     List<SnapshotId> snapshots = new ArrayList<>();
     for (ImportRequest.Disk disk : plan.disks()) {
       snapshots.add(
@@ -358,10 +363,10 @@ public record JobFactory(DecisionContext context) implements Decider {
     return before.map(AcceptedRequest::jobId);
   }
 
-  private void accept(CopyJob job, Object request) {
+  private void accept(CopyJob job, Object request, Optional<ImageDigest> digest) {
     changes().put(job);
     remember(job.account(), job.requestToken(), job.jobId(), request);
-    changes().tell(events().accepted(job));
+    changes().tell(events().accepted(job, digest));
   }
 
   public void remember(AccountId account, RequestToken token, CopyJobId jobId, Object request) {

@@ -258,7 +258,8 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   TargetCopy move(TargetCopy target, TargetState to) {
     TargetCopy moved = target.withState(to);
     changes().put(moved);
-    changes().tell(events().target(moved, state().segments().plainBytes(moved.snapshots())));
+    changes()
+        .tell(events().target(state(), moved, state().segments().plainBytes(moved.snapshots())));
     return moved;
   }
 
@@ -326,7 +327,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     } else {
       CopyJob ended = job.withState(outcome).withFinishedAt(Optional.of(now()));
       changes().put(ended);
-      changes().tell(events().ended(ended));
+      changes().tell(events().ended(ended, ended.digest(state())));
       String requestKey = AcceptedRequest.key(job.account(), job.requestToken());
       state()
           .find(AcceptedRequest.class, requestKey)

@@ -8,10 +8,10 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
-import io.sealift.copy.ImageId;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Keeps the records of versions in step with their images, and announces each change of a status.
@@ -21,18 +21,13 @@ public record VersionLedger(DecisionContext context) implements Decider {
   public void entered(Image image, Optional<String> label, Optional<ImportedFrom> importedFrom) {
     VersionId id = image.version();
     if (state().families().images(id).size() == 1) {
-      boolean hasRule = Family.of(state(), id.family()).rule().isPresent();
-      if (hasRule || label.isPresent() || importedFrom.isPresent()) {
+      Family family = Family.of(state(), id.family());
+      Status usual = family.rule().isPresent() ? Status.WAITING : Status.RELEASED;
+      // A rebuild can find a withdrawn version again after its deletion.
+      Status status = family.hasWithdrawn(id.number()) ? Status.WITHDRAWN : usual;
+      if (status != Status.RELEASED || label.isPresent() || importedFrom.isPresent()) {
         changes()
-            .put(
-                new Version(
-                    id,
-                    hasRule ? Status.WAITING : Status.RELEASED,
-                    label,
-                    importedFrom,
-                    false,
-                    Optional.empty(),
-                    List.of()));
+            .put(new Version(id, status, label, importedFrom, false, Optional.empty(), List.of()));
       }
     }
   }
@@ -52,6 +47,9 @@ public record VersionLedger(DecisionContext context) implements Decider {
   /** Without a rule, a version is released when its first image becomes available. */
   public void finished(Image image) {
     Version version = Version.of(state(), image.version());
+    if (version.has(Status.WITHDRAWN)) {
+      noteWithdrawal(version.id());
+    }
     if (version.has(Status.RELEASED)
         && new FamilyVersions(state(), version.id().family())
                 .images(version.id())
@@ -81,15 +79,16 @@ public record VersionLedger(DecisionContext context) implements Decider {
           new Family(
               id.family(),
               family.highestNumber() < id.number() ? id.number() : record.deletedUpTo(),
-              record.rule().filter(rule -> !isEmpty));
+              record.rule().filter(rule -> !isEmpty),
+              record.withdrawn());
       if (!next.equals(record)) {
         changes().put(next);
       }
-    } else if (family.rule().isPresent()) {
+    } else {
       changes().remove(Family.KIND + id.family());
     }
     if (!image.isBeingMade()) {
-      tell("deleted", version, Optional.of(image.imageId()));
+      tell("deleted", version, Optional.of(image));
     }
   }
 
@@ -99,12 +98,28 @@ public record VersionLedger(DecisionContext context) implements Decider {
       return;
     }
     changes().put(version.withStatus(to));
+    if (to == Status.WITHDRAWN || version.has(Status.WITHDRAWN)) {
+      noteWithdrawal(version.id());
+    }
     if (to == Status.READY || to == Status.RELEASED || to == Status.WITHDRAWN) {
       tell(to.name().toLowerCase(Locale.ROOT), version, Optional.empty());
     }
   }
 
-  private void tell(String change, Version version, Optional<ImageId> lastImage) {
+  /** Makes the family remember the version's builds if it is withdrawn, and forget them if not. */
+  public void noteWithdrawal(VersionId id) {
+    Family record = Family.of(state(), id.family());
+    boolean isWithdrawn = Version.of(state(), id).has(Status.WITHDRAWN);
+    Family next =
+        record.withWithdrawn(
+            id.number(),
+            isWithdrawn ? new FamilyVersions(state(), id.family()).builds(id) : Stream.empty());
+    if (!next.equals(record)) {
+      changes().put(next);
+    }
+  }
+
+  private void tell(String change, Version version, Optional<Image> lastImage) {
     changes()
         .tell(
             events()

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job.version;
 
+import io.sealift.api.ImageName;
 import io.sealift.api.JobState;
 import io.sealift.api.RefusedException;
 import io.sealift.api.VersionApi.RuleChange;
@@ -14,11 +15,13 @@ import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.rules.ReplicationRules;
 import io.sealift.coordinator.state.Family;
+import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import java.util.Comparator;
@@ -99,7 +102,23 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
     return family.id().name();
   }
 
+  /** Returns the version that the text names, if it was withdrawn and then deleted. */
+  private Optional<VersionId> deletedWithdrawn(String text) {
+    return ImageName.parse(text).stream()
+        .map(name -> Family.of(state(), new FamilyId(account, name.name())))
+        .flatMap(
+            family -> family.withdrawn().stream().map(entry -> family.id().version(entry.number())))
+        .filter(id -> id.toString().equals(text) && state().families().images(id).isEmpty())
+        .findFirst();
+  }
+
   private String change(FamilyCommand.ChangeVersion change) {
+    Optional<VersionId> deleted = deletedWithdrawn(change.image());
+    if (deleted.isPresent() && change.action() == FamilyCommand.VersionAction.RELEASE) {
+      // Nothing is left to release, but its build may be imported again.
+      ledger().noteWithdrawal(deleted.get());
+      return deleted.get().toString();
+    }
     ImageReference reference = own(change.image());
     if (reference.number().isEmpty() && change.action() != FamilyCommand.VersionAction.ROLLBACK) {
       throw RefusedException.invalid(FIELD, "name the version: " + reference.numbers());

@@ -1,0 +1,38 @@
+package io.sealift.api;
+
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The parts of a name as users write it: {@code [ACCOUNT/]NAME}, and then {@code :latest}, {@code
+ * :7}, {@code @DIGEST} or nothing. No image has {@code @} or {@code /} in its name.
+ *
+ * @param version what follows the colon
+ * @param digest what follows the {@code @}; it may be malformed
+ */
+public record ImageName(
+    Optional<String> account, String name, Optional<String> version, Optional<String> digest) {
+  private static final Pattern FORM =
+      Pattern.compile("(?:([^/]+)/)?([^/]+?)(?::([0-9]+|latest)|@([^/]*))?");
+
+  /** Returns empty if the text cannot be a name. */
+  public static Optional<ImageName> parse(String text) {
+    return Optional.of(FORM.matcher(text))
+        .filter(Matcher::matches)
+        .map(
+            parts ->
+                new ImageName(
+                    Optional.ofNullable(parts.group(1)),
+                    parts.group(2),
+                    Optional.ofNullable(parts.group(3)),
+                    Optional.ofNullable(parts.group(4))));
+  }
+
+  /** Whether the text names one version, and not all versions of a name. */
+  public static boolean hasVersion(String text) {
+    return parse(text)
+        .filter(parts -> parts.version.isPresent() || parts.digest.isPresent())
+        .isPresent();
+  }
+}
