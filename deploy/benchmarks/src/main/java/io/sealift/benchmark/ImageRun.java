@@ -19,7 +19,6 @@ import io.sealift.benchmark.product.BenchCluster;
 import io.sealift.benchmark.product.ScrubbedCopy;
 import io.sealift.benchmark.product.SourceImage;
 import io.sealift.benchmark.product.TaskTopic;
-import io.sealift.protocol.CopyMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +41,6 @@ record ImageRun(
     Path work,
     BenchCluster cluster) {
   private static final long GIB = 1L << 30;
-  private static final List<CopyMode> MODES = List.of(CopyMode.VERBATIM, CopyMode.RESEALED);
 
   void measure(ImageKind kind, TestImage image, Consumer<Group> done)
       throws IOException, InterruptedException, TimeoutException {
@@ -82,7 +80,7 @@ record ImageRun(
         TaskTopic topic = new TaskTopic(agents)) {
       List<Case> cases = new ArrayList<>();
       List<Outcome> missing = new ArrayList<>();
-      MODES.forEach(mode -> cases.add(new AgentCopy(source, topic, mode)));
+      cases.add(new AgentCopy(source, topic));
       for (Peer peer : options.peers()) {
         if (peer.missing().isPresent()) {
           missing.add(new Outcome.NotMeasured(peer.label(), peer.missing().get()));
@@ -97,14 +95,12 @@ record ImageRun(
   }
 
   private static Ratios agentRatios(Ratios ratios, boolean hasGoals) {
-    for (CopyMode mode : MODES) {
-      ratios.toFloor(
-          AgentCopy.nameOf(mode),
-          floorOf(mode),
-          Optional.of(Requirements.AGENTS_TO_FLOOR).filter(any -> hasGoals));
-    }
-    ratios.toTime(AgentCopy.nameOf(CopyMode.VERBATIM), Peer.SOCAT.label(), Optional.empty());
-    ratios.toTime(AgentCopy.nameOf(CopyMode.RESEALED), Peer.OPENSSL.label(), Optional.empty());
+    ratios.toFloor(
+        AgentCopy.NAME,
+        Floor.COPY,
+        Optional.of(Requirements.AGENTS_TO_FLOOR).filter(any -> hasGoals));
+    ratios.toTime(AgentCopy.NAME, Peer.SOCAT.label(), Optional.empty());
+    ratios.toTime(AgentCopy.NAME, Peer.OPENSSL.label(), Optional.empty());
     ratios.require(hasGoals ? Requirements.speeds() : List.of());
     return ratios;
   }
@@ -114,28 +110,23 @@ record ImageRun(
       throws IOException, InterruptedException {
     TestImage small = new ImageMaker(work).small();
     try (SourceImage smallSource = SourceImage.forWarmUps(cluster, small)) {
-      List<Case> cases =
-          MODES.stream().<Case>map(mode -> new ApiCopy(source, smallSource, mode)).toList();
+      List<Case> cases = List.of(new ApiCopy(source, smallSource));
       Ratios ratios = new Ratios(measure(options.chosen(cases), image), limits);
       Optional<Double> most =
           Optional.of(Requirements.JOB_TO_FLOOR)
               .filter(any -> hasGoals && image.sizeBytes() >= Requirements.JOB_BYTES);
-      MODES.forEach(mode -> ratios.toFloor(ApiCopy.nameOf(mode), floorOf(mode), most));
+      ratios.toFloor(ApiCopy.NAME, Floor.COPY, most);
       return ratios;
     } finally {
       Files.deleteIfExists(small.file());
     }
   }
 
-  private static Floor floorOf(CopyMode mode) {
-    return mode == CopyMode.VERBATIM ? Floor.VERBATIM : Floor.RESEALED;
-  }
-
   private List<Outcome> besideScrub(TestImage image, SourceImage source)
       throws IOException, InterruptedException {
     TestImage small = new ImageMaker(work).small();
     try (SourceImage smallSource = SourceImage.forWarmUps(cluster, small)) {
-      ApiCopy copy = new ApiCopy(source, smallSource, CopyMode.RESEALED);
+      ApiCopy copy = new ApiCopy(source, smallSource);
       return measure(
           List.of(new ScrubbedCopy(source, copy, false), new ScrubbedCopy(source, copy, true)),
           image);
@@ -146,7 +137,7 @@ record ImageRun(
 
   private List<Outcome> limits(TestImage image) throws InterruptedException {
 
-    List<Case> cases = new ArrayList<>(Floor.parts(image, work));
+    List<Case> cases = new ArrayList<>(Floor.parts(image, image, work));
     if (place == BenchOptions.Place.DISK) {
       cases.add(MachineLimit.BUFFERED_WRITE.on(image, work));
       cases.add(MachineLimit.DIRECT_WRITE.on(image, work));

@@ -5,7 +5,6 @@ import io.sealift.benchmark.peer.Peer;
 import io.sealift.benchmark.product.AgentCopy;
 import io.sealift.benchmark.product.ScrubbedCopy;
 import io.sealift.benchmark.version.DebianVersion;
-import io.sealift.protocol.CopyMode;
 import java.util.List;
 
 /** What Sealift must reach. */
@@ -29,6 +28,15 @@ final class Requirements {
 
   /** The share by which the bytes that an import or export sends may differ from a copy's. */
   static final double SENT_DIFFERENCE = 0.1;
+
+  /** Stored bytes of the Debian disk, in percent of the bytes in its blocks with data. */
+  static final double STORED_PERCENT = 42;
+
+  /** The same for random bytes. */
+  static final double STORED_RANDOM_PERCENT = 101;
+
+  /** The traffic of the Debian disk's first copy on a fast link, in percent of its data. */
+  static final double FAST_COPY_PERCENT = 45;
 
   /** Speed of a download from {@code image serve}, divided by that of an export. */
   static final double SERVED_TO_EXPORT = 0.7;
@@ -54,11 +62,11 @@ final class Requirements {
 
   /** For an image of random bytes in a memory file system. */
   static List<Requirement> speeds() {
-    String resealed = AgentCopy.nameOf(CopyMode.RESEALED);
+
     return List.of(
-        new Requirement.Speed(resealed, Peer.QEMU_LUKS.label(), 4),
-        new Requirement.Speed(resealed, Peer.RCLONE.label(), 6),
-        new Requirement.Speed(resealed, Peer.RESTIC.label(), 10),
+        new Requirement.Speed(AgentCopy.NAME, Peer.QEMU_LUKS.label(), 4),
+        new Requirement.Speed(AgentCopy.NAME, Peer.RCLONE.label(), 6),
+        new Requirement.Speed(AgentCopy.NAME, Peer.RESTIC.label(), 10),
         new Requirement.Speed(ScrubbedCopy.nameOf(true), ScrubbedCopy.nameOf(false), 0.8));
   }
 

@@ -1,5 +1,6 @@
 package io.sealift.benchmark;
 
+import io.sealift.api.TargetJson;
 import io.sealift.benchmark.image.ImageMaker;
 import io.sealift.benchmark.image.TestImage;
 import io.sealift.benchmark.limit.Floor;
@@ -28,6 +29,7 @@ import java.util.concurrent.TimeoutException;
  */
 record UserRun(Rounds rounds, BenchCluster cluster, Path work, List<Outcome> limits) {
   private static final double MIB = 1 << 20;
+  private static final String OF_DATA = "% of the data";
 
   /**
    * Measures the commands with an image, and with one of 1 MB.
@@ -70,6 +72,34 @@ record UserRun(Rounds rounds, BenchCluster cluster, Path work, List<Outcome> lim
       Files.deleteIfExists(tiny.file());
       Files.deleteIfExists(small.file());
     }
+  }
+
+  /** Measures the stored bytes, a first copy without a limit, and an import that is up to date. */
+  Ratios storeAndTraffic(TestImage image, SourceImage source)
+      throws IOException, InterruptedException, TimeoutException {
+    double uploaded = cluster.sourceBytes("uploaded");
+    Case again = new NewProcesses(cluster, work).upToDateImport(image, source);
+    Ratios ratios =
+        new Ratios(rounds.measure(List.of(again), source.dataBytes(), Optional.empty()), limits);
+    ratios.add("sent by these imports", cluster.sourceBytes("uploaded") - uploaded, "bytes", 0);
+
+    ratios.add("stored, Debian", source.storedPercent(), OF_DATA, Requirements.STORED_PERCENT);
+    TestImage random = new ImageMaker(work).small();
+    try (SourceImage stored = SourceImage.forWarmUps(cluster, random)) {
+      ratios.add(
+          "stored, random", stored.storedPercent(), OF_DATA, Requirements.STORED_RANDOM_PERCENT);
+    } finally {
+      Files.delete(random.file());
+    }
+
+    double compressed = cluster.sourceBytes("compressed");
+    TargetJson copy = source.copy(Optional.empty());
+    cluster.delete(BenchCluster.TARGET, copy.imageId().orElseThrow().value());
+    double percent = 100.0 * copy.bytesTransferred().orElseThrow() / source.dataBytes();
+    ratios.add("first copy on a fast link", percent, OF_DATA, Requirements.FAST_COPY_PERCENT);
+    ratios.add(
+        "compressed by its source", cluster.sourceBytes("compressed") - compressed, "bytes", 0);
+    return ratios;
   }
 
   /** Compares the bytes that an import and an export send with those of a copy. */

@@ -14,7 +14,6 @@ import io.sealift.benchmark.product.BenchCluster;
 import io.sealift.benchmark.product.SourceImage;
 import io.sealift.benchmark.version.DebianVersion;
 import io.sealift.benchmark.version.OtherProgram;
-import io.sealift.protocol.CopyMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,8 +25,8 @@ import java.util.function.Consumer;
 
 /**
  * Measures how much of a new version of a disk is sent, and how long that takes, if the target has
- * the older version. Each copy is encrypted with another key. A rate limit takes the place of a
- * link of 100 Mbit/s. Also measures imports and exports of these disks.
+ * the older version. A rate limit takes the place of a link of 100 Mbit/s. Also measures imports
+ * and exports of these disks.
  */
 record VersionRun(BenchOptions options, Rounds rounds, Consumer<String> progress) {
   /** Our name in the table. */
@@ -65,14 +64,16 @@ record VersionRun(BenchOptions options, Rounds rounds, Consumer<String> progress
       Path work, Path disks, Optional<FirstTouch> memory, Consumer<Group> done)
       throws IOException, InterruptedException, TimeoutException {
     TestImage random = new ImageMaker(work).random(GIB);
-    List<Outcome> limits = rounds.measure(Floor.parts(random, work), GIB, memory);
+    TestImage rebuilt = DebianVersion.REBUILT.in(disks);
+    List<Outcome> limits = rounds.measure(Floor.parts(random, rebuilt, work), GIB, memory);
     Files.delete(random.file());
     ImageRun.withFloors(limits).report("limits for the Debian disk", done);
     try (BenchCluster cluster = BenchCluster.start(work.resolve("users"))) {
       UserRun user = new UserRun(rounds, cluster, work, limits);
-      TestImage rebuilt = DebianVersion.REBUILT.in(disks);
+
       try (SourceImage source = SourceImage.importInto(cluster, rebuilt)) {
         user.commands(rebuilt, source, memory).report("Debian disk: new processes", done);
+        user.storeAndTraffic(rebuilt, source).report("Debian disk: store and traffic", done);
       }
       user.sentBytes(DebianVersion.OLDER.in(disks), rebuilt)
           .report("bytes sent for the rebuilt Debian disk", done);
@@ -111,7 +112,7 @@ record VersionRun(BenchOptions options, Rounds rounds, Consumer<String> progress
       List<Outcome> missing = new ArrayList<>();
       try (SourceImage source = SourceImage.importInto(cluster, image)) {
         List<Case> cases = new ArrayList<>();
-        cases.add(new ApiCopy(source, CopyMode.RESEALED, version.copiedBy(PRODUCT), LINK));
+        cases.add(new ApiCopy(source, version.copiedBy(PRODUCT), LINK));
         if (!options.quick) {
           for (OtherProgram program : comparedWith(version)) {
             String name = version.copiedBy(program.label());
@@ -126,7 +127,7 @@ record VersionRun(BenchOptions options, Rounds rounds, Consumer<String> progress
         outcomes.addAll(missing);
         if (version == DebianVersion.OLDER) {
           // The copy stays, as the older version of the next ones.
-          source.copy(CopyMode.RESEALED, Optional.empty());
+          source.copy(Optional.empty());
         }
       }
     }

@@ -6,9 +6,14 @@ import io.sealift.agent.envelope.SealContext;
 import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.envelope.SegmentOpener;
 import io.sealift.agent.envelope.SegmentSealer;
+import io.sealift.cipher.BlockHash;
+import io.sealift.copy.AttemptId;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.disk.BlockHashes;
+import io.sealift.disk.Blocks;
 import java.security.SecureRandom;
+import java.util.BitSet;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -36,6 +41,7 @@ public class SealingBenchmark {
   private final DataKey key = DataKey.draw(random);
   private final byte[] plain = new byte[BLOCK];
   private final byte[] sealed = new byte[BLOCK];
+  private final BlockHashes hashes = hashes();
   private byte[] head = new byte[0];
 
   /** Seals a segment to open later. */
@@ -55,29 +61,38 @@ public class SealingBenchmark {
   @Benchmark
   @OperationsPerInvocation(BLOCKS)
   public int open() throws EnvelopeException {
-    try (SegmentOpener opener = new SegmentOpener(key, content, SegmentHead.parse(head))) {
+    try (SegmentOpener opener = new SegmentOpener(key, content, 0, head)) {
       int length = 0;
       for (int block = 0; block < BLOCKS; block++) {
-        length += opener.open(BLOCKS - 1, sealed, 0, plain, 0);
+        length += opener.open(BLOCKS - 1, sealed, plain);
       }
       return length;
     }
   }
 
-  /** Heads per second, parsed and digested. */
+  /** Heads per second, decrypted and parsed. */
   @Benchmark
-  public String segmentHead() throws EnvelopeException {
-    return SegmentHead.parse(head).digest();
+  public SegmentHead segmentHead() throws EnvelopeException {
+    try (SegmentOpener opener = new SegmentOpener(key, content, 0, head)) {
+      return opener.head();
+    }
+  }
+
+  /** A sealer copies the hashes and does not check them. */
+  private BlockHashes hashes() {
+    BitSet all = new BitSet();
+    all.set(0, BLOCKS);
+    return new BlockHashes(new Blocks(geometry, 0, all), new byte[BLOCKS * BlockHash.LENGTH]);
   }
 
   private byte[] sealSegment() {
     byte[] salt = new byte[32];
     random.nextBytes(salt);
-    try (SegmentSealer sealer = new SegmentSealer(key, content, 0, salt)) {
+    try (SegmentSealer sealer = new SegmentSealer(key, content, hashes, salt)) {
       for (int block = 0; block < BLOCKS; block++) {
-        sealer.seal(block, plain, 0, BLOCK, sealed, 0);
+        sealer.seal(block, plain, BLOCK, sealed);
       }
-      return sealer.finishHead();
+      return sealer.finish(new AttemptId(AttemptId.PREFIX + "jmh")).head();
     }
   }
 }

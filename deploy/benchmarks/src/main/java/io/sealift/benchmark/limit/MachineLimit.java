@@ -17,6 +17,9 @@ public enum MachineLimit {
   SENDFILE("loopback TCP, sendfile"),
   SEAL("cipher alone, seal"),
   OPEN("cipher alone, open"),
+  HASH("SHA-256 alone"),
+  COMPRESS("zstd alone, compress"),
+  DECOMPRESS("zstd alone, decompress"),
   /** Into the page cache, and synced at the end. */
   WRITE("file write and sync"),
   /** Into the page cache. */
@@ -36,10 +39,16 @@ public enum MachineLimit {
 
   /** Returns the case for an image without holes. A write puts its file into the directory. */
   public Case on(TestImage image, Path directory) {
-    return new Run(this, image, directory.resolve("written"));
+    return on(image, image, directory);
   }
 
-  private record Run(MachineLimit limit, TestImage image, Path written) implements Case {
+  /** The same, but hashes and compression work on the blocks of another image. */
+  Case on(TestImage image, TestImage content, Path directory) {
+    return new Run(this, image, content.file(), directory.resolve("written"));
+  }
+
+  private record Run(MachineLimit limit, TestImage image, Path content, Path written)
+      implements Case {
     @Override
     public String name() {
       return limit.label;
@@ -62,6 +71,7 @@ public enum MachineLimit {
         case READ -> FileLimits.read(image.file());
         case TCP, SENDFILE -> new LoopbackLimit(limit == SENDFILE, image.file(), bytes).run();
         case MEMORY_COPY -> copyMemory(bytes);
+        case HASH, COMPRESS, DECOMPRESS -> ContentLimit.run(limit, content, bytes);
         case SEAL, OPEN -> CipherLimit.run(limit == SEAL, bytes);
         case WRITE, BUFFERED_WRITE, DIRECT_WRITE -> FileLimits.write(limit, written, bytes);
       };

@@ -8,7 +8,6 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CopyMode;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage.SegmentSealed;
 import io.sealift.protocol.ReportMessage.SnapshotsDeleted;
@@ -34,7 +33,9 @@ import java.util.concurrent.TimeoutException;
  *
  * @param source is copied to the other region
  */
-public record AgentCopy(SourceImage source, TaskTopic topic, CopyMode mode) implements Case {
+public record AgentCopy(SourceImage source, TaskTopic topic) implements Case {
+  public static final String NAME = "Sealift, agents";
+
   private static final int MAX_WARM_UPS = 12;
 
   /**
@@ -47,11 +48,7 @@ public record AgentCopy(SourceImage source, TaskTopic topic, CopyMode mode) impl
 
   @Override
   public String name() {
-    return nameOf(mode);
-  }
-
-  public static String nameOf(CopyMode mode) {
-    return "Sealift %s, agents".formatted(mode == CopyMode.VERBATIM ? "verbatim" : "resealed");
+    return NAME;
   }
 
   @Override
@@ -68,6 +65,8 @@ public record AgentCopy(SourceImage source, TaskTopic topic, CopyMode mode) impl
         new SnapshotPlan(
             new SnapshotId(SnapshotId.PREFIX + topic.newId()),
             manifest.geometry(),
+            source.digest(),
+            manifest.compressed(),
             Optional.of(from));
     CopyJobId job = topic.newJob();
     Tickets tickets = tickets(job, from);
@@ -77,16 +76,14 @@ public record AgentCopy(SourceImage source, TaskTopic topic, CopyMode mode) impl
       tasks.add(
           new TaskMessage.CopySegment(
               topic.head(job),
-              mode,
               plan,
               prepared,
               receipt.segment(),
               source.manifestDigest(),
               tickets.pull(),
-              Optional.of(tickets.grant()),
+              tickets.grant(),
               Transfer.PLAIN,
-              Optional.empty(),
-              false));
+              Optional.empty()));
     }
     Stopwatch watch = Stopwatch.start();
     topic.perform(tasks, SegmentSealed.class);
@@ -125,9 +122,8 @@ public record AgentCopy(SourceImage source, TaskTopic topic, CopyMode mode) impl
     TaskMessage.PrepareTarget task =
         new TaskMessage.PrepareTarget(
             topic.head(job),
-            mode,
             ACCOUNT,
-            mode == CopyMode.VERBATIM ? KeyReference.DEFAULT : KeyReference.SERVICE,
+            KeyReference.DEFAULT,
             source.manifest().storedBytes(),
             List.of(plan),
             List.of(tickets.grant()));

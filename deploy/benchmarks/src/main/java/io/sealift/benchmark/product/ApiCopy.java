@@ -4,18 +4,19 @@ import io.sealift.api.TargetJson;
 import io.sealift.benchmark.measure.Case;
 import io.sealift.benchmark.measure.Sample;
 import io.sealift.benchmark.measure.Stopwatch;
-import io.sealift.protocol.CopyMode;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
 /** Measures a whole copy job as a user sees it: from the request until the image is available. */
 public final class ApiCopy implements Case {
+  public static final String NAME = "Sealift, whole job";
+
   private static final int WARM_UPS = 40;
 
   private final SourceImage source;
   private final Optional<SourceImage> small;
-  private final CopyMode mode;
+
   private final String name;
   private final Optional<Long> maxBytesPerSecond;
 
@@ -24,24 +25,23 @@ public final class ApiCopy implements Case {
    *
    * @param small the image for warm-ups
    */
-  public ApiCopy(SourceImage source, SourceImage small, CopyMode mode) {
-    this(source, Optional.of(small), mode, nameOf(mode), Optional.empty());
+  public ApiCopy(SourceImage source, SourceImage small) {
+    this(source, Optional.of(small), NAME, Optional.empty());
   }
 
   /** Copies this image to the other region, with a limit for the bytes on the network. */
-  public ApiCopy(SourceImage source, CopyMode mode, String name, long maxBytesPerSecond) {
-    this(source, Optional.empty(), mode, name, Optional.of(maxBytesPerSecond));
+  public ApiCopy(SourceImage source, String name, long maxBytesPerSecond) {
+    this(source, Optional.empty(), name, Optional.of(maxBytesPerSecond));
   }
 
   private ApiCopy(
       SourceImage source,
       Optional<SourceImage> small,
-      CopyMode mode,
       String name,
       Optional<Long> maxBytesPerSecond) {
     this.source = source;
     this.small = small;
-    this.mode = mode;
+
     this.name = name;
     this.maxBytesPerSecond = maxBytesPerSecond;
   }
@@ -64,10 +64,6 @@ public final class ApiCopy implements Case {
     run(small.orElse(source));
   }
 
-  public static String nameOf(CopyMode mode) {
-    return "Sealift %s, whole job".formatted(mode == CopyMode.VERBATIM ? "verbatim" : "resealed");
-  }
-
   @Override
   public Sample run() throws IOException, InterruptedException, TimeoutException {
     return run(source);
@@ -75,7 +71,7 @@ public final class ApiCopy implements Case {
 
   private Sample run(SourceImage image) throws IOException, InterruptedException, TimeoutException {
     Stopwatch watch = Stopwatch.start();
-    TargetJson copy = image.copy(mode, maxBytesPerSecond);
+    TargetJson copy = image.copy(maxBytesPerSecond);
     Sample sample = watch.stop();
     source.cluster().delete(BenchCluster.TARGET, copy.imageId().orElseThrow().value());
     return new Sample(sample.seconds(), sample.cpuSeconds(), copy.bytesTransferred().orElseThrow());

@@ -145,9 +145,9 @@ public final class BenchCluster implements AutoCloseable {
     }
   }
 
-  /** The bytes that the source agent has sent to exports and servers. */
-  double downloadedBytes() throws IOException {
-    return counted("sealift_bytes_total", "path=\"downloaded\"");
+  /** The bytes that the source agent has counted for this path, such as {@code downloaded}. */
+  public double sourceBytes(String path) throws IOException {
+    return counted("sealift_bytes_total", "path=\"%s\"".formatted(path));
   }
 
   /** The requests for blocks that the source agent has got from servers. */
@@ -223,11 +223,14 @@ public final class BenchCluster implements AutoCloseable {
     return StrictJson.mapper().readTree(result.toString());
   }
 
-  /** The manifest file of an image's first disk. */
-  byte[] manifest(String imageId) throws IOException, InterruptedException {
-    String snapshot =
-        client().call(ImageApi.GET_IMAGE.of(imageId)).disks().get(0).snapshotId().value();
-    return Files.readAllBytes(files(SOURCE).resolve(snapshot).resolve("manifest.json"));
+  ImageDisk firstDisk(String imageId) throws IOException, InterruptedException {
+    return client().call(ImageApi.GET_IMAGE.of(imageId)).disks().get(0);
+  }
+
+  /** The manifest file of a disk in the source region. */
+  byte[] manifest(ImageDisk disk) throws IOException {
+    return Files.readAllBytes(
+        files(SOURCE).resolve(disk.snapshotId().value()).resolve("manifest.json"));
   }
 
   /** Returns the directory with the region's store and keys. */

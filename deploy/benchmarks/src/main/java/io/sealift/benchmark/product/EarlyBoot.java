@@ -111,7 +111,7 @@ public record EarlyBoot(BenchCluster cluster, Path work) {
 
   private Result copyAndBoot(String source, ImageServer server, double localSeconds)
       throws IOException, InterruptedException {
-    double bytes = cluster.downloadedBytes();
+    double bytes = cluster.sourceBytes("downloaded");
     double requests = cluster.readRequests();
     double received = received(server);
     Stopwatch watch = Stopwatch.start();
@@ -138,7 +138,7 @@ public record EarlyBoot(BenchCluster cluster, Path work) {
     return new Result(
         localSeconds,
         seconds,
-        cluster.downloadedBytes() - bytes,
+        cluster.sourceBytes("downloaded") - bytes,
         cluster.readRequests() - requests,
         received(server) - received,
         copy.progress());

@@ -75,6 +75,22 @@ public record NewProcesses(BenchCluster cluster, Path directory) {
     return new Command(name, Optional.of(source.dataBytes()), WARM_UPS, inProcess, measured);
   }
 
+  /** Imports the file under the name that has this content already. */
+  public Case upToDateImport(TestImage image, SourceImage source) {
+    Work work =
+        () ->
+            run(
+                "image",
+                "import",
+                image.file().toString(),
+                "-r",
+                "north",
+                "-n",
+                BenchCluster.IMAGE_NAME);
+    return new Command(
+        "sealift image import, up to date", Optional.of(source.dataBytes()), 1, work, work);
+  }
+
   /**
    * Exports an image to a new file.
    *

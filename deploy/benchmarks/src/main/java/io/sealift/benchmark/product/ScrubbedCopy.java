@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
  */
 public record ScrubbedCopy(SourceImage source, ApiCopy copy, boolean scrubs) implements Case {
   public static String nameOf(boolean scrubs) {
-    return "Sealift resealed, scrub " + (scrubs ? "running" : "off");
+    return "Sealift, scrub " + (scrubs ? "running" : "off");
   }
 
   @Override

@@ -123,14 +123,14 @@ public record ServedReads(SourceImage image, Path work) {
     BenchCluster cluster = image.cluster();
     double unwraps = unwraps();
     double requests = cluster.readRequests();
-    double bytes = cluster.downloadedBytes();
+    double bytes = cluster.sourceBytes("downloaded");
     try (ImageServer server = serve()) {
       shell("qemu-io -r -f raw '%s' <reads".formatted(server.nbd(image.imageId())));
     }
     return new RandomOrder(
         unwraps() - unwraps,
         (cluster.readRequests() - requests) / reads.size(),
-        (cluster.downloadedBytes() - bytes) / image.dataBytes());
+        (cluster.sourceBytes("downloaded") - bytes) / image.dataBytes());
   }
 
   private double unwraps() throws IOException {

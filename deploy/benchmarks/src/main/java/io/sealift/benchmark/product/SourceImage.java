@@ -4,6 +4,7 @@ import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.api.ApiRoute;
+import io.sealift.api.ImageJson.ImageDisk;
 import io.sealift.api.JobApi;
 import io.sealift.api.JobApi.AcceptedJob;
 import io.sealift.api.JobApi.JobWait;
@@ -12,7 +13,7 @@ import io.sealift.api.JobState;
 import io.sealift.api.TargetJson;
 import io.sealift.benchmark.image.TestImage;
 import io.sealift.cli.command.JobWatcher;
-import io.sealift.protocol.CopyMode;
+import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyRequestBuilder;
 import io.sealift.protocol.CopyTargetRequest;
@@ -28,10 +29,13 @@ import java.util.concurrent.TimeoutException;
 public final class SourceImage implements AutoCloseable {
   private final BenchCluster cluster;
   private final String imageId;
+  private final DiskDigest digest;
   private final Manifest manifest;
   private final String manifestDigest;
 
-  private SourceImage(BenchCluster cluster, String imageId, byte[] manifest) throws IOException {
+  private SourceImage(BenchCluster cluster, String imageId, ImageDisk disk) throws IOException {
+    byte[] manifest = cluster.manifest(disk);
+    this.digest = disk.digest();
     this.cluster = cluster;
     this.imageId = imageId;
     this.manifestDigest = Hashes.sha256Hex(manifest);
@@ -56,7 +60,7 @@ public final class SourceImage implements AutoCloseable {
   private static SourceImage importAs(BenchCluster cluster, String name, TestImage image)
       throws IOException, InterruptedException {
     String imageId = cluster.importImage(BenchCluster.SOURCE, name, image);
-    return new SourceImage(cluster, imageId, cluster.manifest(imageId));
+    return new SourceImage(cluster, imageId, cluster.firstDisk(imageId));
   }
 
   BenchCluster cluster() {
@@ -75,6 +79,15 @@ public final class SourceImage implements AutoCloseable {
     return manifestDigest;
   }
 
+  DiskDigest digest() {
+    return digest;
+  }
+
+  /** The length of the segment files, in percent of {@link #dataBytes}. */
+  public double storedPercent() {
+    return 100.0 * manifest.storedBytes() / dataBytes();
+  }
+
   /** The length of all blocks that are not zero. */
   public long dataBytes() {
     return manifest.plainBytes();
@@ -85,13 +98,11 @@ public final class SourceImage implements AutoCloseable {
    *
    * @param maxBytesPerSecond the limit for the bytes on the network
    */
-  public TargetJson copy(CopyMode mode, Optional<Long> maxBytesPerSecond)
+  public TargetJson copy(Optional<Long> maxBytesPerSecond)
       throws IOException, InterruptedException, TimeoutException {
     CopyTargetRequest target =
-        CopyTargetRequestBuilder.builder()
-            .region(BenchCluster.TARGET.value())
-            .encrypt(Optional.of(true).filter(any -> mode == CopyMode.RESEALED))
-            .build();
+        CopyTargetRequestBuilder.builder().region(BenchCluster.TARGET.value()).build();
+
     CopyRequest request =
         CopyRequestBuilder.builder()
             .requestToken("bench-" + UUID.randomUUID())

@@ -17,6 +17,7 @@ import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
+import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyTargetRequest;
 import io.sealift.protocol.JsonMessageCodec;
@@ -176,7 +177,9 @@ final class Decisions {
             .requestToken(engine.newId())
             .region(region.value())
             .name("bench")
-            .disks(List.of(new ImportRequest.Disk(segments * (64L << 20))))
+            .disks(
+                List.of(
+                    new ImportRequest.Disk(segments * (64L << 20), DiskDigest.of(new byte[32]))))
             .build();
     CopyJobId job =
         new CopyJobId(engine.command(account, new Command.SubmitImport(request), tasks));

@@ -8,7 +8,6 @@ import io.sealift.benchmark.measure.WorkDirectory;
 import io.sealift.benchmark.product.BenchCluster;
 import io.sealift.benchmark.product.SourceImage;
 import io.sealift.kafka.KafkaSettings;
-import io.sealift.protocol.CopyMode;
 import io.sealift.site.broker.EmbeddedKafka;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -157,7 +156,7 @@ public record ScaleRun(boolean quick, Consumer<String> progress) {
       throws IOException, InterruptedException, TimeoutException {
     try (BenchCluster cluster = BenchCluster.start(directory, Optional.of(kafka))) {
       SourceImage source = SourceImage.importInto(cluster, maker.random(64 << 20));
-      var unused = source.copy(CopyMode.RESEALED, Optional.empty());
+      var unused = source.copy(Optional.empty());
     }
   }
 }
