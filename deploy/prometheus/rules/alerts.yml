@@ -298,6 +298,15 @@ groups:
           summary: >-
             Region {{ $labels.region }} has {{ $value }} damaged snapshots that are not repaired yet
           runbook: docs/operations/alerts.md#sealiftimagedamaged
+      - alert: SealiftSourceFaulty
+        expr: max(sealift_problems{code="SOURCE_FAULTY",severity="NEEDS_PERSON"}) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            A region is reported to send bytes that do not match their digest
+          runbook: docs/operations/alerts.md#sealiftsourcefaulty
       - alert: SealiftDamageFound
         expr: sum by (region) (increase(sealift_damage_found_total[1h])) > 0
         for: 1m

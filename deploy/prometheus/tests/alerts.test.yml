@@ -758,6 +758,28 @@ tests:
     alert_rule_test:
       - eval_time: 5m
         alertname: SealiftImageDamaged
+  - name: SealiftSourceFaulty
+    interval: 1m
+    input_series:
+      - series: 'sealift_problems{code="SOURCE_FAULTY",severity="NEEDS_PERSON",instance="c:1"}'
+        values: '1x40'
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: SealiftSourceFaulty
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+            exp_annotations:
+              summary: "A region is reported to send bytes that do not match their digest"
+              runbook: "docs/operations/alerts.md#sealiftsourcefaulty"
+  - name: SealiftSourceFaulty is quiet
+    interval: 1m
+    input_series:
+      - series: 'sealift_problems{code="SOURCE_FAULTY",severity="WARNING"}'
+        values: '1x40'
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: SealiftSourceFaulty
   - name: SealiftDamageFound
     interval: 1m
     input_series:

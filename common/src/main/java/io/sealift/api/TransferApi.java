@@ -84,7 +84,7 @@ public final class TransferApi {
    * @param region that of the source while the image is a copy that has not finished
    * @param snapshotIds one for each disk. They change after the copy, and after a repair
    * @param contentIds one for each disk. They are equal in all copies of one import
-   * @param notice says that the data comes from the source, and why
+   * @param notice says that the data comes from another copy, and why
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record ReadPlace(

@@ -106,9 +106,11 @@ public enum FailureCode {
    * that does not exist.
    */
   public boolean mayBeDamage() {
-    return this == SOURCE_CORRUPT
-        || this == DIGEST_MISMATCH
-        || this == SOURCE_GONE
-        || this == KEY_NOT_FOUND;
+    return blamesSource() || this == SOURCE_GONE || this == KEY_NOT_FOUND;
+  }
+
+  /** Whether a copy got wrong bytes from its source, so that another source may succeed. */
+  public boolean blamesSource() {
+    return this == SOURCE_CORRUPT || this == DIGEST_MISMATCH;
   }
 }

@@ -24,6 +24,9 @@ public record CommittedSnapshot(
   /** Twice the largest disk. A region reports the sizes, and their sums must not overflow. */
   private static final long MAX_BYTES = 2 * SnapshotGeometry.MAX_SIZE_BYTES;
 
+  /** Room for the manifest and the tables of a tiny disk. */
+  private static final long SPARE_BYTES = 16 << 20;
+
   public CommittedSnapshot {
     if (!Hex.hasDigits(manifestDigest, 64)) {
       throw new IllegalArgumentException("manifest digest must be 64 hexadecimal digits");
@@ -68,6 +71,16 @@ public record CommittedSnapshot(
   /** Returns the segments that hold data. */
   public BitSet segments() {
     return BlockBitmap.bits(dataSegments);
+  }
+
+  /**
+   * Whether a disk of this size can have these segments and sizes. They are only the claim of one
+   * region, and other regions get tasks and reserve space by them.
+   */
+  public boolean fits(SnapshotGeometry geometry) {
+    return segments().length() <= geometry.segmentCount()
+        && plainBytes <= geometry.sizeBytes()
+        && storedBytes <= 2 * geometry.sizeBytes() + SPARE_BYTES;
   }
 
   public boolean hasData(int segment) {

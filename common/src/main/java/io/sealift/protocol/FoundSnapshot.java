@@ -26,6 +26,9 @@ public record FoundSnapshot(
         || !committed.snapshotId().equals(plan.snapshotId())) {
       throw new IllegalArgumentException("a manifest must describe one snapshot");
     }
+    if (!committed.fits(plan.geometry())) {
+      throw new IllegalArgumentException("the manifest names more data than the disk can hold");
+    }
     damage = damage.map(ForeignText::of);
   }
 

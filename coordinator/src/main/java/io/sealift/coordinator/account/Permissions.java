@@ -48,6 +48,7 @@ public final class Permissions {
           TransferApi.DOWNLOAD_IMAGE.toString(),
           TransferApi.CHECK_READ.toString(),
           TransferApi.READ_IMAGE.toString(),
+          TransferApi.REPORT_MISMATCH.toString(),
           VmDiskApi.ADD_HOLD.toString(),
           VmDiskApi.REMOVE_HOLD.toString(),
           VmDiskApi.CREATE_DISK_KEY.toString(),

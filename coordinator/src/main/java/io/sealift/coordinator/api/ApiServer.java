@@ -214,7 +214,7 @@ public final class ApiServer implements AutoCloseable {
         new TransferOffers(
             services.agents(), services.tickets(), services.ids(), services.catalogPolicy());
     new ImagesResource(services.view(), catalog, commands, services.clock()).addTo(routes);
-    new DownloadsResource(services.view(), offers, services.clock()).addTo(routes);
+    new DownloadsResource(services.view(), commands, offers, services.clock()).addTo(routes);
     new SharesResource(services.view(), commands).addTo(routes);
     new VmDisksResource(services.view(), commands, new AgentKeyUses(calls)).addTo(routes);
     KeyTrials keyTrials = new KeyTrials(new AgentKeyTrials(calls));

@@ -1,9 +1,10 @@
 package io.sealift.coordinator.command;
 
 import io.sealift.copy.ImageId;
+import io.sealift.copy.SnapshotId;
 import java.util.Optional;
 
-/** The commands about repairs. */
+/** The commands about damage. */
 public sealed interface HealthCommand extends Command {
   /**
    * Repairs the damaged and lost disks of an image. Outcome: the id of a job for each of them,
@@ -12,4 +13,7 @@ public sealed interface HealthCommand extends Command {
    * @param from the region of the healthy copy; if empty, the hub, or else any region
    */
   record RepairImage(ImageId imageId, Optional<String> from) implements HealthCommand {}
+
+  /** A reader got wrong bytes from a snapshot's region. Outcome: the snapshot's id. */
+  record ReportMismatch(SnapshotId snapshotId, String accessKeyId) implements HealthCommand {}
 }

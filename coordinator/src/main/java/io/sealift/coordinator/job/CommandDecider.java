@@ -24,6 +24,7 @@ import io.sealift.coordinator.job.region.KeyRingReplacement;
 import io.sealift.coordinator.job.region.RegionDecider;
 import io.sealift.coordinator.job.region.Restoring;
 import io.sealift.coordinator.job.region.StoreReplacement;
+import io.sealift.coordinator.job.scrub.FaultySources;
 import io.sealift.coordinator.job.scrub.Repairs;
 import io.sealift.coordinator.job.version.Replicator;
 import io.sealift.coordinator.job.version.VersionDecider;
@@ -134,6 +135,8 @@ record CommandDecider(DecisionContext context) implements Decider {
       return new RegionDecider(context).decide(account, tokens);
     } else if (command instanceof HealthCommand.RepairImage repair) {
       return new Repairs(context).requested(account, repair);
+    } else if (command instanceof HealthCommand.ReportMismatch report) {
+      return new FaultySources(context).reported(account, report);
     } else if (command instanceof FamilyCommand versions) {
       return new VersionDecider(context, account).decide(versions);
     } else if (command instanceof StackCommand stack) {

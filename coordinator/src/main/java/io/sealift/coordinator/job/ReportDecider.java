@@ -9,6 +9,7 @@ import io.sealift.coordinator.job.lifecycle.CommitBatch;
 import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.job.lifecycle.Rebuilding;
 import io.sealift.coordinator.job.region.RebuildReports;
+import io.sealift.coordinator.job.scrub.FaultySources;
 import io.sealift.coordinator.job.scrub.SnapshotChecks;
 import io.sealift.coordinator.rules.QuotaRules;
 import io.sealift.coordinator.state.CopyTask;
@@ -188,7 +189,19 @@ record ReportDecider(DecisionContext context) implements Decider {
       changes().fence();
       return;
     }
-    lifecycle().committed(target.get(), report.snapshots());
+    if (report.snapshots().stream().allMatch(this::isPossible)) {
+      lifecycle().committed(target.get(), report.snapshots());
+    } else {
+      lifecycle()
+          .fail(
+              target.get(),
+              FailureCode.INTERNAL,
+              "the region has reported more data than the disk can hold");
+    }
+  }
+
+  private boolean isPossible(CommittedSnapshot claim) {
+    return claim.fits(state().snapshot(claim.snapshotId()).orElseThrow().geometry());
   }
 
   /**
@@ -303,10 +316,9 @@ record ReportDecider(DecisionContext context) implements Decider {
       waits().heldUp(failed, counted, code, reason);
     } else if (again) {
       waits().tryLater(failed);
+    } else if (code.mayBeDamage()) {
+      new FaultySources(context).failed(counted, task, code, reason);
     } else {
-      if (code.mayBeDamage()) {
-        checks().suspectSources(counted, task);
-      }
       lifecycle().fail(counted, code, reason);
     }
   }

@@ -15,6 +15,7 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.VersionId;
@@ -23,12 +24,13 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.Counted;
 import io.sealift.copy.RegionId;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The problems of an account's images and rules. Other accounts do not see them. */
 record ImageChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, Instant now) {
@@ -61,6 +63,69 @@ record ImageChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, 
     boolean isBeingRepaired =
         disks.stream().allMatch(disk -> Repair.running(state, disk).isPresent());
     return isBeingRepaired ? finding.warning() : finding;
+  }
+
+  /** Lists one problem for each owner and accused region. */
+  void faultySources(List<Finding> found) {
+    Map<String, List<Mismatch>> groups = new TreeMap<>();
+    for (Mismatch report : state.all(Mismatch.class, Mismatch.KIND)) {
+      state
+          .snapshot(report.snapshotId())
+          .map(disk -> disk.account() + "/" + disk.region())
+          .ifPresent(group -> groups.computeIfAbsent(group, key -> new ArrayList<>()).add(report));
+    }
+    groups.values().forEach(reports -> found.add(faulty(reports)));
+  }
+
+  private Finding faulty(List<Mismatch> reports) {
+    List<Snapshot> disks =
+        reports.stream()
+            .map(Mismatch::snapshotId)
+            .distinct()
+            .flatMap(id -> state.snapshot(id).stream())
+            .toList();
+    AccountId owner = disks.get(0).account();
+    RegionId region = disks.get(0).region();
+    List<Image> images =
+        disks.stream()
+            .flatMap(disk -> state.images().madeOf(disk.snapshotId()).stream())
+            .distinct()
+            .flatMap(id -> state.image(id).stream())
+            .toList();
+    // The owner must not learn the access keys of other accounts.
+    List<String> reporters =
+        reports.stream()
+            .map(Mismatch::reporter)
+            .map(who -> who.account().equals(owner) ? who.name() : "account " + who.account())
+            .distinct()
+            .toList();
+    String what =
+        "%s from which %s got wrong bytes"
+            .formatted(Counted.of(disks.size(), "disk"), some(reporters.stream()));
+    Finding finding = owned(ProblemCode.SOURCE_FAULTY, region, owner, what, images);
+    reports.forEach(report -> finding.since(report.since()));
+    if (!images.isEmpty()) {
+      finding.remedy(
+          Remedy.of(
+              "remove the region if you do not trust it; otherwise check each image and use it"
+                  + " again",
+              "image verify",
+              images.get(0).version(),
+              "--region",
+              region));
+    }
+    // Confirmed damage is a problem of its own. Another account must not be able to raise an alarm.
+    boolean needsPerson =
+        disks.stream().anyMatch(disk -> disk.status() == Snapshot.Status.AVAILABLE)
+            && reports.stream().anyMatch(report -> report.reporter().account().equals(owner));
+    return needsPerson ? finding : finding.warning();
+  }
+
+  private static String some(Stream<String> names) {
+    List<String> first = names.limit(MOST_NAMED + 1).toList();
+    return first.size() > MOST_NAMED
+        ? String.join(", ", first.subList(0, MOST_NAMED)) + " and more"
+        : String.join(", ", first);
   }
 
   private static Finding lost(RegionId region, AccountId owner, List<Image> images) {
@@ -103,13 +168,10 @@ record ImageChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, 
   private static Finding owned(
       ProblemCode code, RegionId region, AccountId owner, String what, List<Image> images) {
     String names =
-        images.stream()
-            .limit(MOST_NAMED)
-            .map(image -> "%s (%s)".formatted(image.version(), image.imageId()))
-            .collect(Collectors.joining(", ", ": ", images.size() > MOST_NAMED ? " and more" : ""));
+        some(images.stream().map(image -> "%s (%s)".formatted(image.version(), image.imageId())));
     String message =
         "In region %s, account %s has %s%s."
-            .formatted(region, owner, what, images.isEmpty() ? "" : names);
+            .formatted(region, owner, what, images.isEmpty() ? "" : ": " + names);
     return new Finding(code, owner + "/" + region, message)
         .in(region)
         .ownedBy(owner, Optional.empty())

@@ -73,6 +73,7 @@ public final class ProblemList implements AutoCloseable {
           LinkChecks.run(state, regions, now, found);
           ImageChecks images = new ImageChecks(state, regions.agents(), policy, now);
           all.forEach(region -> images.checkRegion(region, found));
+          images.faultySources(found);
           found.addAll(rules.next(state, images::stuckRule));
           ClusterChecks.restore(state, found);
           ClusterChecks.backups(all, found);

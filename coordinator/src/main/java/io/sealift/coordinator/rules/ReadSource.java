@@ -5,11 +5,18 @@ import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Mismatch;
+import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Unusable;
+import io.sealift.copy.RegionId;
+import io.sealift.digest.DiskDigest;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Decides where a VM or a URL reads an image now: in the image itself, or in the source of its
@@ -53,6 +60,50 @@ public final class ReadSource {
     }
     UsableImages.requireReadable(state, source);
     return source;
+  }
+
+  /**
+   * Returns the source, unless the reader has reported it. Then it returns a copy with the same
+   * digests that the reader may read by itself, if possible one that answers.
+   */
+  public static Image trusted(
+      ClusterState state,
+      Image source,
+      Mismatch.Reporter reader,
+      Predicate<Image> mayRead,
+      Predicate<RegionId> hasAgent) {
+    if (!reader.distrusts(state, source)) {
+      return source;
+    }
+    return copies(state, source)
+        .filter(copy -> mayRead.test(copy) && !reader.distrusts(state, copy))
+        .filter(copy -> copy.isFinished() && Unusable.of(state, copy).isEmpty())
+        .min(
+            Comparator.<Image, Boolean>comparing(copy -> !hasAgent.test(copy.region()))
+                .thenComparing(copy -> !Hubs.isDirect(state, copy.region(), source.region()))
+                .thenComparing(Image::createdAt))
+        .orElseThrow(
+            () ->
+                RefusedException.conflict(
+                        FIELD,
+                        "region %s has sent wrong bytes of %s, and this access key can read no other copy"
+                            .formatted(source.region(), source.version()))
+                    .remedy(
+                        "to check the image and use it again, its owner can run",
+                        "image verify",
+                        source.imageId()));
+  }
+
+  /** Returns the owner's images that have the same plain bytes in other snapshots. */
+  private static Stream<Image> copies(ClusterState state, Image image) {
+    List<DiskDigest> digests = image.disks(state).map(Snapshot::digest).toList();
+    return image
+        .disks(state)
+        .limit(1)
+        .flatMap(disk -> state.health().equalTo(disk, Snapshot.Status.AVAILABLE))
+        .flatMap(disk -> state.images().madeOf(disk.snapshotId()).stream())
+        .flatMap(id -> state.image(id).stream())
+        .filter(copy -> copy.disks(state).map(Snapshot::digest).toList().equals(digests));
   }
 
   /**

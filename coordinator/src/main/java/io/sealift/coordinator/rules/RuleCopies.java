@@ -9,6 +9,7 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageStatuses;
+import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
@@ -179,17 +180,22 @@ public record RuleCopies(
   }
 
   /**
-   * Returns the sources that the region may read. A source with a closed link is returned only if
-   * there is no other.
+   * Returns the sources that the region may read. A source with a closed link, or one that has sent
+   * wrong bytes to the region, is returned only if there is no other.
    */
   public List<Image> sources(VersionId version, RegionId region) {
     List<Image> allowed =
         sources(version).stream()
             .filter(image -> Hubs.isDirect(state(), image.region(), region))
             .toList();
-    List<Image> open =
-        allowed.stream().filter(image -> !isClosed.test(image.region(), region)).toList();
-    return open.isEmpty() ? allowed : open;
+    Mismatch.Reporter reporter = Mismatch.Reporter.ofRegion(family.id().account(), region);
+    List<Image> open = preferred(allowed, image -> !isClosed.test(image.region(), region));
+    return preferred(open, image -> !reporter.distrusts(state(), image));
+  }
+
+  private static List<Image> preferred(List<Image> all, Predicate<Image> isGood) {
+    List<Image> good = all.stream().filter(isGood).toList();
+    return good.isEmpty() ? all : good;
   }
 
   private Step waitsFor(RegionId hub, VersionId version) {

@@ -47,6 +47,7 @@ public sealed interface Entity
         FinishedRestore,
         Scrub,
         Repair,
+        Mismatch,
         UnreadSnapshots,
         AdoptedFamily,
         UnknownStore,

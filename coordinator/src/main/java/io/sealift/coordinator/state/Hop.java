@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The hub through which a target gets its image.
+ * The region that a target reads in place of its job's source: its hub, or the replacement of a
+ * faulty source.
  *
  * @param copy what the target reads there; empty while it waits for the hub
  */

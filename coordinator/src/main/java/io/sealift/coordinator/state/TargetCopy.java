@@ -26,7 +26,7 @@ import java.util.Optional;
  * @param failedAttempts the sum over all tasks of the target
  * @param round starts at 1 and grows with each retry by the user
  * @param transfer how the blocks reach the region
- * @param hop set if the target reads a hub's copy in place of the job's source
+ * @param hop set if the target reads another copy in place of the job's source
  */
 @JsonTypeName("target")
 @RecordBuilder
@@ -85,6 +85,11 @@ public record TargetCopy(
   /** Returns the digest of the target's image, unless that has failed or was deleted. */
   public Optional<ImageDigest> digest(ClusterState cluster) {
     return imageId.flatMap(cluster::image).flatMap(image -> image.digest(cluster));
+  }
+
+  /** Returns the name under which the target reports wrong bytes. */
+  public Mismatch.Reporter reporter() {
+    return Mismatch.Reporter.ofRegion(account, region);
   }
 
   @Override

@@ -57,14 +57,23 @@ public final class WorkIndex {
       operationChanged((Operation) before, (Operation) after);
     } else if (before instanceof SealedSegment sealed && after == null) {
       // Either the snapshot was committed, or a change was undone.
-      Optional.ofNullable(owners.get(sealed.snapshotId()))
-          .flatMap(id -> Optional.ofNullable(open.get(id)))
-          .ifPresent(entry -> entry.pending = null);
+      forgetPending(sealed.snapshotId());
+    } else if (before instanceof Snapshot old
+        && after instanceof Snapshot changed
+        && !old.source().equals(changed.source())) {
+      // Each source lists its own segments, and a faulty one may have left some out.
+      forgetPending(changed.snapshotId());
     } else if (after instanceof SealedSegment sealed) {
       pendingOf(sealed.snapshotId())
           .ifPresent(
               set -> set.remove(new SegmentRef(sealed.snapshotId(), sealed.receipt().segment())));
     }
+  }
+
+  private void forgetPending(SnapshotId snapshotId) {
+    Optional.ofNullable(owners.get(snapshotId))
+        .flatMap(id -> Optional.ofNullable(open.get(id)))
+        .ifPresent(entry -> entry.pending = null);
   }
 
   private void operationChanged(@Nullable Operation before, @Nullable Operation after) {
@@ -106,8 +115,7 @@ public final class WorkIndex {
     after.snapshots().forEach(snapshot -> owners.put(snapshot, after.id()));
     Open entry = open.computeIfAbsent(after.id(), id -> new Open(after));
     entry.target = after;
-    // The set is rebuilt on the next read. It depends on the segments of the source, which do not
-    // change while a target runs.
+    // The set is rebuilt on the next read.
     if (before == null || !before.snapshots().equals(after.snapshots())) {
       entry.pending = null;
     }

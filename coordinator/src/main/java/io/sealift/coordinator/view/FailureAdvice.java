@@ -27,6 +27,10 @@ public final class FailureAdvice {
   }
 
   static String of(FailureCode code, JobKind kind) {
+    if (code == FailureCode.DIGEST_MISMATCH && kind == JobKind.IMPORT) {
+      return "The file has changed during the import, or the client has computed a wrong digest."
+          + " Import the file again while nothing writes to it.";
+    }
     return of(code).formatted(kind.canBeRetried() ? "retry this target" : "start a new job");
   }
 
@@ -57,7 +61,10 @@ public final class FailureAdvice {
       case RIGHT_WITHDRAWN ->
           "Ask the source's owner to share it again, or an administrator to enable the account,"
               + " then %s.";
-      case SOURCE_CORRUPT, DIGEST_MISMATCH ->
+      case DIGEST_MISMATCH ->
+          "The source's region has changed the image. Copy it from another region, or import it"
+              + " again. If you trust that region, verify the image there, then %s.";
+      case SOURCE_CORRUPT ->
           "The source is repaired if a region has a healthy copy. Then %s, or else import the image"
               + " again.";
       case TRANSFER_CORRUPT -> "Check the network between the regions, then %s.";

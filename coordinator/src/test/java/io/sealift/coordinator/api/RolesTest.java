@@ -35,6 +35,7 @@ final class RolesTest {
           "POST /v1/disk-keys/unwrap",
           "POST /v1/images/:imageId/download",
           "POST /v1/images/:imageId/read",
+          "POST /v1/images/:imageId/mismatch",
           "DELETE /v1/sessions/current");
 
   /** These take no signature. */

@@ -16,6 +16,7 @@ import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.RebuildTally;
@@ -113,6 +114,12 @@ final class TestRecovery {
     all.put(
         "repair",
         new Repair(new SnapshotId("s-1"), new CopyJobId("j-1"), List.of(new SnapshotId("s-2")), 1));
+    all.put(
+        "mismatch",
+        new Mismatch(
+            new SnapshotId("s-1"),
+            Mismatch.Reporter.ofRegion(account, TestEntities.SOUTH),
+            TestEntities.AT));
     addAccessKeys(all, account);
     all.put("adopted-family", new AdoptedFamily(new FamilyId(account, "web"), 7));
     all.put("held-family", new HeldFamily(new FamilyId(account, "web"), TestEntities.AT));

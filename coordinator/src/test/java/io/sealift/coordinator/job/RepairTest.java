@@ -299,13 +299,25 @@ class RepairTest {
   }
 
   @Test
-  void aCopyOfTheDamagedSnapshotEndsWithTheSwapAndCanBeRetried() {
+  void aCopyOfTheDamagedSnapshotGoesOnAfterTheSwap() {
     world.copy(image, SOUTH);
     TargetCopy copy = cluster.creating(TestCluster.copy("t", image, TestCluster.to(WEST)), ACME);
     cluster.tasks.clear();
     world.damage(image);
+
     assertRepaired();
-    assertThat(cluster.job(copy.jobId()).state()).isEqualTo(JobState.FAILED);
+
+    assertThat(cluster.job(copy.jobId()).state()).isEqualTo(JobState.SUCCEEDED);
+  }
+
+  @Test
+  void aCopyThatHasFailedBeforeTheRepairCanBeRetriedAfterIt() {
+    world.copy(image, SOUTH);
+    TargetCopy copy = cluster.creating(TestCluster.copy("t", image, TestCluster.to(WEST)), ACME);
+    cluster.fail(cluster.take(TaskMessage.CopySegment.class), FailureCode.NO_SPACE);
+    cluster.tasks.clear();
+    world.damage(image);
+    assertRepaired();
 
     cluster.control(copy.jobId(), Command.Action.RETRY);
     cluster.work();

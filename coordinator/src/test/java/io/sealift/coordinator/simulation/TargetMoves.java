@@ -18,7 +18,7 @@ final class TargetMoves {
           "waiting", Set.of("preflight", "creating", "paused", "createfailed", "cancelled"),
           "preflight", Set.of("creating", "paused", "createfailed", "cancelled"),
           "creating", Set.of("committing", "paused", "createfailed", "cancelled"),
-          "committing", Set.of("available", "createfailed", "cancelled"),
+          "committing", Set.of("creating", "available", "createfailed", "cancelled"),
           "paused", Set.of("waiting", "createfailed", "cancelled"),
           "createfailed", Set.of("waiting"),
           "available", Set.of(),

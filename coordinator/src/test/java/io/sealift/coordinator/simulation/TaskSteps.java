@@ -155,8 +155,10 @@ final class TaskSteps {
             .filter(manifest -> manifest.digest().equals(task.sourceDigest()))
             .flatMap(manifest -> manifest.segment(task.segment()))
             .map(directory.files::get)
-            .filter(SimulatedStore.Content::complete)
             .orElseThrow(() -> new SimulatedFailure(FailureCode.SOURCE_GONE));
+    if (!content.complete()) {
+      throw new SimulatedFailure(FailureCode.DIGEST_MISMATCH);
+    }
     Optional<String> equal = equal(task.base(), task.segment(), content);
     String plain = equal.orElse(content.plain());
     long transferredBytes = equal.isPresent() ? 0 : PLAIN_BYTES;

@@ -4,19 +4,24 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.api.RefusedException;
 import io.sealift.api.TransferApi;
+import io.sealift.api.TransferApi.MismatchReport;
 import io.sealift.api.TransferApi.ReadPlace;
 import io.sealift.coordinator.api.http.Call;
+import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
+import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.coordinator.rules.ReadSource;
 import io.sealift.coordinator.rules.UsableImages;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.Right;
+import io.sealift.copy.SnapshotId;
 import io.sealift.signature.Hashes;
 import java.time.InstantSource;
 import java.util.HashSet;
@@ -27,14 +32,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Lets users read the disks of an own or shared image from an agent. */
-public record DownloadsResource(ClusterView view, TransferOffers offers, InstantSource clock) {
+public record DownloadsResource(
+    ClusterView view, Commands commands, TransferOffers offers, InstantSource clock) {
   private static final String ID = "imageId";
 
   public void addTo(Routes routes) {
     routes
         .forViewersToo(TransferApi.DOWNLOAD_IMAGE, this::downloadImage)
         .get(TransferApi.CHECK_READ, this::checkRead)
-        .forViewersToo(TransferApi.READ_IMAGE, this::readImage);
+        .forViewersToo(TransferApi.READ_IMAGE, this::readImage)
+        .forViewersToo(TransferApi.REPORT_MISMATCH, this::reportMismatch);
   }
 
   /**
@@ -47,8 +54,11 @@ public record DownloadsResource(ClusterView view, TransferOffers offers, Instant
         view.read(
             state -> {
               Image image = visible(state, call, id);
-              UsableImages.require(state, image);
-              return disks(state, call, image, image);
+              // After a report, the region may have found the damage. Another copy is read anyway.
+              if (!reader(call).distrusts(state, image)) {
+                UsableImages.require(state, image);
+              }
+              return disks(state, call, image, source(state, call, image));
             });
     return CompletableFuture.completedFuture(
         Response.ok(offers.download(call.identity(), disks, clock.instant())));
@@ -80,12 +90,13 @@ public record DownloadsResource(ClusterView view, TransferOffers offers, Instant
         view.read(
             state -> {
               Image image = current(state, call, id);
-              Image source = source(state, call, image);
+              Image usual = source(state, call, image);
+              Image source = trusted(state, call, usual);
               return new ReadPlace(
                   source.region(),
                   source.snapshots(),
                   source.disks(state).map(DownloadsResource::contentId).toList(),
-                  notice(image, source));
+                  notice(image, usual, source));
             });
     var unused = offers.agentOf(place.region(), clock.instant());
     return Response.ok(place);
@@ -96,7 +107,48 @@ public record DownloadsResource(ClusterView view, TransferOffers offers, Instant
     return Hashes.sha256Hex(disk.digest().value().getBytes(UTF_8));
   }
 
-  private static Optional<String> notice(Image image, Image source) {
+  /**
+   * Reports that a region has sent bytes that do not match the digest. Afterwards your access key
+   * gets another copy of the image. The region checks the disk, and its owner sees a problem.
+   */
+  private CompletionStage<Response> reportMismatch(Call call) {
+    ImageId id = call.id(ID, ImageId::new);
+    SnapshotId disk = call.body(MismatchReport.class).snapshotId();
+    if (!view.read(state -> mayHaveRead(state, call, current(state, call, id), disk))) {
+      throw RefusedException.notFound("snapshotId", "there is no " + disk);
+    }
+    return commands.send(
+        call,
+        new HealthCommand.ReportMismatch(disk, call.identity().accessKeyId()),
+        reported -> Response.empty());
+  }
+
+  private static boolean mayHaveRead(ClusterState state, Call call, Image image, SnapshotId disk) {
+    return state.images().madeOf(disk).stream()
+            .flatMap(id -> state.image(id).stream())
+            .anyMatch(other -> other.isFinished() && mayRead(state, call, other))
+        || source(state, call, image).snapshots().contains(disk);
+  }
+
+  private static Mismatch.Reporter reader(Call call) {
+    return Mismatch.Reporter.ofKey(call.account(), call.identity().accessKeyId());
+  }
+
+  private Image trusted(ClusterState state, Call call, Image usual) {
+    return ReadSource.trusted(
+        state,
+        usual,
+        reader(call),
+        other -> mayRead(state, call, other),
+        region -> offers.agents().pickForTransfer(region, clock.instant()).isPresent());
+  }
+
+  private static Optional<String> notice(Image image, Image usual, Image source) {
+    if (!source.equals(usual)) {
+      return Optional.of(
+          "reading from region %s, because region %s has sent wrong bytes"
+              .formatted(source.region(), usual.region()));
+    }
     String text =
         image.isBeingMade()
             ? "reading from region %s until the copy is available"
@@ -132,12 +184,15 @@ public record DownloadsResource(ClusterView view, TransferOffers offers, Instant
     return ReadSource.of(state, image, other -> mayRead(state, call, other));
   }
 
-  /** The tickets need the rights for both images. */
-  private static TransferOffers.Downloads disks(
-      ClusterState state, Call call, Image image, Image source) {
+  /** The tickets need the rights for the image, its usual source, and the copy that is read. */
+  private TransferOffers.Downloads disks(ClusterState state, Call call, Image image, Image usual) {
+    Image source = trusted(state, call, usual);
     Set<Right> rights = new HashSet<>(state.shares().rights(call.account(), image));
-    rights.addAll(state.shares().rights(image.account(), source));
-    for (Image each : List.of(image, source)) {
+    rights.addAll(state.shares().rights(image.account(), usual));
+    if (!source.equals(usual)) {
+      rights.addAll(state.shares().rights(call.account(), source));
+    }
+    for (Image each : List.of(image, usual, source)) {
       rights.addAll(TransferOffers.rights(call, each.imageId(), each.keyReference()));
     }
     return new TransferOffers.Downloads(

@@ -2,20 +2,17 @@ package io.sealift.coordinator.job.lifecycle;
 
 import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.rules.Hubs;
-import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.FailureCode;
-import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
-import io.sealift.copy.SnapshotId;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides about the targets that wait for a hub. There is no direct way around it. */
+/** Decides about the targets that wait for a hub. */
 public record HubCopies(DecisionContext context) implements Decider {
   /**
    * Queues a waiting target if its image is at the hub now. Fails it if the image will not come.
@@ -35,7 +32,7 @@ public record HubCopies(DecisionContext context) implements Decider {
         target.snapshots().stream().map(id -> state().snapshot(id).orElseThrow()).toList();
     Optional<List<Snapshot>> copy = Hubs.copyIn(state(), hub, disks);
     if (copy.isPresent()) {
-      read(target, disks, hub, copy.get());
+      TargetCopy unused = new TargetSources(context).read(target, copy.get());
     } else if (!Hubs.isComing(state(), hub, disks)) {
       lifecycle()
           .fail(
@@ -48,24 +45,5 @@ public record HubCopies(DecisionContext context) implements Decider {
                           : "hub %s has no usable copy")
                       .formatted(hub));
     }
-  }
-
-  private void read(TargetCopy target, List<Snapshot> disks, RegionId hub, List<Snapshot> sources) {
-    for (int i = 0; i < disks.size(); i++) {
-      changes().put(disks.get(i).copiedFrom(sources.get(i).asSource()));
-    }
-    List<SnapshotId> ids = sources.stream().map(Snapshot::snapshotId).toList();
-    List<KeyReference> keys = sources.stream().map(Snapshot::keyReference).distinct().toList();
-    Hop.HubCopy copy =
-        new Hop.HubCopy(
-            ids,
-            ids.stream()
-                .flatMap(id -> state().images().madeOf(id).stream())
-                .distinct()
-                .sorted()
-                .toList(),
-            keys);
-
-    changes().put(target.withHop(Optional.of(new Hop(hub, Optional.of(copy)))));
   }
 }

@@ -4,12 +4,14 @@ import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.copy.SnapshotId;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Records whether a finished snapshot is intact, damaged or lost. The status of each image that
@@ -20,6 +22,7 @@ public record SnapshotHealth(DecisionContext context) implements Decider {
     put(snapshot.available());
     if (snapshot.status() == Snapshot.Status.DAMAGED) {
       changes().tell(events().snapshot("intact", state(), snapshot, Map.of()));
+      cured(snapshot.snapshotId());
     }
     if (Repair.running(state(), snapshot).isEmpty()) {
       changes().remove(Repair.KIND + snapshot.snapshotId());
@@ -53,7 +56,18 @@ public record SnapshotHealth(DecisionContext context) implements Decider {
     state()
         .find(SnapshotProfile.class, SnapshotProfile.KIND + broken.snapshotId())
         .ifPresent(old -> changes().put(old.withSnapshotId(id)));
+    cured(broken.snapshotId());
     replace(broken.snapshotId(), id);
+  }
+
+  /**
+   * Ends the reports that the damage explains. They include those about the image's other disks,
+   * because a failed task does not always name one disk.
+   */
+  private void cured(SnapshotId id) {
+    Stream.concat(Stream.of(id), imagesOf(id).stream().flatMap(image -> image.snapshots().stream()))
+        .flatMap(disk -> Mismatch.of(state(), disk).stream())
+        .forEach(report -> changes().remove(report.key()));
   }
 
   public void lost(Snapshot snapshot) {

@@ -8,6 +8,7 @@ import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Garbage;
+import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Restore;
@@ -89,6 +90,19 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     }
   }
 
+  /**
+   * Replaces the tasks for the old source. The new one may list segments that are still missing.
+   */
+  void sourceChanged(TargetCopy target) {
+    dropTasks(target.id());
+    if (target.state() instanceof TargetState.Committing
+        && !state().work().pending(target.id()).isEmpty()) {
+      create(target);
+    } else {
+      restart(target);
+    }
+  }
+
   private boolean isHeld(TargetCopy target) {
     return Restore.holds(state(), target.region());
   }
@@ -126,6 +140,8 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     new Rebuilding(context).finished(target);
     for (SnapshotId id : target.snapshots()) {
       Snapshot made = state().snapshot(id).orElseThrow();
+      // A source that has now sent the right bytes is trusted again.
+      made.source().ifPresent(from -> changes().remove(target.reporter().key(from.snapshotId())));
       Repair.replacedBy(state(), made).ifPresent(broken -> swap(broken, made));
     }
     evaluateJob(target.jobId());
@@ -134,13 +150,8 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   /** Puts the durable result of a repair in place of the broken snapshot, which is then deleted. */
   private void swap(Snapshot broken, Snapshot made) {
     health().repaired(broken, made);
-    for (TargetCopy copy : state().references().copiesOf(broken.snapshotId()).toList()) {
-      fail(
-          copy,
-          FailureCode.SOURCE_CORRUPT,
-          "source snapshot %s was damaged, and is repaired now".formatted(broken.snapshotId()));
-    }
     discard(broken.region(), broken.snapshotId());
+    new TargetSources(context).replaced(broken.snapshotId());
     // discard keeps the files of a lost snapshot, but after the repair they are no longer needed.
     changes().ensure(new Garbage(broken.region(), broken.snapshotId(), false));
   }
@@ -233,6 +244,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
         .flatMap(snapshot -> Repair.running(state(), snapshot))
         .ifPresent(this::cancel);
     changes().remove(Repair.KIND + snapshotId);
+    Mismatch.of(state(), snapshotId).forEach(report -> changes().remove(report.key()));
     boolean keepsFiles =
         state()
             .snapshot(snapshotId)

@@ -22,6 +22,7 @@ import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.Region;
@@ -137,6 +138,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
         .forEach(disk -> lifecycle().discard(region, disk.snapshotId()));
     removeAll(CopyTask.class, CopyTask.KIND, task -> task.region().equals(region));
     removeAll(Garbage.class, Garbage.KIND, garbage -> garbage.region().equals(region));
+    removeAll(Mismatch.class, Mismatch.KIND, report -> report.reporter().isRegion(region));
     removeAll(Quota.class, Quota.KIND, quota -> quota.region().equals(region));
     removeAll(KeyAlias.class, KeyAlias.KIND, alias -> alias.region().equals(region));
     for (RegionKey key : state().references().keysIn(region)) {

@@ -13,6 +13,7 @@ import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.Hubs;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
@@ -159,19 +160,25 @@ public record Repairs(DecisionContext context) implements Decider {
   }
 
   /**
-   * Returns the healthy copies. Without one, returns the damaged copies of a damaged snapshot:
-   * their bad blocks are probably others.
-   */
-  private Stream<Snapshot> sources(Snapshot broken, Optional<RegionId> from) {
-    List<Snapshot> healthy = sources(broken, from, Snapshot.Status.AVAILABLE).toList();
-    return healthy.isEmpty() && !broken.isLost()
-        ? sources(broken, from, Snapshot.Status.DAMAGED)
-        : healthy.stream();
-  }
-
-  /**
+   * Returns the healthy copies that the region trusts. Without one, returns those that it has
+   * reported, and the damaged copies of a damaged snapshot: their bad blocks are probably others.
    * The best copy is first: with agents, an open link, not tried for longest, in the same region.
    */
+  private Stream<Snapshot> sources(Snapshot broken, Optional<RegionId> from) {
+    Mismatch.Reporter reporter = Mismatch.Reporter.ofRegion(broken.account(), broken.region());
+    List<Snapshot> healthy = sources(broken, from, Snapshot.Status.AVAILABLE).toList();
+    List<Snapshot> trusted =
+        healthy.stream().filter(copy -> !reporter.distrusts(state(), copy.snapshotId())).toList();
+    Stream<Snapshot> damaged =
+        broken.isLost() ? Stream.empty() : sources(broken, from, Snapshot.Status.DAMAGED);
+    return (trusted.isEmpty() ? Stream.concat(damaged, healthy.stream()) : trusted.stream())
+        .sorted(
+            Comparator.<Snapshot, Boolean>comparing(source -> !hasAgent(source.region()))
+                .thenComparing(source -> roster().isClosed(source.region(), broken.region()))
+                .thenComparing(source -> tried(broken).indexOf(source.snapshotId()))
+                .thenComparing(source -> !source.region().equals(broken.region())));
+  }
+
   private Stream<Snapshot> sources(
       Snapshot broken, Optional<RegionId> from, Snapshot.Status status) {
     return state()
@@ -187,12 +194,7 @@ public record Repairs(DecisionContext context) implements Decider {
                     && SnapshotChecks.mayRun(state(), source.region()))
         .filter(
             source -> source.prepared().isPresent() && SnapshotChecks.isReadable(state(), source))
-        .limit(MAX_CANDIDATES)
-        .sorted(
-            Comparator.<Snapshot, Boolean>comparing(source -> !hasAgent(source.region()))
-                .thenComparing(source -> roster().isClosed(source.region(), broken.region()))
-                .thenComparing(source -> tried(broken).indexOf(source.snapshotId()))
-                .thenComparing(source -> !source.region().equals(broken.region())));
+        .limit(MAX_CANDIDATES);
   }
 
   private List<SnapshotId> tried(Snapshot broken) {

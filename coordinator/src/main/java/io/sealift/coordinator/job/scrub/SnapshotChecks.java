@@ -4,16 +4,15 @@ import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Unusable;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.ReportMessage.SnapshotsVerified;
 import io.sealift.protocol.SnapshotCheck;
 import io.sealift.protocol.SnapshotProblem;
@@ -44,44 +43,29 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
     return snapshot.committed().isPresent() && Unusable.ofAccess(state, snapshot).isEmpty();
   }
 
-  /** Starts checks of a copy's sources, after a failure that damage could explain. */
-  public void suspectSources(TargetCopy target, CopyTask task) {
-    if (task.work() instanceof CopyTask.Segment work) {
-      suspectSource(work.snapshotId(), work.segment());
-    } else if (task.work() instanceof CopyTask.Prepare) {
-      target.snapshots().forEach(id -> suspectSource(id, 0));
-    }
-  }
-
-  private void suspectSource(SnapshotId copy, int segment) {
-    state()
-        .snapshot(copy)
-        .flatMap(Snapshot::source)
-        .ifPresent(source -> suspect(source.region(), source.snapshotId(), segment));
-  }
-
   /** Starts a check of a snapshot's manifest and one segment, even if the scrub is off. */
   public void suspect(RegionId region, SnapshotId id, int segment) {
-    Optional<CommittedSnapshot> committed =
-        state()
-            .snapshot(id)
-            .filter(snapshot -> snapshot.region().equals(region) && mayRun(state(), region))
-            .filter(snapshot -> snapshot.status() == Snapshot.Status.AVAILABLE)
-            .flatMap(Snapshot::committed);
-    if (committed.isEmpty()) {
+    state()
+        .snapshot(id)
+        .filter(snapshot -> snapshot.region().equals(region))
+        .ifPresent(snapshot -> suspect(snapshot, segment, segment + 1));
+  }
+
+  /** Starts a check of a whole snapshot. */
+  void suspect(Snapshot snapshot) {
+    snapshot.committed().ifPresent(data -> suspect(snapshot, 0, data.segments().length()));
+  }
+
+  private void suspect(Snapshot snapshot, int first, int end) {
+    if (snapshot.status() != Snapshot.Status.AVAILABLE
+        || snapshot.committed().isEmpty()
+        || !mayRun(state(), snapshot.region())) {
       return;
     }
-    var check =
-        new CopyTask.Check(
-            List.of(
-                SnapshotCheck.of(
-                    committed.get(),
-                    state().snapshot(id).orElseThrow().digest(),
-                    segment,
-                    segment + 1)),
-            Optional.empty(),
-            Optional.empty());
-    TargetId queue = new TargetId(SUSPICION, region);
+    SnapshotCheck part =
+        SnapshotCheck.of(snapshot.committed().get(), snapshot.digest(), first, end);
+    var check = new CopyTask.Check(List.of(part), Optional.empty(), Optional.empty());
+    TargetId queue = new TargetId(SUSPICION, snapshot.region());
     Collection<CopyTask> open = state().work().tasksOf(queue);
     if (open.size() < SUSPICIONS_PER_REGION
         && open.stream().noneMatch(task -> task.work().equals(check))) {
@@ -126,7 +110,12 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
     for (SnapshotId id : verification.snapshots()) {
       isWhole &= finished(id).isPresent();
       if (record(id, report).isEmpty()) {
-        passed(id, verification.startedAt().orElse(operation.createdAt()));
+        Instant started = verification.startedAt().orElse(operation.createdAt());
+        passed(id, started);
+        // Only a user's check ends reports, because a hostile region passes every check.
+        Mismatch.of(state(), id).stream()
+            .filter(mismatch -> !mismatch.since().isAfter(started))
+            .forEach(mismatch -> changes().remove(mismatch.key()));
       }
     }
     if (!isWhole) {

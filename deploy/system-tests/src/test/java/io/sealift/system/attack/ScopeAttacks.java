@@ -1,6 +1,5 @@
 package io.sealift.system.attack;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -36,7 +35,7 @@ record ScopeAttacks(Scene scene) {
           String.join(
               "|",
               "GET /v1/(regions|problems|families|lookup|images|images/\\{imageId}(/read)?)",
-              "POST /v1/(tokens|sign-in-links|images/\\{imageId}/(download|read))",
+              "POST /v1/(tokens|sign-in-links|images/\\{imageId}/(download|read|mismatch))",
               "POST /v1/(disk-keys/unwrap|images/\\{imageId}/(disk-keys|holds))",
               "DELETE /v1/images/\\{imageId}/holds/.*",
               "\\w+ /v1/sessions/.*",

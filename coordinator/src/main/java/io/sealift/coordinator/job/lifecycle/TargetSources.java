@@ -1,0 +1,110 @@
+package io.sealift.coordinator.job.lifecycle;
+
+import io.sealift.coordinator.job.batch.DecisionContext;
+import io.sealift.coordinator.rules.Hubs;
+import io.sealift.coordinator.state.Hop;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.Unusable;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.Transfer;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Changes where an open target reads. It keeps its finished segments, because its region has
+ * checked them against the digest.
+ */
+public record TargetSources(DecisionContext context) implements Decider {
+  /** How many copies are compared, so that a decision takes no longer with more. */
+  private static final int MAX_CANDIDATES = 200;
+
+  /**
+   * Continues a target from other snapshots with the same digests, all in one region. Returns false
+   * if it can reach none. A faulty hub is bypassed, because it must not cut off its sites.
+   */
+  public boolean takeAnother(TargetCopy target) {
+    List<List<Snapshot>> copies =
+        target.snapshots().stream().map(disk -> candidates(target, disk)).toList();
+    for (RegionId region : copies.get(0).stream().map(Snapshot::region).distinct().toList()) {
+      List<Snapshot> sources =
+          copies.stream()
+              .flatMap(all -> all.stream().filter(copy -> copy.region().equals(region)).limit(1))
+              .toList();
+      if (sources.size() == copies.size()) {
+        // The settings may hide more on the new route than on the old one.
+        Transfer setting = policy().catalog().transfer(target.account(), region, target.region());
+        boolean isAllowed = target.transfer().refusalUnder(setting).isEmpty();
+        lifecycle().sourceChanged(read(isAllowed ? target : target.withTransfer(setting), sources));
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The best copy is first: with agents, not around the hub, in the same region, the oldest. */
+  private List<Snapshot> candidates(TargetCopy target, SnapshotId id) {
+    RegionId to = target.region();
+    Snapshot disk = state().snapshot(id).orElseThrow();
+    // Only the account's own copies count, because a copy of a shared image stays in its region.
+    return state()
+        .health()
+        .equalTo(disk, Snapshot.Status.AVAILABLE)
+        .filter(copy -> !target.reporter().distrusts(state(), copy.snapshotId()))
+        .filter(copy -> copy.prepared().isPresent() && Unusable.of(state(), copy).isEmpty())
+        .filter(copy -> !Restore.holds(state(), copy.region()))
+        .filter(copy -> !roster().isClosed(copy.region(), to))
+        .limit(MAX_CANDIDATES)
+        .sorted(
+            Comparator.<Snapshot, Boolean>comparing(copy -> !hasAgent(copy.region()))
+                .thenComparing(copy -> !Hubs.isDirect(state(), copy.region(), to))
+                .thenComparing(copy -> !copy.region().equals(to))
+                .thenComparing(Snapshot::createdAt))
+        .toList();
+  }
+
+  /** Journals the sources of a target's disks, and returns the changed target. */
+  TargetCopy read(TargetCopy target, List<Snapshot> sources) {
+    for (int i = 0; i < sources.size(); i++) {
+      Snapshot disk = state().snapshot(target.snapshots().get(i)).orElseThrow();
+      if (disk.committed().isEmpty()) {
+        changes().put(disk.copiedFrom(sources.get(i).asSource()));
+      }
+    }
+    List<SnapshotId> ids = sources.stream().map(Snapshot::snapshotId).toList();
+    Hop.HubCopy copy =
+        new Hop.HubCopy(
+            ids,
+            ids.stream()
+                .flatMap(id -> state().images().madeOf(id).stream())
+                .distinct()
+                .sorted()
+                .toList(),
+            sources.stream().map(Snapshot::keyReference).distinct().toList());
+    TargetCopy changed =
+        target
+            .withHop(Optional.of(new Hop(sources.get(0).region(), Optional.of(copy))))
+            // The earlier size was only the claim of another region.
+            .withBytesTotal(state().segments().plainBytes(ids));
+    changes().put(changed);
+    return changed;
+  }
+
+  /** Moves the targets that read a snapshot which its repair has just replaced. */
+  void replaced(SnapshotId broken) {
+    for (TargetCopy copy : state().references().copiesOf(broken).distinct().toList()) {
+      boolean readsIt = copy.hubCopy().map(other -> other.disks().contains(broken)).orElse(true);
+      if (readsIt && (copy.awaitedHub().isPresent() || !takeAnother(copy))) {
+        lifecycle()
+            .fail(
+                copy,
+                FailureCode.SOURCE_CORRUPT,
+                "source snapshot %s was damaged, and is repaired now".formatted(broken));
+      }
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * A report that a snapshot's region has sent wrong bytes. Nobody can prove it, because either side
+ * may lie. So it changes only where this reporter reads, and never the status of the snapshot.
+ */
+public record Mismatch(SnapshotId snapshotId, Reporter reporter, Instant since) implements Entity {
+  public static final String KIND = "mismatch/";
+
+  /**
+   * A region that copies for an account, or one of the account's access keys.
+   *
+   * @param name as messages show it: {@code region south}
+   */
+  public record Reporter(AccountId account, String name) {
+    public static Reporter ofRegion(AccountId account, RegionId region) {
+      return new Reporter(account, "region " + region);
+    }
+
+    public static Reporter ofKey(AccountId account, String accessKeyId) {
+      return new Reporter(account, "access key " + accessKeyId);
+    }
+
+    public boolean isRegion(RegionId region) {
+      return equals(ofRegion(account, region));
+    }
+
+    public String key(SnapshotId snapshotId) {
+      return KIND + snapshotId + "/" + account + "/" + name;
+    }
+
+    public boolean distrusts(ClusterState state, SnapshotId snapshotId) {
+      return state.find(key(snapshotId)).isPresent();
+    }
+
+    public boolean distrusts(ClusterState state, Image image) {
+      return image.snapshots().stream().anyMatch(disk -> distrusts(state, disk));
+    }
+  }
+
+  @Override
+  public String key() {
+    return reporter.key(snapshotId);
+  }
+
+  public static List<Mismatch> of(ClusterState state, SnapshotId snapshotId) {
+    return List.copyOf(state.all(Mismatch.class, KIND + snapshotId + "/"));
+  }
+}

@@ -1,0 +1,184 @@
+package io.sealift.coordinator.api;
+
+import static io.sealift.coordinator.api.ApiFixture.ALICE_KEY;
+import static io.sealift.coordinator.api.ApiFixture.BOB_KEY;
+import static io.sealift.coordinator.api.TestCluster.ALICE;
+import static io.sealift.coordinator.api.TestCluster.BOB;
+import static io.sealift.coordinator.api.TestCluster.EAST;
+import static io.sealift.coordinator.api.TestCluster.WEST;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.AccountRole;
+import io.sealift.api.ImageStatus;
+import io.sealift.api.KeyPermission;
+import io.sealift.coordinator.TestAgents;
+import io.sealift.coordinator.command.HealthCommand;
+import io.sealift.coordinator.state.AccessScope;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Mismatch;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.signature.AccessKey;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A reader reports wrong bytes of Alice's image in the east. She has a copy in the west. */
+final class MismatchReportTest {
+  private static final SnapshotId DISK = new SnapshotId("s-web");
+  private static final AccessKey HOST = new AccessKey("ak-host", "hosts-secret");
+
+  private ApiFixture api;
+  private Image image;
+
+  @BeforeEach
+  void start(@TempDir Path directory) throws Exception {
+    api = new ApiFixture(directory);
+    for (RegionId region : List.of(EAST, WEST)) {
+      api.agents.heard(TestAgents.agent("a-" + region, region, 1, 1, api.now), api.now);
+    }
+    image = api.cluster.image("web", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
+    SnapshotId other = new SnapshotId("s-copy");
+    api.cluster.put(disk().with().snapshotId(other).region(WEST).build());
+    api.cluster.put(
+        image.with().imageId(new ImageId("m-copy")).region(WEST).snapshots(List.of(other)).build());
+    api.engine.decides(
+        (account, command) -> {
+          var report = (HealthCommand.ReportMismatch) command;
+          var reporter = Mismatch.Reporter.ofKey(account, report.accessKeyId());
+          api.cluster.put(new Mismatch(report.snapshotId(), reporter, api.now));
+          return FakeEngine.accepted(report.snapshotId().value());
+        });
+  }
+
+  @AfterEach
+  void stop() {
+    api.close();
+  }
+
+  private Snapshot disk() {
+    return api.view.read(state -> state.snapshot(DISK)).orElseThrow();
+  }
+
+  /** Gives Alice a second access key, which pulls in these regions. */
+  private void host(RegionId... regions) {
+    AccessScope scope = new AccessScope(KeyPermission.PULL, List.of(regions), List.of());
+    api.cluster.account(
+        ALICE,
+        AccountRole.OPERATOR,
+        new Account.StoredAccessKey(
+            ALICE_KEY.id(), api.sealer.seal(ALICE_KEY.id(), ALICE_KEY.secret()), true),
+        new Account.StoredAccessKey(
+            HOST.id(),
+            api.sealer.seal(HOST.id(), HOST.secret()),
+            true,
+            Optional.of(scope),
+            Optional.empty(),
+            Optional.empty()));
+  }
+
+  private int report(AccessKey key, String snapshot) throws Exception {
+    String body = "{\"snapshotId\":\"%s\"}".formatted(snapshot);
+    return api.send(key, "POST", "/v1/images/m-web/mismatch", body).status();
+  }
+
+  private String offered(AccessKey key, String route) throws Exception {
+    ApiFixture.Reply reply = api.send(key, "POST", "/v1/images/m-web/" + route, "");
+    assertThat(reply.status()).as(reply.text()).isEqualTo(200);
+    return reply.json().at("/disks/0/snapshotId").asText();
+  }
+
+  private List<JsonNode> problems(AccessKey key) throws Exception {
+    return api.get(key, "/v1/problems")
+        .json()
+        .path("problems")
+        .valueStream()
+        .filter(problem -> problem.path("code").asText().equals("SOURCE_FAULTY"))
+        .toList();
+  }
+
+  @Test
+  void onlyTheReporterGetsAnotherCopy() throws Exception {
+    host(EAST, WEST);
+
+    assertThat(report(HOST, "s-web")).isEqualTo(200);
+
+    assertThat(offered(HOST, "download")).isEqualTo("s-copy");
+    assertThat(offered(HOST, "read")).isEqualTo("s-copy");
+    assertThat(api.get(HOST, "/v1/images/m-web/read").json().path("notice").asText())
+        .isEqualTo("reading from region west, because region east has sent wrong bytes");
+    assertThat(offered(ALICE_KEY, "download")).isEqualTo("s-web");
+  }
+
+  @Test
+  void anExportGoesOnAfterTheRegionHasFoundTheDamage() throws Exception {
+    assertThat(report(ALICE_KEY, "s-web")).isEqualTo(200);
+
+    api.cluster.put(disk().damaged(new Snapshot.Damage("a flipped bit", api.now)));
+    api.cluster.put(image.withStatus(ImageStatus.DAMAGED));
+
+    assertThat(offered(ALICE_KEY, "download")).isEqualTo("s-copy");
+  }
+
+  @Test
+  void aKeyNeitherReadsNorReportsACopyOutsideItsScope() throws Exception {
+    host(EAST);
+
+    assertThat(report(HOST, "s-copy")).isEqualTo(404);
+    assertThat(report(HOST, "s-web")).isEqualTo(200);
+
+    ApiFixture.Reply refused = api.send(HOST, "POST", "/v1/images/m-web/read", "");
+    assertThat(refused.status()).isEqualTo(409);
+    assertThat(refused.message()).contains("region east has sent wrong bytes of m-web:1");
+  }
+
+  @Test
+  void aReaderIsRefusedAfterItHasReportedEveryCopy() throws Exception {
+    assertThat(report(ALICE_KEY, "s-web")).isEqualTo(200);
+    assertThat(report(ALICE_KEY, "s-copy")).isEqualTo(200);
+
+    assertThat(api.get("/v1/images/m-web/read").status()).isEqualTo(409);
+  }
+
+  @Test
+  void aStrangerCannotReport() throws Exception {
+    assertThat(report(BOB_KEY, "s-web")).isEqualTo(404);
+    assertThat(api.engine.sent()).isEmpty();
+  }
+
+  @Test
+  void theOwnerSeesAProblemThatNamesBothSides() throws Exception {
+    api.cluster.put(new Mismatch(DISK, Mismatch.Reporter.ofRegion(ALICE, WEST), api.now));
+
+    JsonNode problem = problems(ALICE_KEY).get(0);
+
+    assertThat(problem.path("message").asText())
+        .isEqualTo(
+            "In region east, account alice has 1 disk from which region west got wrong bytes:"
+                + " m-web:1 (m-web).");
+    assertThat(problem.path("severity").asText()).isEqualTo("NEEDS_PERSON");
+    assertThat(problem.at("/remedy/command").asText()).isEqualTo("image verify");
+    assertThat(problems(BOB_KEY)).isEmpty();
+  }
+
+  @Test
+  void theReportOfAnotherAccountIsAWarningWithoutItsAccessKey() throws Exception {
+    api.cluster.put(new Mismatch(DISK, Mismatch.Reporter.ofKey(BOB, BOB_KEY.id()), api.now));
+
+    JsonNode problem = problems(ALICE_KEY).get(0);
+
+    assertThat(problem.path("message").asText())
+        .contains("account bob")
+        .doesNotContain(BOB_KEY.id());
+    assertThat(problem.path("severity").asText()).isEqualTo("WARNING");
+  }
+}
