@@ -1,5 +1,7 @@
 package io.sealift.client.serve;
 
+import org.junit.jupiter.api.Test;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,10 +26,15 @@ class FilePathTest {
     assertThat(FilePath.parse(path.toString())).contains(path);
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "web.qcow2",
+  @Test
+  void aDigestStandsForAVersion() {
+    String digest = "sl1-" + "0a".repeat(32);
+
+    assertThat(FilePath.parse(digest + "/alice/web.raw").orElseThrow().references())
+        .containsExactly("alice/web@" + digest);
+  }
+
+  @ParameterizedTest @ValueSource( strings = { "web.qcow2", "sl1-0a/web.raw",
         "latest/web",
         "latest/web.vmdk",
         "0/web.raw",

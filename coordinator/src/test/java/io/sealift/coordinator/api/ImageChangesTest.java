@@ -53,6 +53,14 @@ final class ImageChangesTest {
   }
 
   @Test
+  void theBeginningOfADigestFindsItsImage() throws Exception {
+    String digest = image().path("digest").asText();
+
+    assertThat(found("search=" + digest.substring(0, 16))).containsExactly("m-1");
+    assertThat(found("search=" + digest.substring(4, 16))).isEmpty();
+  }
+
+  @Test
   void tagsAreGivenInPlaceOfAllOthers() throws Exception {
     Reply reply = api.post(TAGS, "{\"tags\":{\"env\":\"prod\",\"empty\":\"\"}}");
 

@@ -1,5 +1,7 @@
 package io.sealift.coordinator.api;
 
+import io.sealift.coordinator.state.TestDigests;
+
 import static io.sealift.coordinator.api.TestCluster.ALICE;
 import static io.sealift.coordinator.api.TestCluster.EAST;
 import static io.sealift.coordinator.api.TestCluster.MIB;
@@ -30,6 +32,23 @@ import org.junit.jupiter.api.Test;
 
 final class TransferRoutesTest extends WithApi {
   @Test
+  void aCheckSaysWhetherAnImportEqualsTheNewestVersion() throws Exception {
+    api.cluster.image("old", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
+    JsonNode image = api.get("/v1/images/m-old").json();
+    String request =
+        """
+        {"requestToken":"t","region":"east","name":"%s","disks":[{"sizeBytes":1,"digest":"%s"}]}\
+        """;
+    String name = image.path("family").asText();
+
+    Reply equal = api.post("/v1/imports/check", request.formatted(name, image.at("/disks/0/digest").asText()));
+    Reply other = api.post("/v1/imports/check", request.formatted(name, TestDigests.of("other")));
+
+    assertThat(equal.json().path("upToDate")).isEqualTo(image.path("version"));
+    assertThat(other.text()).isEqualTo("{}");
+  }
+
+  @Test
   void anImportIsAcceptedUploadedAndCompleted() throws Exception {
     api.agents.heard(TestCluster.agent("east-1", EAST, 2), NOW);
     api.engine.decides(
@@ -44,8 +63,9 @@ final class TransferRoutesTest extends WithApi {
         api.post(
             "/v1/imports",
             """
-            {"requestToken":"t","region":"east","name":"new","disks":[{"sizeBytes":268435456}]}\
-            """);
+            {"requestToken":"t","region":"east","name":"new","disks":[{"sizeBytes":268435456,\
+            "digest":"%s"}]}\
+            """.formatted(TestDigests.of("new")));
     assertThat(accepted.text())
         .isEqualTo("{\"jobId\":\"j-up\",\"imageId\":\"m-up\",\"transfer\":\"auto\"}");
     assertThat(api.post("/v1/imports/j-up/upload", "").status()).isEqualTo(409);

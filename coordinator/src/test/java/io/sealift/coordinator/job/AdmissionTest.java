@@ -68,7 +68,7 @@ class AdmissionTest {
   }
 
   @Test
-  void anEncryptedSourceIsResealedUnderTheServiceKey() {
+  void anEncryptedSourceGetsTheServiceKey() {
     TargetCopy target = admitted(encrypted(), to(SOUTH));
 
     assertThat(target.keyReference()).isEqualTo(KeyReference.SERVICE);

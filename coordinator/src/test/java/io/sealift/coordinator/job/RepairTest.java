@@ -105,7 +105,7 @@ class RepairTest {
     assertThat(SnapshotProfile.of(cluster.state, made.snapshotId()).tags()).containsKey("a");
     assertThat(made)
         .usingRecursiveComparison()
-        .comparingOnlyFields("name", "keyReference", "origin", "source")
+        .comparingOnlyFields("name", "keyReference", "digest", "compressed", "source")
         .isEqualTo(old);
   }
 

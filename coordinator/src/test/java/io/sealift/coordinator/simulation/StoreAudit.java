@@ -185,17 +185,17 @@ final class StoreAudit {
     return strays;
   }
 
-  /** No two snapshots share a data key, but a verbatim copy and its source. */
+  /** No two snapshots share a data key. */
   void requireOwnKeys(Map<SnapshotId, PreparedSnapshot> prepared) {
     Map<SealId, Snapshot> owners = new HashMap<>();
     for (SnapshotId id : prepared.keySet()) {
       Optional<Snapshot> found = view.find(Snapshot.class, Snapshot.KIND + id);
       if (found.isPresent()) {
         SealId key = found.get().prepared().orElseThrow().sealId();
-        boolean verbatim = found.get().keyReference().equals(KeyReference.DEFAULT);
+        
         Snapshot other = owners.putIfAbsent(key, found.get());
         require(
-            other == null || (verbatim && other.keyReference().equals(KeyReference.DEFAULT)),
+            other == null,
             "R22: a shared data key " + other,
             found.get());
       }
