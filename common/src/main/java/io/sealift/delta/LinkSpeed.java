@@ -46,10 +46,8 @@ public final class LinkSpeed {
 
   /** Records a measurement. Returns whether the link is slow. */
   boolean measured(Sample sample) {
-    double nanosIfFast = sample.bytes() * (TimeUnit.SECONDS.toNanos(1) / (double) FAST);
-    boolean isSlow = sample.nanos() > MIN_NANOS && sample.nanos() > nanosIfFast;
-    measured = Optional.of(new Measured(isSlow, System.nanoTime()));
-    return isSlow;
+    measured = Optional.of(new Measured(sample.isSlow(), System.nanoTime()));
+    return sample.isSlow();
   }
 
   /**
@@ -60,6 +58,10 @@ public final class LinkSpeed {
    */
   public record Sample(long bytes, long nanos) {
     public static final Sample NONE = new Sample(0, 0);
+
+    boolean isSlow() {
+      return nanos > MIN_NANOS && nanos > bytes * (TimeUnit.SECONDS.toNanos(1) / (double) FAST);
+    }
 
     public Sample plus(Sample other) {
       return new Sample(bytes + other.bytes, nanos + other.nanos);

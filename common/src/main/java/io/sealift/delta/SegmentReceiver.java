@@ -92,15 +92,17 @@ public final class SegmentReceiver {
   }
 
   /**
-   * Fetches blocks until about the size of one has crossed the link, because the time of a short
-   * frame says nothing. Empty if the segment has too little left.
+   * Fetches blocks until about the size of one has crossed the link, because a short frame that
+   * arrives at once says nothing. Stops earlier if the time has already been too long for a whole
+   * block. Empty if the segment has too little left.
    */
   private Optional<LinkSpeed.Sample> measure(SegmentSource source) throws FailureException {
     long blockBytes = blocks.geometry().blockSizeBytes();
     LinkSpeed.Sample sample = LinkSpeed.Sample.NONE;
     for (long bytes = blockBytes; !missing().isEmpty(); bytes *= 2) {
       sample = sample.plus(source.fetch(missing().first(bytes), this::accept));
-      if (sample.bytes() >= blockBytes * 3 / 4) {
+      if (sample.bytes() >= blockBytes * 3 / 4
+          || new LinkSpeed.Sample(blockBytes, sample.nanos()).isSlow()) {
         return Optional.of(sample);
       }
     }

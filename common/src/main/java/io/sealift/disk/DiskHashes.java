@@ -131,9 +131,13 @@ public final class DiskHashes {
     return segments.stream().mapToLong(segment -> segment.blocks.bytes()).sum();
   }
 
-  /** Whether this disk has these blocks in their segment. False for a segment without data. */
+  /**
+   * Whether this disk has these blocks in their segment. False for a segment without data, and for
+   * the list of a disk of another size, whose segment may have more blocks or fewer.
+   */
   public boolean contains(BlockHashes hashes) {
     return find(hashes.blocks().segment())
+        .filter(found -> geometry.equals(hashes.blocks().geometry()))
         .filter(found -> found.blocks.toBitSet().equals(hashes.blocks().toBitSet()))
         .filter(found -> MessageDigest.isEqual(found.hash, hashes.segmentHash()))
         .isPresent();

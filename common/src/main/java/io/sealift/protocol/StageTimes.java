@@ -11,9 +11,10 @@ import java.util.Map;
  * @param limitMillis waiting because of the rate limit
  * @param sourceMillis waiting until the source had read the first bytes
  * @param networkMillis receiving blocks, as fast as the source reads them
- * @param compareMillis looking for equal data in the older version
- * @param openMillis opening or checking blocks of the source
- * @param sealMillis sealing blocks
+ * @param compareMillis checking blocks against the digest, and looking for equal data in the older
+ *     version
+ * @param openMillis decrypting blocks of the source
+ * @param sealMillis compressing and encrypting blocks
  * @param writeMillis writing sealed blocks
  * @param syncMillis making the file durable
  */

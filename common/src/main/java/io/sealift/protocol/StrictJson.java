@@ -37,7 +37,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StrictJson {
   static final int MAX_DEPTH = 32;
-  private static final int MAX_STRING_CHARACTERS = 4 << 20;
+
+  /** The longest text is the list of hashes of a full disk of 32 TiB, with 12.2 MiB. */
+  private static final int MAX_STRING_CHARACTERS = 16 << 20;
 
   private static final JsonMapper MAPPER = build();
 

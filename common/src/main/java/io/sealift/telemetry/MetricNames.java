@@ -12,12 +12,13 @@ public final class MetricNames {
   @Metric(
       kind = COUNTER,
       tags =
-          "path: sendfile, relayed, compressed, user-copy, sealed, resealed, verbatim, zero,"
+          "path: sendfile, relayed, compressed, user-copy, sealed, copied, zero,"
               + " uploaded, downloaded, verified",
       meaning =
           "Transferred bytes by path. sendfile, relayed (from a bucket) and compressed count what"
-              + " an agent sent to others, user-copy what it received. The other values count plain"
-              + " bytes by how they were processed.")
+              + " an agent sent to others, user-copy what it received. uploaded and downloaded"
+              + " count what crossed the link of a user. sealed (imports), copied, zero and"
+              + " verified count plain bytes.")
   public static final String BYTES = "sealift.bytes";
 
   @Metric(
@@ -284,8 +285,8 @@ public final class MetricNames {
           "Time spent in each stage of copying segments. source: until the source has read the"
               + " first bytes. network: waiting for the other bytes. limit: waiting because of the"
               + " job's rate limit. turn: waiting for a free slot after taking the task. compare:"
-              + " looking for equal data in the older version. open and write include the checks of"
-              + " the received data.")
+              + " checking blocks against the digest, and looking for equal data in the older"
+              + " version. seal includes compression.")
   public static final String STAGE_TIME = "sealift.stage.time";
 
   @Metric(

@@ -3,7 +3,6 @@ package io.sealift.cipher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,36 +20,17 @@ class TransferCipherTest {
 
   /** Equal bytes under an equal nonce would have an equal tag. */
   @Test
-  void messagesOfBothSidesAndProofsNeverShareANonce() {
+  void messagesOfBothSidesNeverShareANonce() {
     List<String> tags = new ArrayList<>();
     try (TransferCipher client = TransferCipher.ofClient(KEY);
         TransferCipher agent = TransferCipher.ofAgent(KEY)) {
       for (int number = 0; number < 3; number++) {
         tags.add(HexFormat.of().formatHex(sealed(client)).substring(2 * PLAIN.length));
         tags.add(HexFormat.of().formatHex(sealed(agent)).substring(2 * PLAIN.length));
-        tags.add(HexFormat.of().formatHex(agent.proof(number, PLAIN, PLAIN.length)));
       }
     }
 
     assertThat(tags).doesNotHaveDuplicates();
-  }
-
-  @Test
-  void bothSidesHaveTheSameProofOnlyForTheSameBytes() {
-    byte[] other = PLAIN.clone();
-    other[99] = 1;
-    try (TransferCipher client = TransferCipher.ofClient(KEY)) {
-      assertThat(client.proof(3, PLAIN, PLAIN.length))
-          .isEqualTo(agentsProof(PLAIN))
-          .isNotEqualTo(agentsProof(other))
-          .isNotEqualTo(agentsProof(Arrays.copyOf(PLAIN, PLAIN.length - 1)));
-    }
-  }
-
-  private static byte[] agentsProof(byte[] block) {
-    try (TransferCipher agent = TransferCipher.ofAgent(KEY)) {
-      return agent.proof(3, block, block.length);
-    }
   }
 
   @Test

@@ -17,14 +17,14 @@ class LinkSpeedTest {
   @ParameterizedTest
   @CsvSource({"AUTO, COMPRESSED", "PLAIN, UNCHANGED", "COMPACT, COMPRESSED", "FULL, UNCHANGED"})
   void aSlowLinkIsUsedAsTheUserWishes(Transfer transfer, Way way) {
-    link.measured(BLOCK, Duration.ofMillis(125).toNanos());
+    link.measured(new LinkSpeed.Sample(BLOCK, Duration.ofMillis(125).toNanos()));
 
     assertThat(link.way(transfer, Long.MAX_VALUE)).isEqualTo(way);
   }
 
   @Test
   void aShortDelayMakesNoLinkSlow() {
-    link.measured(Pages.BYTES, Duration.ofMillis(9).toNanos());
+    link.measured(new LinkSpeed.Sample(Pages.BYTES, Duration.ofMillis(9).toNanos()));
 
     assertThat(link.way(Transfer.AUTO, Long.MAX_VALUE)).isEqualTo(Way.UNCHANGED);
   }

@@ -3,8 +3,11 @@ package io.sealift.delta;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
+import io.sealift.disk.BlockHashes;
+import io.sealift.disk.Blocks;
 import io.sealift.disk.Disk;
 import io.sealift.disk.FileDisk;
+import io.sealift.disk.Frames;
 import java.util.BitSet;
 import java.util.Random;
 
@@ -16,6 +19,8 @@ final class MemoryDisk implements FileDisk.Bytes {
 
   private final byte[] bytes;
   private final BitSet damaged = new BitSet();
+  private final BitSet forged = new BitSet();
+  private boolean isCompressed;
 
   /** A disk of zeros. */
   MemoryDisk(int sizeBytes) {
@@ -42,6 +47,65 @@ final class MemoryDisk implements FileDisk.Bytes {
 
   Disk disk() {
     return new FileDisk(this, new SnapshotGeometry(bytes.length, BLOCK, SEGMENT));
+  }
+
+  /** The hashes of the first segment, as they were before any damage or forgery. */
+  BlockHashes hashes() throws FailureException {
+    MemoryDisk intact = new MemoryDisk(bytes.length);
+    System.arraycopy(bytes, 0, intact.bytes, 0, bytes.length);
+    return intact.disk().hashes(0);
+  }
+
+  /** Makes the {@link #stored} disk return other bytes for a block, under its true hash. */
+  MemoryDisk forge(int block) {
+    forged.set(block);
+    return this;
+  }
+
+  /** The disk as a store keeps it, with compressed blocks. */
+  Disk stored() {
+    Disk plain = disk();
+    return new Disk() {
+      @Override
+      public SnapshotGeometry geometry() {
+        return plain.geometry();
+      }
+
+      @Override
+      public long maxDataBytes() {
+        return plain.maxDataBytes();
+      }
+
+      @Override
+      public Blocks dataBlocks(int segment) throws FailureException {
+        return plain.dataBlocks(segment);
+      }
+
+      @Override
+      public int read(int segment, int block, byte[] into) throws FailureException {
+        int length = plain.read(segment, block, into);
+        into[0] ^= (byte) (forged.get(block) ? 1 : 0);
+        return length;
+      }
+
+      @Override
+      public int readFrame(int segment, int block, byte[] into) throws FailureException {
+        int length = read(segment, block, into);
+        byte[] frame = new byte[Frames.bufferBytes(length)];
+        int shorter = isCompressed ? Frames.compress(into, length, frame) : length;
+        System.arraycopy(frame, 0, into, 0, shorter < length ? shorter : 0);
+        return Math.min(shorter, length);
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
+
+  /** Makes the {@link #stored} disk compress its blocks. */
+  MemoryDisk compressed() {
+    isCompressed = true;
+    return this;
   }
 
   OlderVersion asOlderThan(MemoryDisk newer) throws FailureException {

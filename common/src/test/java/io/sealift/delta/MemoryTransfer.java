@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.cipher.TransferCipher;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.StopSignal;
+import io.sealift.disk.CheckedBlock;
 import io.sealift.disk.Disk;
 import io.sealift.disk.SegmentWriter;
+import io.sealift.protocol.Transfer;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Optional;
@@ -28,6 +30,9 @@ final class MemoryTransfer {
 
   /** The bytes of blocks and parts that have arrived. */
   long receivedBytes;
+
+  /** What the sender may do with blocks that it keeps compressed. */
+  Transfer mode = Transfer.AUTO;
 
   private final MemoryDisk newer;
 
@@ -74,16 +79,20 @@ final class MemoryTransfer {
     try (MemoryLink.End wire = link.sender;
         SealedChannel channel =
             new SealedChannel(wire, TransferCipher.ofAgent(KEY), StopSignal.NONE);
-        Disk disk = newer.disk()) {
+        Disk disk = newer.stored()) {
       var unused =
-          new SegmentSender(disk, disk.dataBlocks(0), PAGES).serve(channel, (settled, sent) -> {});
+          new SegmentSender(disk, newer.hashes(), PAGES)
+              .serve(channel, mode, (settled, sent) -> {});
     } catch (FailureException e) {
       senderFailure = Optional.of(e);
     }
   }
 
   /** Whatever happens, a block is written at most once, and only with the sender's bytes. */
-  private void write(int block, byte[] plain, int length) {
+  private void write(CheckedBlock checked) {
+    int block = checked.number();
+    byte[] plain = checked.plain();
+    int length = checked.length();
     int offset = block * MemoryDisk.BLOCK;
     assertThat(writtenBlocks.get(block)).as("block %d is written twice", block).isFalse();
     assertThat(Arrays.mismatch(plain, 0, length, newer.bytes(), offset, offset + length))
@@ -91,6 +100,11 @@ final class MemoryTransfer {
         .isEqualTo(-1);
     writtenBlocks.set(block);
     System.arraycopy(plain, 0, written, offset, length);
+  }
+
+  static SegmentReceiver receiver(ChannelSource source, OlderVersion older, SegmentWriter writer) {
+    return new SegmentReceiver(
+        source.hashes(), PAGES, older, writer, new CheckedBlock(MemoryDisk.BLOCK), StopSignal.NONE);
   }
 
   boolean isComplete() {

@@ -94,7 +94,7 @@ class SealedChannelTest {
     for (Way way : List.of(Way.UNCHANGED, Way.COMPRESSED)) {
       List<byte[]> frames =
           new MemoryTransfer(newer).onto(older, way).assertDelivered().link.sender.sent();
-      assertThat(frames).hasSizeGreaterThan(3);
+      assertThat(frames).hasSizeGreaterThan(2);
       for (int position = 0; position < change.noticed(frames); position++) {
         MemoryTransfer transfer =
             new MemoryTransfer(newer, change.at(position), Attacker.NONE).onto(older, way);
@@ -111,7 +111,7 @@ class SealedChannelTest {
     for (Way way : List.of(Way.UNCHANGED, Way.COMPRESSED)) {
       List<byte[]> frames =
           new MemoryTransfer(newer).onto(older, way).assertDelivered().link.receiver.sent();
-      assertThat(frames).hasSizeGreaterThan(2);
+      assertThat(frames).hasSizeGreaterThan(1);
       for (int position = 0; position < change.noticed(frames); position++) {
         MemoryTransfer transfer =
             new MemoryTransfer(newer, Attacker.NONE, change.at(position)).onto(older, way);
@@ -179,7 +179,7 @@ class SealedChannelTest {
     agent(MemoryTransfer.KEY).sendBlock(1, new byte[PAGE], PAGE);
 
     assertAltered(
-        () -> client().receiveBlock(2, PAGE, (block, opening) -> opening.into(new byte[PAGE])));
+        () -> client().receiveBlock(2, PAGE, (block, frame) -> frame.readInto(new byte[PAGE])));
   }
 
   @ParameterizedTest
@@ -191,19 +191,15 @@ class SealedChannelTest {
   }
 
   @Test
-  void noPlainByteAndNoProofIsOnTheWire() {
+  void noPlainByteAndNoHashIsOnTheWire() throws FailureException {
     MemoryTransfer transfer =
         new MemoryTransfer(newer).onto(older, Way.UNCHANGED).assertDelivered();
     HexFormat hex = HexFormat.of();
 
-    try (TransferCipher cipher = TransferCipher.ofAgent(MemoryTransfer.KEY)) {
-      assertThat(
-              transfer.link.sender.sent().stream()
-                  .map(hex::formatHex)
-                  .collect(Collectors.joining()))
-          .doesNotContain(hex.formatHex(newer.bytes(), 4 * BLOCK, 4 * BLOCK + 16))
-          .doesNotContain(hex.formatHex(cipher.proof(0, newer.bytes(), BLOCK)));
-    }
+    assertThat(
+            transfer.link.sender.sent().stream().map(hex::formatHex).collect(Collectors.joining()))
+        .doesNotContain(hex.formatHex(newer.bytes(), 4 * BLOCK, 4 * BLOCK + 16))
+        .doesNotContain(hex.formatHex(newer.hashes().of(0)));
   }
 
   @Test
@@ -229,7 +225,8 @@ class SealedChannelTest {
                 (source, writer) -> {
                   for (int i = 0; i < 6; i++) {
                     source.fetch(
-                        source.blocks(), (block, opening) -> opening.into(new byte[BLOCK]));
+                        source.hashes().blocks(),
+                        (block, frame) -> frame.readInto(new byte[BLOCK]));
                   }
                 });
 

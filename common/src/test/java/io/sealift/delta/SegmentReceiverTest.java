@@ -137,6 +137,7 @@ class SegmentReceiverTest {
   @ParameterizedTest
   @EnumSource(Way.class)
   void damageAtTheSenderFailsTheTransfer(Way way) {
+    newer.put(2 * BLOCK, BLOCK, 2);
     MemoryTransfer transfer = new MemoryTransfer(newer.damage(2)).onto(older, way);
 
     assertThat(transfer.senderFailure.map(FailureException::code))
@@ -156,8 +157,7 @@ class SegmentReceiverTest {
             (source, writer) -> {
               SegmentSource colliding = colliding(source, collision, fetched);
               SegmentReceiver receiver =
-                  new SegmentReceiver(
-                      source, older.asOlderThan(newer), writer, new byte[BLOCK], StopSignal.NONE);
+                  MemoryTransfer.receiver(source, older.asOlderThan(newer), writer);
               receiver.begin(colliding, new LinkSpeed(), Way.COMPRESSED);
               receiver.receive(List.of(receiver.missing()), colliding);
               assertThat(receiver.isCompressed()).isTrue();
@@ -179,7 +179,7 @@ class SegmentReceiverTest {
       }
 
       @Override
-      public long fetch(Blocks blocks, Arrivals arrivals) throws FailureException {
+      public LinkSpeed.Sample fetch(Blocks blocks, Arrivals arrivals) throws FailureException {
         Arrays.stream(blocks.numbers()).forEach(fetched::add);
         return source.fetch(blocks, arrivals);
       }
@@ -281,14 +281,15 @@ class SegmentReceiverTest {
                     }
 
                     @Override
-                    public long fetch(Blocks blocks, Arrivals arrivals) throws FailureException {
-                      source.fetch(blocks, arrivals);
-                      return TimeUnit.MILLISECONDS.toNanos(millis.next());
+                    public LinkSpeed.Sample fetch(Blocks blocks, Arrivals arrivals)
+                        throws FailureException {
+                      return new LinkSpeed.Sample(
+                          source.fetch(blocks, arrivals).bytes(),
+                          TimeUnit.MILLISECONDS.toNanos(millis.next()));
                     }
                   };
               SegmentReceiver receiver =
-                  new SegmentReceiver(
-                      source, OlderVersion.none(), writer, new byte[BLOCK], StopSignal.NONE);
+                  MemoryTransfer.receiver(source, OlderVersion.none(), writer);
               receiver.begin(timed, link, Way.UNKNOWN);
               assertThat(receiver.missing().count()).isEqualTo(8 - measured);
               assertThat(receiver.isCompressed()).isEqualTo(isSlow);
@@ -310,13 +311,13 @@ class SegmentReceiverTest {
                     }
 
                     @Override
-                    public long fetch(Blocks blocks, Arrivals arrivals) throws FailureException {
+                    public LinkSpeed.Sample fetch(Blocks blocks, Arrivals arrivals)
+                        throws FailureException {
                       return source.fetch(blocks, arrivals);
                     }
                   };
               SegmentReceiver receiver =
-                  new SegmentReceiver(
-                      source, OlderVersion.none(), writer, new byte[BLOCK], StopSignal.NONE);
+                  MemoryTransfer.receiver(source, OlderVersion.none(), writer);
               receiver.begin(malformed, new LinkSpeed(), Way.COMPRESSED);
               receiver.receive(List.of(receiver.missing()), malformed);
             })
@@ -345,17 +346,12 @@ class SegmentReceiverTest {
                         }
 
                         @Override
-                        public long fetch(Blocks blocks, Arrivals arrivals) {
+                        public LinkSpeed.Sample fetch(Blocks blocks, Arrivals arrivals) {
                           throw new AssertionError("a part was not put together");
                         }
                       };
                   SegmentReceiver receiver =
-                      new SegmentReceiver(
-                          source,
-                          older.asOlderThan(newer),
-                          writer,
-                          new byte[BLOCK],
-                          StopSignal.NONE);
+                      MemoryTransfer.receiver(source, older.asOlderThan(newer), writer);
                   receiver.begin(watched, new LinkSpeed(), Way.COMPRESSED);
                   Blocks first = receiver.missing().first(4 * BLOCK);
                   receiver.receive(

@@ -34,7 +34,7 @@ class WithdrawnOlderVersionTest {
 
       isDisabled.set(true);
 
-      while (older.read(0, 0, new byte[BLOCK]) > 0) {
+      while (older.readFrame(0, 0, new byte[BLOCK]) > 0) {
         Thread.onSpinWait();
       }
       assertThat(

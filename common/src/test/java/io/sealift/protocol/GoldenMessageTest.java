@@ -29,7 +29,6 @@ class GoldenMessageTest {
       Set.of(
           "verify-snapshots.maxBytesPerSecond",
           "copy-segment.base",
-          "copy-segment.grantTicket",
           "segment-sealed.times",
           "change-key.deletionDays",
           "read-manifests.after",

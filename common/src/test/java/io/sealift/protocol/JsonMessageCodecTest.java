@@ -110,16 +110,14 @@ class JsonMessageCodecTest {
 
   @Test
   void anUnknownConstantIsAnsweredWithTheKnownOnes() {
-    assertThat(
-            refusal(
-                TASKS, "{'version':1,'type':'prepare-target',HEAD,'mode':'FAST','snapshots':[]}"))
-        .isEqualTo("mode: must be one of VERBATIM, RESEALED, IMPORTED");
+    assertThat(refusal(TASKS, "{'version':1,'type':'change-key',HEAD,'action':'FAST'}"))
+        .startsWith("action: must be one of CREATE, ");
   }
 
   @Test
   void aNumberInPlaceOfAConstantIsRefused() {
-    assertThat(refusal(TASKS, "{'version':1,'type':'prepare-target',HEAD,'mode':1,'snapshots':[]}"))
-        .isEqualTo("mode: must be one of VERBATIM, RESEALED, IMPORTED");
+    assertThat(refusal(TASKS, "{'version':1,'type':'change-key',HEAD,'action':1}"))
+        .startsWith("action: must be one of CREATE, ");
   }
 
   @Test

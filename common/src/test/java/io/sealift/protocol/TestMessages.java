@@ -16,6 +16,7 @@ import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StoreId;
 import io.sealift.copy.TaskId;
+import io.sealift.digest.DiskDigest;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -36,10 +37,13 @@ final class TestMessages {
   static final StoreIdentity STORE =
       new StoreIdentity(new StoreId("st-70"), Optional.of(new ClusterId("cl-1")));
   private static final SealId SEAL = new SealId("c-5eal");
+  private static final DiskDigest DIGEST = new DiskDigest("sld1-" + "ef".repeat(32));
   private static final SnapshotPlan PLAN =
       new SnapshotPlan(
           SNAPSHOT,
           new SnapshotGeometry(100L << 20, 512 << 10, 64L << 20),
+          DIGEST,
+          true,
           Optional.of(new SourceSnapshot(NORTH, new SnapshotId("s-s1"), SEAL)));
   private static final PreparedSnapshot PREPARED =
       new PreparedSnapshot(SNAPSHOT, SEAL, new WrappedKey(KEY, 1, "d3JhcHBlZA=="));
@@ -65,25 +69,17 @@ final class TestMessages {
   static List<TaskMessage> tasks() {
     return List.of(
         new TaskMessage.PrepareTarget(
-            HEAD,
-            CopyMode.RESEALED,
-            ACCOUNT,
-            KeyReference.of(KEY),
-            104_857_600,
-            List.of(PLAN),
-            List.of("k.p.s")),
+            HEAD, ACCOUNT, KeyReference.of(KEY), 104_857_600, List.of(PLAN), List.of("k.p.s")),
         new TaskMessage.CopySegment(
             HEAD,
-            CopyMode.RESEALED,
             PLAN,
             PREPARED,
             7,
             "cd".repeat(32),
             "k.pull.s",
-            Optional.of("k.grant.s"),
+            "k.grant.s",
             Transfer.AUTO,
-            Optional.of(new SnapshotId("s-older")),
-            false),
+            Optional.of(new SnapshotId("s-older"))),
         new TaskMessage.CommitTarget(
             HEAD,
             List.of(
@@ -96,7 +92,7 @@ final class TestMessages {
                     new CatalogText("{}")))),
         new TaskMessage.DeleteSnapshots(HEAD, List.of(SNAPSHOT), List.of()),
         new TaskMessage.VerifySnapshots(
-            HEAD, List.of(SnapshotCheck.of(COMMITTED)), Optional.of(50L << 20)),
+            HEAD, List.of(SnapshotCheck.of(COMMITTED, DIGEST)), Optional.of(50L << 20)),
         new TaskMessage.ChangeKey(
             HEAD,
             TaskMessage.KeyAction.SCHEDULE_DELETION,

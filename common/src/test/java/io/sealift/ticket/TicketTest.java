@@ -14,6 +14,7 @@ import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
+import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.TaskHead;
@@ -64,13 +65,15 @@ class TicketTest {
             ACCOUNT,
             new TaskHead(new TaskId("t-1"), 1, JOB, NORTH),
             SnapshotGeometry.ofSize(1 << 20),
+            true,
             new PreparedSnapshot(
                 SNAPSHOT, new SealId("c-1"), new WrappedKey(new KeyId("key-1"), 1, "AA==")),
             Optional.of(new SnapshotId("s-0")),
             Optional.empty(),
             RIGHTS,
             EXPIRES),
-        new TransferTicket.Download(ACCOUNT, NORTH, SNAPSHOT, RIGHTS, EXPIRES),
+        new TransferTicket.Download(
+            ACCOUNT, NORTH, SNAPSHOT, DiskDigest.of(new byte[32]), RIGHTS, EXPIRES),
         new TransferTicket.UseKey(NORTH, "ab".repeat(32), EXPIRES));
   }
 
@@ -127,7 +130,9 @@ class TicketTest {
     Instant late = Instant.parse("9999-01-01T00:00:00Z");
 
     refused(
-        signer.sign(new TransferTicket.Download(ACCOUNT, NORTH, SNAPSHOT, Set.of(), late)),
+        signer.sign(
+            new TransferTicket.Download(
+                ACCOUNT, NORTH, SNAPSHOT, DiskDigest.of(new byte[32]), Set.of(), late)),
         "ticket is valid for longer than allowed");
   }
 
@@ -147,7 +152,9 @@ class TicketTest {
   @Test
   void aTicketIsRefusedFromTheMomentThatARightOfItIsWithdrawn() throws Exception {
     trust(signer);
-    var ticket = new TransferTicket.Download(ACCOUNT, NORTH, SNAPSHOT, RIGHTS, EXPIRES);
+    var ticket =
+        new TransferTicket.Download(
+            ACCOUNT, NORTH, SNAPSHOT, DiskDigest.of(new byte[32]), RIGHTS, EXPIRES);
     String text = signer.sign(ticket);
     verifier.withdraw(Right.accessKey("ak-2"));
     verifier.requireNotWithdrawn(text, ticket);

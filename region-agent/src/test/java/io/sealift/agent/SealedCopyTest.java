@@ -238,7 +238,7 @@ class SealedCopyTest {
   void aTransferThatIsHarmedOnceStillArrives(FaultProxy.Fault fault) throws Exception {
     SourceSnapshot source = imported();
     TaskMessage.CopySegment task = firstSegment(source);
-    try (FaultProxy proxy = cluster.throughProxy(fault, 10_000, 1)) {
+    try (FaultProxy proxy = cluster.throughProxy(fault, 6000, 1)) {
       expect(cluster.south.run(task), SegmentSealed.class);
       assertThat(proxy.connections()).isEqualTo(2);
     }

@@ -37,7 +37,7 @@ public final class AttemptMetrics {
     return meters.timer(MetricNames.ATTEMPT_DURATION, "kind", kind, "outcome", outcome);
   }
 
-  /** Copied bytes by path, for example {@code verbatim} or {@code resealed}. */
+  /** Copied bytes by path, for example {@code copied} or {@code uploaded}. */
   public Counter bytes(String path) {
     return meters.counter(MetricNames.BYTES, "path", path);
   }

@@ -16,10 +16,10 @@ public record TransferMemory(long heapBytes, int wantedSlots) {
   public static final int BLOCK_BYTES = 512 << 10;
 
   /**
-   * An attempt has buffers for a block and for one of the older version, sealed and opened. Its
-   * ciphers may need four more.
+   * An attempt has three buffers to open and check a block, two to compress and seal it, and two
+   * for the older version. Each of its three ciphers may need one more.
    */
-  static final int ATTEMPT_BYTES = 8 * BLOCK_BYTES;
+  static final int ATTEMPT_BYTES = 10 * BLOCK_BYTES;
 
   /** Compressed blocks are in memory as received, as opened, as unpacked and at their places. */
   static final int FORMS = 4;

@@ -56,13 +56,6 @@ public final class CachedKeys implements KeyWrapper {
   }
 
   @Override
-  public WrappedKey wrap(
-      KeyReference key, AccountId caller, EncryptionContext context, DataKey dataKey)
-      throws KmsException {
-    return wrapper.wrap(key, caller, context, dataKey);
-  }
-
-  @Override
   public DataKey unwrap(WrappedKey wrapped, EncryptionContext context) throws KmsException {
     Name name = new Name(wrapped, context, user);
     KeyCache.Source<KmsException> source = () -> wrapper.unwrap(wrapped, context);

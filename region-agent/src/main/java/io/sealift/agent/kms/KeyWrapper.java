@@ -32,9 +32,6 @@ public interface KeyWrapper {
   DataKeyPair generateDataKey(KeyReference key, AccountId caller, EncryptionContext context)
       throws KmsException;
 
-  WrappedKey wrap(KeyReference key, AccountId caller, EncryptionContext context, DataKey dataKey)
-      throws KmsException;
-
   /** Unwraps a data key. The caller must close it. */
   DataKey unwrap(WrappedKey wrapped, EncryptionContext context) throws KmsException;
 

@@ -103,17 +103,6 @@ public final class MonitoredKms implements Kms {
         pair -> pair.wrapped().keyId());
   }
 
-  @Override
-  public WrappedKey wrap(
-      KeyReference key, AccountId caller, EncryptionContext context, DataKey dataKey)
-      throws KmsException {
-    return recorded(
-        use("wrap", key, caller, context),
-        "wrap",
-        () -> kms.wrap(key, caller, context, dataKey),
-        WrappedKey::keyId);
-  }
-
   private static Use use(
       String action, KeyReference key, AccountId caller, EncryptionContext context) {
     return new Use(action, key.toString(), Optional.of(caller), context.resource());

@@ -76,13 +76,6 @@ public final class OuterKms implements Kms {
     }
   }
 
-  @Override
-  public WrappedKey wrap(
-      KeyReference key, AccountId caller, EncryptionContext context, DataKey dataKey)
-      throws KmsException {
-    return wrappedAgain(inner.wrap(key, caller, context, dataKey), context);
-  }
-
   private WrappedKey wrappedAgain(WrappedKey once, EncryptionContext context) throws KmsException {
     String blob = sealed(once.blob(), context.canonicalBytes());
     blobs.get(new Name(blob, context)).keep(once.blob());

@@ -40,8 +40,9 @@ public final class StoredDisk implements Disk {
   private Optional<StoredSegment> current = Optional.empty();
   private int currentNumber = -1;
   private int failedNumber = -1;
-  private byte[] cipher = {};
-  private byte[] frame = {};
+
+  /** Holds a frame: first sealed, and then opened if it must be decompressed. */
+  private byte[] buffer = {};
 
   StoredDisk(SnapshotGeometry geometry, long dataBytes, Segments segments) {
     this.geometry = geometry;
@@ -86,9 +87,8 @@ public final class StoredDisk implements Disk {
     int length = geometry.blockLength(segment, block);
     int frameLength = readFrame(segment, block, into);
     if (frameLength < length) {
-      frame = frame.length == 0 ? new byte[geometry.blockSizeBytes()] : frame;
-      System.arraycopy(into, 0, frame, 0, frameLength);
-      if (!Frames.decompress(frame, frameLength, into, length)) {
+      System.arraycopy(into, 0, buffer, 0, frameLength);
+      if (!Frames.decompress(buffer, frameLength, into, length)) {
         throw failed(
             segment,
             current.orElseThrow().altered(block, new EnvelopeException("its frame is malformed")));
@@ -107,8 +107,8 @@ public final class StoredDisk implements Disk {
         Arrays.fill(into, 0, length, (byte) 0);
         return length;
       }
-      cipher = cipher.length == 0 ? new byte[geometry.blockSizeBytes()] : cipher;
-      return stored.get().openFrame(block, cipher, into);
+      buffer = buffer.length == 0 ? new byte[geometry.blockSizeBytes()] : buffer;
+      return stored.get().openFrame(block, buffer, into);
     } catch (StoreException e) {
       throw failed(segment, e);
     }
@@ -152,7 +152,7 @@ public final class StoredDisk implements Disk {
   @Override
   public void close() {
     closeSegment();
-    Arrays.fill(frame, (byte) 0);
+    Arrays.fill(buffer, (byte) 0);
     segments.close();
   }
 }

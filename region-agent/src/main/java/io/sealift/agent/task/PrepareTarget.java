@@ -72,8 +72,7 @@ public record PrepareTarget(
     EncryptionContext keyContext = new EncryptionContext(region, plan.snapshotId(), sealId);
     try (DataKeyPair pair = keys.generateDataKey(task.key(), task.account(), keyContext)) {
       // Without this check, a key that wraps but does not unwrap would be noticed only when the
-      // user
-      // needs the image.
+      // user needs the image.
       keys.unwrap(pair.wrapped(), keyContext).close();
       return new PreparedSnapshot(plan.snapshotId(), sealId, pair.wrapped());
     }

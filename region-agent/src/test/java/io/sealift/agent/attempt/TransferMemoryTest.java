@@ -11,14 +11,14 @@ class TransferMemoryTest {
   @ParameterizedTest
   @CsvSource({
     // heap in MiB, wanted slots; slots, further connections, KiB of a part, transfers of users
-    "128, 1, 1, 1, 512, 3",
-    "192, 2, 2, 6, 512, 4",
-    "192, 16, 3, 3, 512, 4",
-    "256, 2, 2, 14, 512, 6",
-    "512, 2, 2, 32, 1706, 12",
-    "512, 16, 14, 10, 512, 12",
-    "1024, 16, 16, 32, 1433, 24",
-    "4096, 64, 64, 32, 2590, 48",
+    "160, 1, 1, 2, 563, 3",
+    "192, 2, 2, 3, 512, 4",
+    "192, 16, 2, 3, 512, 4",
+    "256, 2, 2, 11, 512, 5",
+    "512, 2, 2, 32, 1450, 10",
+    "512, 16, 12, 8, 512, 10",
+    "1024, 16, 16, 32, 1177, 21",
+    "4096, 64, 64, 32, 2334, 48",
   })
   void theLargestTransfersTogetherFitIntoTheirSharesOfTheHeap(
       long heap, int wanted, int slots, int further, int partKib, int users) {

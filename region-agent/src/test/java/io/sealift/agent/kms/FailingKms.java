@@ -44,13 +44,6 @@ final class FailingKms implements Kms {
   }
 
   @Override
-  public WrappedKey wrap(
-      KeyReference key, AccountId caller, EncryptionContext context, DataKey dataKey)
-      throws KmsException {
-    return answering().wrap(key, caller, context, dataKey);
-  }
-
-  @Override
   public DataKey unwrap(WrappedKey wrapped, EncryptionContext context) throws KmsException {
     return answering().unwrap(wrapped, context);
   }

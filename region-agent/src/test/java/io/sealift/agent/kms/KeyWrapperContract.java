@@ -42,24 +42,13 @@ public abstract class KeyWrapperContract {
   }
 
   @Test
-  void aGivenDataKeyUnwrapsToItself() throws KmsException {
+  void noTwoDataKeysAreAlikeAndNoBlobShowsOne() throws KmsException {
     KeyWrapper kms = wrapper();
-    try (DataKey dataKey = DataKey.takeOwnershipOf(new byte[32])) {
-      WrappedKey wrapped = kms.wrap(KeyReference.DEFAULT, OWNER, CONTEXT, dataKey);
-      try (DataKey unwrapped = kms.unwrap(wrapped, CONTEXT)) {
-        assertThat(bytesOf(unwrapped)).isEqualTo(new byte[32]);
-      }
-    }
-  }
+    try (DataKeyPair pair = kms.generateDataKey(KeyReference.DEFAULT, OWNER, CONTEXT);
+        DataKeyPair other = kms.generateDataKey(KeyReference.DEFAULT, OWNER, CONTEXT)) {
 
-  @Test
-  void noTwoWrapsAreAlikeAndNoneHoldsTheDataKey() throws KmsException {
-    KeyWrapper kms = wrapper();
-    try (DataKeyPair pair = kms.generateDataKey(KeyReference.DEFAULT, OWNER, CONTEXT)) {
-      WrappedKey again = kms.wrap(KeyReference.DEFAULT, OWNER, CONTEXT, pair.dataKey());
-
-      assertThat(again.blob()).isNotEqualTo(pair.wrapped().blob());
-      assertThat(HexFormat.of().formatHex(Base64.getDecoder().decode(again.blob())))
+      assertThat(bytesOf(other.dataKey())).isNotEqualTo(bytesOf(pair.dataKey()));
+      assertThat(HexFormat.of().formatHex(Base64.getDecoder().decode(pair.wrapped().blob())))
           .doesNotContain(HexFormat.of().formatHex(bytesOf(pair.dataKey())));
     }
   }

@@ -3,6 +3,7 @@ package io.sealift.agent.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.agent.snapshot.ShuffledSegment;
 import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.SnapshotId;
@@ -92,6 +93,48 @@ public abstract class SegmentStoreContract {
       file.read(read, 0);
       assertThat(file.lengthBytes()).isEqualTo(8);
       assertThat(new String(read.array(), StandardCharsets.UTF_8)).isEqualTo("headbody");
+    }
+  }
+
+  @Test
+  void anUnfinishedFileCanBeReadAndShortened() throws Exception {
+    store.prepare(SNAPSHOT);
+    try (AttemptFile file = store.create(SNAPSHOT, 0, ATTEMPT)) {
+      file.write(ByteBuffer.wrap(bytes("early")), 100);
+      ByteBuffer moved = ByteBuffer.allocate(5);
+      file.read(moved, 100);
+      assertThatThrownBy(() -> file.read(ByteBuffer.allocate(6), 100))
+          .isInstanceOf(StoreException.class);
+      file.write(moved.flip(), 0);
+      file.truncate(5);
+      file.complete();
+    }
+
+    assertThat(content(new SegmentFileName(0, ATTEMPT))).isEqualTo(bytes("early"));
+  }
+
+  @Test
+  void blocksAreStoredAlikeInWhateverOrderTheyArrive() throws Exception {
+    store.prepare(SNAPSHOT);
+    for (int seed = 0; seed < 10; seed++) {
+      ShuffledSegment segment = new ShuffledSegment(seed);
+      AttemptId attempt = new AttemptId("a-" + seed);
+      try (AttemptFile file = store.create(SNAPSHOT, 0, attempt)) {
+        segment.write(file, attempt);
+        file.complete();
+      }
+
+      assertThat(content(new SegmentFileName(0, attempt)))
+          .as("seed %d", seed)
+          .isEqualTo(segment.expectedFile());
+    }
+  }
+
+  private byte[] content(SegmentFileName name) throws StoreException {
+    try (StoredFile file = store.open(SNAPSHOT, name)) {
+      ByteBuffer all = ByteBuffer.allocate((int) file.lengthBytes());
+      file.read(all, 0);
+      return all.array();
     }
   }
 

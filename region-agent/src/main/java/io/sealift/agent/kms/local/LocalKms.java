@@ -66,7 +66,7 @@ public final class LocalKms implements Kms {
     }
   }
 
-  @Override
+  /** Wraps a data key with the newest version of a key. */
   public WrappedKey wrap(
       KeyReference reference, AccountId caller, EncryptionContext context, DataKey dataKey)
       throws KmsException {

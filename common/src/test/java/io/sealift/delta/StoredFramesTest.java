@@ -1,0 +1,98 @@
+package io.sealift.delta;
+
+import static io.sealift.delta.MemoryDisk.BLOCK;
+import static io.sealift.delta.MemoryDisk.SEGMENT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.delta.LinkSpeed.Way;
+import io.sealift.disk.Blocks;
+import io.sealift.protocol.Transfer;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A sender that keeps its blocks compressed, or that has other blocks than it claims. */
+class StoredFramesTest {
+  private final MemoryDisk newer = new MemoryDisk(SEGMENT).compressed();
+
+  /** Each block has 100 bytes that cannot be compressed. */
+  StoredFramesTest() {
+    IntStream.range(0, 16).forEach(block -> newer.put(block * BLOCK, 100, block));
+  }
+
+  @BeforeAll
+  static void warmUp() {
+    MemoryTransfer.warmUp();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"AUTO, true", "COMPACT, true", "PLAIN, false", "FULL, false"})
+  void blocksCrossCompressedOnlyIfTheModeAllowsIt(Transfer mode, boolean isShorter) {
+    MemoryTransfer transfer = new MemoryTransfer(newer);
+    transfer.mode = mode;
+
+    long bytes = transfer.onto(new MemoryDisk(1), Way.UNCHANGED).assertDelivered().receivedBytes;
+
+    assertThat(bytes).isBetween(isShorter ? 1600L : SEGMENT, isShorter ? 3200L : SEGMENT);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Way.class)
+  void aForgedBlockIsNeverWritten(Way way) {
+    MemoryTransfer transfer = new MemoryTransfer(newer.forge(5)).onto(new MemoryDisk(1), way);
+
+    assertThat(transfer.receiverFailure.map(FailureException::code))
+        .contains(FailureCode.DIGEST_MISMATCH);
+    assertThat(transfer.writtenBlocks.get(5)).isFalse();
+  }
+
+  @Test
+  void tinyFramesThatArriveAtOnceSayNothingAboutTheLink() {
+    LinkSpeed link = new LinkSpeed();
+
+    assertThat(measuredBlocks(link, 0)).isEqualTo(16);
+    assertThat(link.way(Transfer.AUTO, Long.MAX_VALUE)).isEqualTo(Way.UNKNOWN);
+  }
+
+  /** Otherwise a disk with few changes in each segment would never be sent by pages. */
+  @Test
+  void tinyFramesThatTakeLongShowASlowLink() {
+    LinkSpeed link = new LinkSpeed();
+
+    assertThat(measuredBlocks(link, 50)).isEqualTo(2);
+    assertThat(link.way(Transfer.AUTO, Long.MAX_VALUE)).isEqualTo(Way.COMPRESSED);
+  }
+
+  /** Returns how many blocks are fetched to measure a link on which each fetch takes this long. */
+  private int measuredBlocks(LinkSpeed link, long millis) {
+    MemoryTransfer transfer = new MemoryTransfer(newer);
+    transfer.run(
+        (source, writer) -> {
+          SegmentSource timed =
+              new SegmentSource() {
+                @Override
+                public Answer ask(PartRequest request) {
+                  return Optional::empty;
+                }
+
+                @Override
+                public LinkSpeed.Sample fetch(Blocks blocks, Arrivals arrivals)
+                    throws FailureException {
+                  return new LinkSpeed.Sample(
+                      source.fetch(blocks, arrivals).bytes(),
+                      TimeUnit.MILLISECONDS.toNanos(millis));
+                }
+              };
+          MemoryTransfer.receiver(source, OlderVersion.none(), writer)
+              .begin(timed, link, Way.UNKNOWN);
+        });
+    return transfer.writtenBlocks.cardinality();
+  }
+}

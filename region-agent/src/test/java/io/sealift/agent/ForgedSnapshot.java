@@ -1,0 +1,85 @@
+package io.sealift.agent;
+
+import io.sealift.agent.envelope.Manifest;
+import io.sealift.agent.envelope.ManifestCodec;
+import io.sealift.agent.envelope.Salts;
+import io.sealift.agent.envelope.SealedField;
+import io.sealift.agent.envelope.SegmentSealer;
+import io.sealift.agent.snapshot.CommittedSnapshots;
+import io.sealift.agent.snapshot.OpenedSnapshot;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.SnapshotId;
+import io.sealift.disk.BlockHashes;
+import io.sealift.disk.DiskHashes;
+import io.sealift.protocol.SegmentReceipt;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Rewrites a committed snapshot, as somebody can who has its data key and may write to its store.
+ */
+record ForgedSnapshot(TestRegion region, SnapshotId id) {
+  /** Replaces the blocks of the first segment, under a table with these hashes. */
+  void replaceFirstSegment(TestDisk blocks, BlockHashes claimed) throws Exception {
+    try (OpenedSnapshot opened = open();
+        SegmentSealer sealer =
+            new SegmentSealer(
+                opened.dataKey(), opened.manifest().context(), claimed, Salts.draw())) {
+      ByteArrayOutputStream frames = new ByteArrayOutputStream();
+      for (int block : claimed.blocks().numbers()) {
+        byte[] plain = blocks.block(0, block);
+        byte[] sealed = new byte[plain.length];
+        sealer.seal(block, plain, plain.length, sealed);
+        frames.writeBytes(sealed);
+      }
+      List<SegmentReceipt> receipts = new ArrayList<>(opened.manifest().segments());
+      SegmentSealer.Ends ends = sealer.finish(receipts.get(0).attempt());
+      Path file = TestCluster.file(region, id, 0, ends.receipt().attempt());
+      Files.write(file, ends.head());
+      Files.write(file, frames.toByteArray(), StandardOpenOption.APPEND);
+      receipts.set(0, ends.receipt());
+      writeManifest(opened, receipts, opened.manifest().hashes());
+    }
+  }
+
+  /** Puts the list of another disk into the manifest. */
+  void replaceList(DiskHashes list) throws Exception {
+    try (OpenedSnapshot opened = open()) {
+      List<SegmentReceipt> receipts =
+          opened.manifest().segments().stream()
+              .filter(receipt -> !list.dataBlocks(receipt.segment()).isEmpty())
+              .toList();
+      writeManifest(opened, receipts, SealedField.of(list, opened.dataKey(), id, Salts.draw()));
+    }
+  }
+
+  private OpenedSnapshot open() throws FailureException {
+    return new CommittedSnapshots(
+            region.region, region.services.store(), region.kms, (snapshot, segment) -> {})
+        .open(id);
+  }
+
+  private void writeManifest(
+      OpenedSnapshot opened, List<SegmentReceipt> receipts, SealedField hashes) throws IOException {
+    Manifest old = opened.manifest();
+    byte[] file =
+        ManifestCodec.encode(
+            new Manifest(
+                old.region(),
+                id,
+                old.context(),
+                old.wrappedKey(),
+                old.compressed(),
+                receipts,
+                hashes,
+                old.lineage(),
+                old.catalog()),
+            opened.dataKey());
+    Files.write(TestCluster.manifest(region, id), file);
+  }
+}
