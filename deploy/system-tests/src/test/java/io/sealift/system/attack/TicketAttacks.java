@@ -43,7 +43,6 @@ record TicketAttacks(Scene scene) {
           "POST /v1/downloads/%s/0",
           "GET /v1/downloads/%s/hashes",
           "POST /v1/reads/%s",
-          "GET /v1/uploads/%s/0/a-1",
           "POST /v1/uploads/%s/0",
           "POST /v1/grants",
           "POST /v1/key-uses");

@@ -63,31 +63,31 @@ class RepeatedCommandsIT {
     return json("image list %s", name).at("/families/0/versions").findValuesAsText("version");
   }
 
+  private static void assertRefusedAsWithdrawn(Terminal.Ended ended, String version) {
+    assertThat(ended.exitCode()).as("%s", ended).isEqualTo(4);
+    assertThat(ended.err()).contains("equals %s, which is withdrawn".formatted(version), "image release " + version);
+  }
+
   @Test
-  void theSameContentMakesNoVersionAlsoIfItIsWithdrawnOrInAnotherRegion() throws Exception {
+  void theSameContentMakesNoVersionAlsoInAnotherRegionAndIsRefusedOnceItIsWithdrawn() throws Exception {
     json("image import %s -r north", disk("same", 1));
     Path second = disk("same", 2);
-    assertThat(json("image import %s -r north --label b2", second).path("version").asInt())
-        .isEqualTo(2);
-    json("image rollback same:2");
-    json("image rollback same:2");
+    assertThat(json("image import %s -r north --label b2", second).path("version").asInt()).isEqualTo(2);
 
     Terminal.Ended again = run("image import %s -r north --wait", second);
     JsonNode elsewhere = json("image import %s -r south", second);
 
-    assertThat(again.exitCode()).isZero();
-    assertThat(again.err()).contains("same:2 is up to date, but it is withdrawn");
+    assertThat(again.succeeded().err()).contains("same:2 is up to date");
+    DiskImages.assertSame(client.exportImage(elsewhere.path("imageId").asText(), SOUTH, work.resolve("same.out")), second);
+    assertThat(run("image import %s -r north --key service", second).err()).contains("needs another name");
+
+    json("image rollback same:2");
+    json("image rollback same:2");
+
+    assertRefusedAsWithdrawn(run("image import %s -r north --wait", second), "same:2");
     assertThat(json("image show same:2").path("withdrawn").asBoolean()).isTrue();
-    assertThat(
-            Files.mismatch(
-                second,
-                client.exportImage(
-                    elsewhere.path("imageId").asText(), SOUTH, work.resolve("same.out"))))
-        .isEqualTo(-1);
     assertThat(versions("same")).containsExactly("2", "1");
     assertThat(json("image show same").path("version").asInt()).isEqualTo(1);
-    assertThat(run("image import %s -r north --key service", second).err())
-        .contains("needs another name");
     assertThat(run("image delete same").err()).contains("same:2, same:1", "--all-versions");
   }
 
@@ -194,9 +194,9 @@ class RepeatedCommandsIT {
       file.set(Files.readAllBytes(disk("cron", 21)));
       json(line, address + "?token=secret", sum.get(), work);
       json("image rollback cron:2");
-      assertThat(json(line, address, sum.get(), work).path("withdrawn").asBoolean()).isTrue();
+      assertRefusedAsWithdrawn(run(line, address, sum.get(), work), "cron:2");
       json("image import %s -r north", disk("cron", 22));
-      assertThat(json(line, address, sum.get(), work).path("withdrawn").asBoolean()).isTrue();
+      assertRefusedAsWithdrawn(run(line, address, sum.get(), work), "cron:2");
       assertThat(downloads).hasValue(2);
 
       assertThat(run("image show cron:2").out())

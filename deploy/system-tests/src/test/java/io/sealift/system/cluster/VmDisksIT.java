@@ -186,7 +186,7 @@ class VmDisksIT {
     owner.importImage(SOUTH, "other", ownDisk("other"));
     Path keyFile = Path.of(disk + ".key");
     Files.writeString(keyFile, Files.readString(keyFile).replace("again:1", "other:1"));
-    assertRefused("another import", host, "disk", "hold", disk, "--linked", socket);
+    assertRefused("other bytes", host, "disk", "hold", disk, "--linked", socket);
   }
 
   @Test
