@@ -1,8 +1,6 @@
 package io.sealift.agent;
 
 import io.sealift.agent.attempt.Reporter;
-import java.util.function.UnaryOperator;
-
 import io.sealift.agent.attempt.RunningAttempts;
 import io.sealift.agent.intake.CertificateRenewal;
 import io.sealift.agent.intake.DirectiveListener;
@@ -50,6 +48,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,7 +85,11 @@ public final class RegionAgent implements AutoCloseable {
   private final Schedule stalls = new Schedule("stalls");
   private @Nullable TopicMonitor watch;
 
-  private RegionAgent(RegionAgentSettings settings, Telemetry telemetry, AuditTrail audit, UnaryOperator<Reporter> reports)
+  private RegionAgent(
+      RegionAgentSettings settings,
+      Telemetry telemetry,
+      AuditTrail audit,
+      UnaryOperator<Reporter> reports)
       throws StoreException, IOException {
     Clock clock = Clock.systemUTC();
     Optional<OwnCertificate> certificate =
@@ -152,8 +155,8 @@ public final class RegionAgent implements AutoCloseable {
     return services.registration(tasks.freeSlots(), entry.status(keys), keys);
   }
 
-  private AgentServices servicesOrClose(RegionAgentSettings settings, Telemetry telemetry, Reporter reports)
-      throws StoreException {
+  private AgentServices servicesOrClose(
+      RegionAgentSettings settings, Telemetry telemetry, Reporter reports) throws StoreException {
     boolean made = false;
     try {
 
@@ -193,8 +196,11 @@ public final class RegionAgent implements AutoCloseable {
     return start(settings, telemetry, UnaryOperator.identity());
   }
 
-  /** The same, with a wrapper around the reports of its work. Tests make a hostile agent with it. */
-  public static RegionAgent start(RegionAgentSettings settings, Telemetry telemetry, UnaryOperator<Reporter> reports)
+  /**
+   * The same, with a wrapper around the reports of its work. Tests make a hostile agent with it.
+   */
+  public static RegionAgent start(
+      RegionAgentSettings settings, Telemetry telemetry, UnaryOperator<Reporter> reports)
       throws StoreException, KmsException, IOException {
     telemetry.tagAll("region", settings.region().value());
     AuditTrail audit =

@@ -1,32 +1,31 @@
 package io.sealift.system.cluster;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import io.sealift.cipher.BlockHash;
-import io.sealift.disk.BlockHashes;
-import java.io.ByteArrayOutputStream;
-import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.agent.envelope.DataKey;
-import io.sealift.disk.DiskHashes;
-import io.sealift.copy.FailureException;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
-import java.util.Map;
-import java.io.OutputStream;
-import java.nio.file.Path;
 import io.sealift.agent.envelope.Salts;
 import io.sealift.agent.envelope.SealContext;
 import io.sealift.agent.envelope.SealedField;
 import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.envelope.SegmentOpener;
-import io.sealift.protocol.SegmentReceipt;
 import io.sealift.agent.envelope.SegmentSealer;
+import io.sealift.cipher.BlockHash;
+import io.sealift.copy.FailureException;
+import io.sealift.disk.BlockHashes;
+import io.sealift.disk.DiskHashes;
+import io.sealift.protocol.CommittedSnapshot;
+import io.sealift.protocol.SegmentReceipt;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
-
 
 /**
  * Ways to give a snapshot other bytes with its data key. Every GCM tag, every receipt and the
@@ -45,7 +44,8 @@ enum Forgery {
 
   /** A decrypted segment file. Its blocks must be random, so that none is compressed. */
   record Opened(BlockHashes hashes, Map<Integer, byte[]> blocks) {
-    static Opened read(Path file, DataKey key, SealContext context, int segment) throws IOException, FailureException {
+    static Opened read(Path file, DataKey key, SealContext context, int segment)
+        throws IOException, FailureException {
       byte[] bytes = Files.readAllBytes(file);
       byte[] start = Arrays.copyOf(bytes, SegmentSealer.headLength(context.geometry(), segment));
       try (SegmentOpener opener = new SegmentOpener(key, context, segment, start)) {
@@ -53,7 +53,8 @@ enum Forgery {
         Map<Integer, byte[]> blocks = new TreeMap<>();
         for (int block : head.hashes().blocks().numbers()) {
           byte[] plain = new byte[head.storedLength(block)];
-          opener.open(block, Arrays.copyOfRange(bytes, (int) head.offset(block), bytes.length), plain);
+          opener.open(
+              block, Arrays.copyOfRange(bytes, (int) head.offset(block), bytes.length), plain);
           blocks.put(block, plain);
         }
         return new Opened(head.hashes(), blocks);
@@ -67,18 +68,28 @@ enum Forgery {
     List<SegmentReceipt> receipts = new ArrayList<>();
     List<DiskHashes.Segment> forged = new ArrayList<>();
     for (SegmentReceipt receipt : genuine.segments()) {
-      Path file = files.directory().resolve("%08d-%s.seg".formatted(receipt.segment(), receipt.attempt()));
+      Path file =
+          files.directory().resolve("%08d-%s.seg".formatted(receipt.segment(), receipt.attempt()));
       SegmentHead head = rewrite(file, key, genuine.context(), receipt);
       receipts.add(head.receipt(receipt.attempt()));
       forged.add(DiskHashes.Segment.of(head.hashes()));
     }
     SealedField hashes =
         this == ALL_HASHES
-            ? SealedField.of(new DiskHashes(genuine.geometry(), forged), key, genuine.snapshotId(), Salts.draw())
+            ? SealedField.of(
+                new DiskHashes(genuine.geometry(), forged), key, genuine.snapshotId(), Salts.draw())
             : genuine.hashes();
     Manifest manifest =
-        new Manifest(genuine.region(), genuine.snapshotId(), genuine.context(), genuine.wrappedKey(),
-            genuine.compressed(), receipts, hashes, genuine.lineage(), genuine.catalog());
+        new Manifest(
+            genuine.region(),
+            genuine.snapshotId(),
+            genuine.context(),
+            genuine.wrappedKey(),
+            genuine.compressed(),
+            receipts,
+            hashes,
+            genuine.lineage(),
+            genuine.catalog());
     byte[] encoded = ManifestCodec.encode(manifest, key);
     Files.write(files.directory().resolve("manifest.json"), encoded);
     return manifest.committedAs(encoded);
@@ -95,7 +106,8 @@ enum Forgery {
       System.arraycopy(MARK, 0, plain, 0, MARK.length);
       forged.writeBytes(BlockHash.of(plain, plain.length));
     }
-    BlockHashes table = this == BLOCKS ? hashes : new BlockHashes(hashes.blocks(), forged.toByteArray());
+    BlockHashes table =
+        this == BLOCKS ? hashes : new BlockHashes(hashes.blocks(), forged.toByteArray());
     try (SegmentSealer sealer = new SegmentSealer(key, context, table, Salts.draw());
         OutputStream output = Files.newOutputStream(file)) {
       ByteArrayOutputStream frames = new ByteArrayOutputStream();

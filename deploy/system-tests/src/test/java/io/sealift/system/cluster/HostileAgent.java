@@ -1,37 +1,36 @@
 package io.sealift.system.cluster;
 
-import io.sealift.copy.AccountId;
-import java.io.ByteArrayOutputStream;
-import java.util.concurrent.Callable;
-import io.sealift.coordinator.state.CatalogEntry;
-import io.sealift.protocol.CatalogText;
-import io.sealift.protocol.CommittedSnapshot;
-import java.util.concurrent.ConcurrentHashMap;
-import io.sealift.agent.envelope.DataKey;
-import io.sealift.agent.kms.EncryptionContext;
-import io.sealift.copy.FailureException;
-import java.nio.file.Files;
-import java.io.IOException;
-import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.copy.KeyReference;
-import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.kms.local.LocalKms;
-import io.sealift.agent.envelope.Manifest;
-import io.sealift.agent.envelope.ManifestCodec;
-import java.util.Optional;
-import java.nio.file.Path;
-import io.sealift.copy.RandomIdSource;
-import io.sealift.copy.RegionId;
-import io.sealift.agent.attempt.ReportFailedException;
-import io.sealift.protocol.ReportMessage;
-import io.sealift.agent.attempt.Reporter;
-import io.sealift.agent.envelope.Salts;
-import io.sealift.agent.envelope.SealedField;
-import java.util.Set;
-import io.sealift.copy.SnapshotId;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.agent.attempt.ReportFailedException;
+import io.sealift.agent.attempt.Reporter;
+import io.sealift.agent.envelope.DataKey;
+import io.sealift.agent.envelope.Manifest;
+import io.sealift.agent.envelope.ManifestCodec;
+import io.sealift.agent.envelope.Salts;
+import io.sealift.agent.envelope.SealedField;
+import io.sealift.agent.kms.EncryptionContext;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.local.LocalKms;
+import io.sealift.coordinator.state.CatalogEntry;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RandomIdSource;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.CatalogText;
+import io.sealift.protocol.CommittedSnapshot;
+import io.sealift.protocol.ReportMessage;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The attacker on the machine of one region, with its certificate, key ring and store. The real
@@ -70,7 +69,8 @@ final class HostileAgent {
    * Rewrites a snapshot in any store. For another region, this needs write access to its store, and
    * the data key that a copy from there has granted.
    */
-  CommittedSnapshot rewrite(String holder, String snapshot, Forgery way) throws IOException, FailureException {
+  CommittedSnapshot rewrite(String holder, String snapshot, Forgery way)
+      throws IOException, FailureException {
     SnapshotFiles files = cluster.files(holder, snapshot);
     Manifest manifest = files.manifest();
     try (DataKey key = keys(holder).unwrap(manifest.wrappedKey(), EncryptionContext.of(manifest))) {
@@ -96,7 +96,10 @@ final class HostileAgent {
     LocalKms keys = keys(region);
     try (DataKey key = keys.unwrap(genuine.wrappedKey(), EncryptionContext.of(genuine))) {
       String entry =
-          genuine.openCatalog(key).orElseThrow().value()
+          genuine
+              .openCatalog(key)
+              .orElseThrow()
+              .value()
               .replace(genuine.snapshotId().value(), id.value())
               .replace(decoy.path("imageId").asText(), "m-" + random)
               .replace(decoy.path("name").toString(), '"' + name + '"')
@@ -106,9 +109,13 @@ final class HostileAgent {
           .satisfies(version -> assertThat(version.family().name()).isEqualTo(name));
       EncryptionContext context = new EncryptionContext(genuine.region(), id, genuine.sealId());
       Manifest manifest =
-          new Manifest(genuine.region(), id, genuine.context(),
+          new Manifest(
+              genuine.region(),
+              id,
+              genuine.context(),
               keys.wrap(KeyReference.DEFAULT, new AccountId("administrator"), context, key),
-              genuine.compressed(), genuine.segments(),
+              genuine.compressed(),
+              genuine.segments(),
               SealedField.of(genuine.openHashes(key), key, id, Salts.draw()),
               Optional.empty(),
               SealedField.of(new CatalogText(entry), key, id, Salts.draw()));
@@ -123,7 +130,10 @@ final class HostileAgent {
     Manifest manifest = files.manifest();
     ByteArrayOutputStream plain = new ByteArrayOutputStream();
     try (DataKey key = keys(holder).unwrap(manifest.wrappedKey(), EncryptionContext.of(manifest))) {
-      Forgery.Opened.read(files.firstSegment(), key, manifest.context(), 0).blocks().values().forEach(plain::writeBytes);
+      Forgery.Opened.read(files.firstSegment(), key, manifest.context(), 0)
+          .blocks()
+          .values()
+          .forEach(plain::writeBytes);
     }
     return plain.toByteArray();
   }
@@ -152,7 +162,8 @@ final class HostileAgent {
 
     @Override
     public void hint(ReportMessage message) {
-      if (!(message instanceof ReportMessage.DamageSuspected damage && forged.contains(damage.snapshotId()))) {
+      if (!(message instanceof ReportMessage.DamageSuspected damage
+          && forged.contains(damage.snapshotId()))) {
         real.hint(message);
       }
     }
@@ -162,12 +173,24 @@ final class HostileAgent {
       Optional<Forgery> way = forgery;
       if (message instanceof ReportMessage.TargetCommitted done && way.isPresent()) {
         real.publish(
-            new ReportMessage.TargetCommitted(done.head(), done.attempt(), done.agentId(),
-                done.snapshots().stream().map(each -> forge(each.snapshotId(), way.get())).toList()));
+            new ReportMessage.TargetCommitted(
+                done.head(),
+                done.attempt(),
+                done.agentId(),
+                done.snapshots().stream()
+                    .map(each -> forge(each.snapshotId(), way.get()))
+                    .toList()));
       } else if (message instanceof ReportMessage.SnapshotsVerified check) {
         real.publish(
-            new ReportMessage.SnapshotsVerified(check.head(), check.attempt(), check.agentId(), check.blocks(), check.plainBytes(),
-                check.problems().stream().filter(each -> !forged.contains(each.snapshotId())).toList()));
+            new ReportMessage.SnapshotsVerified(
+                check.head(),
+                check.attempt(),
+                check.agentId(),
+                check.blocks(),
+                check.plainBytes(),
+                check.problems().stream()
+                    .filter(each -> !forged.contains(each.snapshotId()))
+                    .toList()));
       } else {
         real.publish(message);
       }

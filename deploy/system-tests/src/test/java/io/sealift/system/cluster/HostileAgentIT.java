@@ -1,38 +1,36 @@
 package io.sealift.system.cluster;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeEach;
-import org.awaitility.Awaitility;
-import java.net.URI;
-import java.util.concurrent.Callable;
-import io.sealift.system.process.DiskImages;
-import org.junit.jupiter.params.provider.EnumSource;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.io.InputStream;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import io.sealift.system.process.SealiftProcess;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import io.sealift.system.process.Terminal;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-
-
 import static io.sealift.system.cluster.TestCluster.NORTH;
 import static io.sealift.system.cluster.TestCluster.SOUTH;
 import static io.sealift.system.cluster.TestCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.system.process.DiskImages;
+import io.sealift.system.process.SealiftProcess;
+import io.sealift.system.process.Terminal;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Region west is in hostile hands, on a cluster with TLS and access rules. It tries to make other
@@ -63,7 +61,8 @@ class HostileAgentIT {
   @BeforeEach
   void createAccountAndDisk() throws IOException {
     accounts++;
-    client = cluster.client().as(cluster.client().createAccount("owner" + accounts, "ADMINISTRATOR"));
+    client =
+        cluster.client().as(cluster.client().createAccount("owner" + accounts, "ADMINISTRATOR"));
     disk = new TestDisk(accounts, 1, BLOCKS).write(work.resolve(accounts + ".raw"));
   }
 
@@ -113,7 +112,8 @@ class HostileAgentIT {
   /** Decrypts the files themselves, because an export would take another source. */
   private void assertStoresTheDisk(String image) throws Exception {
     assertThat(image(image).path("status").asText()).isEqualTo("AVAILABLE");
-    assertThat(west.blocks(image(image).path("region").asText(), snapshot(image))).isEqualTo(start());
+    assertThat(west.blocks(image(image).path("region").asText(), snapshot(image)))
+        .isEqualTo(start());
   }
 
   /** All data of the disk. */
@@ -127,22 +127,31 @@ class HostileAgentIT {
     until(
         "the problem of " + image,
         () ->
-            client.get("/v1/problems").path("problems").valueStream()
-                .anyMatch(problem -> problem.path("code").asText().equals("SOURCE_FAULTY") && problem.toString().contains(image)));
+            client
+                .get("/v1/problems")
+                .path("problems")
+                .valueStream()
+                .anyMatch(
+                    problem ->
+                        problem.path("code").asText().equals("SOURCE_FAULTY")
+                            && problem.toString().contains(image)));
     assertThat(client.run("status").out()).containsPattern("got wrong bytes.*" + image);
   }
 
   /** The region gets an honest copy, and forges it later, during a repair of its own. */
   @ParameterizedTest
   @EnumSource
-  void aForgedCopyNeverRepairsTheOriginalAndAnHonestOneSendsOnlyTheDamagedBlock(Forgery way) throws Exception {
+  void aForgedCopyNeverRepairsTheOriginalAndAnHonestOneSendsOnlyTheDamagedBlock(Forgery way)
+      throws Exception {
     String original = client.importImage(NORTH, NAME, disk);
     copy(original, NORTH, SOUTH);
     String forged = copy(original, NORTH, WEST);
-    west.forges(way, () -> {
-      awaitRepair(damage(forged));
-      return forged;
-    });
+    west.forges(
+        way,
+        () -> {
+          awaitRepair(damage(forged));
+          return forged;
+        });
 
     SnapshotFiles damaged;
     cluster.stopAgent(SOUTH, 1);
@@ -163,9 +172,15 @@ class HostileAgentIT {
             jobs()
                 .filter(job -> job.path("kind").asText().equals("REPAIR"))
                 .flatMap(ClusterClient::targets)
-                .filter(target -> target.path("region").asText().equals(NORTH) && target.path("state").asText().equals("AVAILABLE")))
+                .filter(
+                    target ->
+                        target.path("region").asText().equals(NORTH)
+                            && target.path("state").asText().equals("AVAILABLE")))
         .singleElement()
-        .satisfies(target -> assertThat(target.path("bytesTransferred").asLong()).isBetween((long) TestDisk.BLOCK_BYTES, TestDisk.BLOCK_BYTES * 3L / 2));
+        .satisfies(
+            target ->
+                assertThat(target.path("bytesTransferred").asLong())
+                    .isBetween((long) TestDisk.BLOCK_BYTES, TestDisk.BLOCK_BYTES * 3L / 2));
   }
 
   @Test
@@ -188,7 +203,9 @@ class HostileAgentIT {
   }
 
   private List<String> availableIn(String region) {
-    return client.images(region).stream().filter(id -> image(id).path("status").asText().equals("AVAILABLE")).toList();
+    return client.images(region).stream()
+        .filter(id -> image(id).path("status").asText().equals("AVAILABLE"))
+        .toList();
   }
 
   @ParameterizedTest
@@ -214,7 +231,9 @@ class HostileAgentIT {
 
     JsonNode job = client.awaitEnd(client.submit(ClusterClient.copy(forged, WEST, SOUTH)));
 
-    assertThat(job.at("/targets/0/failure/code").asText()).as("%s", job).isEqualTo("DIGEST_MISMATCH");
+    assertThat(job.at("/targets/0/failure/code").asText())
+        .as("%s", job)
+        .isEqualTo("DIGEST_MISMATCH");
     assertThat(availableIn(SOUTH)).isEmpty();
     awaitListedAsFaulty(forged);
     assertThat(client.export(forged, WEST, output).exitCode()).isNotZero();
@@ -245,7 +264,9 @@ class HostileAgentIT {
               .timeout(ClusterClient.TIMEOUT)
               .build();
 
-      assertThat(client.http().send(read, HttpResponse.BodyHandlers.ofByteArray()).body()).as(server.err()).isEqualTo(start());
+      assertThat(client.http().send(read, HttpResponse.BodyHandlers.ofByteArray()).body())
+          .as(server.err())
+          .isEqualTo(start());
     }
     awaitListedAsFaulty(forged);
   }
@@ -253,7 +274,8 @@ class HostileAgentIT {
   /** The region has copied the image, so it knows the original's data key. It can write there. */
   @ParameterizedTest
   @EnumSource
-  void theRewrittenFilesOfAnotherRegionAreNeverExportedAndAreRepaired(Forgery way) throws Exception {
+  void theRewrittenFilesOfAnotherRegionAreNeverExportedAndAreRepaired(Forgery way)
+      throws Exception {
     String original = client.importImage(NORTH, NAME, disk);
     copy(original, NORTH, WEST);
     SnapshotFiles rewritten = files(original);
@@ -278,19 +300,30 @@ class HostileAgentIT {
   @Order(Integer.MAX_VALUE - 1)
   void aRebuildAddsNoPlantedVersionAndUsesUpNoNumber() throws Exception {
     String original = client.importImage(NORTH, NAME, disk);
-    client.output("image", "replicate", NAME, "--to", "north,south", "--keep", "1", "--grace", "0s");
+    client.output(
+        "image", "replicate", NAME, "--to", "north,south", "--keep", "1", "--grace", "0s");
     until("the rule's copy", () -> !availableIn(SOUTH).isEmpty());
-    JsonNode decoy = image(client.importImage(WEST, "decoy", new TestDisk(-1, 1, 1).write(work.resolve("decoy.raw"))));
-    List<String> planted = List.of(west.plant(decoy, NAME, 2), west.plant(decoy, NAME, 999_999_999), west.plant(decoy, "unused", 1));
+    JsonNode decoy =
+        image(
+            client.importImage(
+                WEST, "decoy", new TestDisk(-1, 1, 1).write(work.resolve("decoy.raw"))));
+    List<String> planted =
+        List.of(
+            west.plant(decoy, NAME, 2),
+            west.plant(decoy, NAME, 999_999_999),
+            west.plant(decoy, "unused", 1));
 
     Terminal.Ended rebuild = client.run("rebuild", "--region", WEST);
     cluster.client().run("confirm-restore", "--yes");
 
-    assertThat(planted).allSatisfy(id -> assertThat(rebuild.out()).containsPattern(id + ".*no coordinator has signed"));
+    assertThat(planted)
+        .allSatisfy(
+            id -> assertThat(rebuild.out()).containsPattern(id + ".*no coordinator has signed"));
     assertThat(client.images(WEST)).containsExactly(decoy.path("imageId").asText());
     assertThat(client.run("image", "show", NAME, "--json").json().path("version").asInt()).isOne();
     assertStoresTheDisk(original);
-    String next = client.importImage(NORTH, NAME, new TestDisk(-2, 1, 1).write(work.resolve("next.raw")));
+    String next =
+        client.importImage(NORTH, NAME, new TestDisk(-2, 1, 1).write(work.resolve("next.raw")));
     assertThat(image(next).path("version").asInt()).isEqualTo(2);
   }
 
@@ -304,7 +337,8 @@ class HostileAgentIT {
 
     client.output("region", "remove", WEST, "--force");
 
-    assertThat(client.get("/v1/images").path("images").findValuesAsText("imageId")).containsExactlyInAnyOrder(original, copyOfForged);
+    assertThat(client.get("/v1/images").path("images").findValuesAsText("imageId"))
+        .containsExactlyInAnyOrder(original, copyOfForged);
     assertStoresTheDisk(original);
     assertStoresTheDisk(copyOfForged);
     assertThat(client.run("status").out()).doesNotContain(forged);

@@ -65,21 +65,27 @@ class RepeatedCommandsIT {
 
   private static void assertRefusedAsWithdrawn(Terminal.Ended ended, String version) {
     assertThat(ended.exitCode()).as("%s", ended).isEqualTo(4);
-    assertThat(ended.err()).contains("equals %s, which is withdrawn".formatted(version), "image release " + version);
+    assertThat(ended.err())
+        .contains("equals %s, which is withdrawn".formatted(version), "image release " + version);
   }
 
   @Test
-  void theSameContentMakesNoVersionAlsoInAnotherRegionAndIsRefusedOnceItIsWithdrawn() throws Exception {
+  void theSameContentMakesNoVersionAlsoInAnotherRegionAndIsRefusedOnceItIsWithdrawn()
+      throws Exception {
     json("image import %s -r north", disk("same", 1));
     Path second = disk("same", 2);
-    assertThat(json("image import %s -r north --label b2", second).path("version").asInt()).isEqualTo(2);
+    assertThat(json("image import %s -r north --label b2", second).path("version").asInt())
+        .isEqualTo(2);
 
     Terminal.Ended again = run("image import %s -r north --wait", second);
     JsonNode elsewhere = json("image import %s -r south", second);
 
     assertThat(again.succeeded().err()).contains("same:2 is up to date");
-    DiskImages.assertSame(client.exportImage(elsewhere.path("imageId").asText(), SOUTH, work.resolve("same.out")), second);
-    assertThat(run("image import %s -r north --key service", second).err()).contains("needs another name");
+    DiskImages.assertSame(
+        client.exportImage(elsewhere.path("imageId").asText(), SOUTH, work.resolve("same.out")),
+        second);
+    assertThat(run("image import %s -r north --key service", second).err())
+        .contains("needs another name");
 
     json("image rollback same:2");
     json("image rollback same:2");

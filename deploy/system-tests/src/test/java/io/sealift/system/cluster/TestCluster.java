@@ -1,10 +1,8 @@
 package io.sealift.system.cluster;
 
-import io.sealift.agent.attempt.Reporter;
-import java.util.function.UnaryOperator;
-
 import io.sealift.agent.RegionAgent;
 import io.sealift.agent.RegionAgentSettings;
+import io.sealift.agent.attempt.Reporter;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.agent.store.StoreException;
@@ -39,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
 
 /**
  * A cluster like that of {@code sealift up}: a broker, a coordinator, and agents of three regions
@@ -270,7 +269,8 @@ public final class TestCluster implements AutoCloseable {
                 AuditSettings.IN_LOG.size(),
                 AuditSettings.IN_LOG.kept()));
     try {
-      RegionAgent agent = RegionAgent.start(settings, telemetry, reports.getOrDefault(region, real -> real));
+      RegionAgent agent =
+          RegionAgent.start(settings, telemetry, reports.getOrDefault(region, real -> real));
       agents.put(agentName(region, number), new RunningAgent(agent, telemetry));
     } catch (StoreException | KmsException e) {
       throw new IOException("cannot start the agent of " + region, e);

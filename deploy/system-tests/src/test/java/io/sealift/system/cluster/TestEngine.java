@@ -1,6 +1,5 @@
 package io.sealift.system.cluster;
 
-import io.sealift.coordinator.state.TestSigner;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.api.AccountRole;
 import io.sealift.audit.AuditTrail;
@@ -14,6 +13,7 @@ import io.sealift.coordinator.engine.RequestAuthenticator;
 import io.sealift.coordinator.job.JobDecider;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.TestSigner;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.IdSource;

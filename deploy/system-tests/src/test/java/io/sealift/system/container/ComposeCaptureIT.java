@@ -3,6 +3,7 @@ package io.sealift.system.container;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.system.cluster.SparseDisk;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 /** What goes over the backbone during copies, as the machine's own tcpdump records it. */
 @OnContainers
 class ComposeCaptureIT {
-  private static final String HALF = "what stands everywhere in this disk ";
+  private static final String HALF = "what stands in each block of this disk ";
   private static final byte[] MARKER =
       (HALF + "must not be on the backbone").getBytes(StandardCharsets.US_ASCII);
   private static final int DISK_BYTES = 24 << 20;
@@ -34,7 +35,7 @@ class ComposeCaptureIT {
 
   @Test
   @EnabledIf("canCapture")
-  void aDiskFullOfAMarkerLeavesNoMarkerOnTheBackbone() throws Exception {
+  void aDiskWithAMarkerInEachBlockLeavesNoMarkerOnTheBackbone() throws Exception {
     Path disk = Files.write(cluster.files().resolve("marked.raw"), marked());
     ClusterUser user = new ClusterUser(cluster, "coordinator-1");
     String imageId =
@@ -57,11 +58,11 @@ class ComposeCaptureIT {
     return imageId;
   }
 
-  // Random bytes between the markers, so that the disk is as large on the wire as it is here.
+  // One marker in each block of random bytes, so that compression neither hides nor shrinks it.
   private static byte[] marked() {
     byte[] bytes = new byte[DISK_BYTES];
     new SplittableRandom(3).nextBytes(bytes);
-    for (int at = 0; at + MARKER.length <= bytes.length; at += 2 * MARKER.length) {
+    for (int at = 0; at + MARKER.length <= bytes.length; at += SparseDisk.BLOCK) {
       System.arraycopy(MARKER, 0, bytes, at, MARKER.length);
     }
     return bytes;
