@@ -1,5 +1,6 @@
 package io.sealift.kafka;
 
+import io.sealift.file.DataFormat;
 import io.sealift.schedule.Backoff;
 import java.time.Duration;
 import java.time.Instant;
@@ -344,6 +345,12 @@ public final class TopicReader implements AutoCloseable {
       positions.put(new TopicPartition(record.topic(), record.partition()), record.offset() + 1);
       return true;
     } catch (RuntimeException e) {
+      if (DataFormat.refusalIn(e).isPresent()) {
+        // That is no defect. The reader's owner reports it in one line.
+        failure = e;
+        handler.failed(e);
+        return false;
+      }
       LOGGER
           .atError()
           .addKeyValue("topic", record.topic())

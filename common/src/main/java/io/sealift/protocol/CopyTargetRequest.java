@@ -11,8 +11,8 @@ import java.util.Optional;
  * One target of a {@link CopyRequest}. The engine checks the fields.
  *
  * @param region the target region's id
- * @param encrypt whether to re-encrypt with a key of the target region's key service ({@code Copy
- *     and Encrypt}); by default, the copy is encrypted like its source
+ * @param encrypt whether to encrypt the copy with a key of the target region's key service ({@code
+ *     Copy and Encrypt}); by default, the copy is encrypted like its source
  * @param keyId the customer key, only with {@code encrypt}; by default, the region's service key
  * @param name the copy's name, 2 to 128 characters; by default, the source's name
  * @param tags added to the source's tags; for the same key, these values are used

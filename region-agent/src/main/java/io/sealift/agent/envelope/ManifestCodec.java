@@ -8,6 +8,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
+import io.sealift.file.DataFormat;
 import io.sealift.protocol.JsonProblem;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.StrictJson;
@@ -32,7 +33,7 @@ public final class ManifestCodec {
 
   public static final int MAX_SEGMENTS = 32_768;
 
-  private static final int VERSION = 2;
+  private static final int VERSION = DataFormat.CURRENT;
   private static final String FORMAT = "sealift-manifest";
   private static final int HMAC_LENGTH = 32;
   private static final byte[] START = ascii("{\"manifest\":");
@@ -102,6 +103,7 @@ public final class ManifestCodec {
     if (!FORMAT.equals(body.path("format").textValue()) || version == null || !version.isInt()) {
       throw new EnvelopeException("format: not a manifest");
     }
+
     if (version.intValue() != VERSION) {
       throw new EnvelopeException(
           "version: must be %d, not %d".formatted(VERSION, version.intValue()));
