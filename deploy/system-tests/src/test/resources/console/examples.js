@@ -158,6 +158,8 @@
       { remedy: remedy("to restore it on the region's machine", 'restore', 'BACKUPS') }),
     problem('IMAGES_LOST', DUBLIN, DAY, `In region ${DUBLIN}, account platform has 1 lost image: build-cache:1 (m-3k9s5w1b7r2y6g4j8p0z).`,
       { subject: 'platform/' + DUBLIN, remedy: remedy('delete each, or repair it', 'image repair', 'build-cache:1', '--region', DUBLIN) }),
+    problem('SOURCE_FAULTY', VIRGINIA, HOUR, `In region ${VIRGINIA}, account platform has 1 disk from which ${OSAKA} got wrong bytes: web-frontend:9 (m-8c1x4n6s9t3ga7dq2v5k).`,
+      { subject: 'platform/' + VIRGINIA, remedy: remedy('remove the region if you do not trust it; otherwise check each image and use it again', 'image verify', 'web-frontend:9', '--region', VIRGINIA) }),
     problem('RULE_STUCK', undefined, 20 * MINUTE, `The rule cannot bring web-frontend:12 to ${DUBLIN}: key customer's is disabled.`,
       { subject: 'platform/web-frontend', image: web.name, remedy: remedy('give the rule another key, or enable this one', 'key enable', "customer's", '--region', DUBLIN) }),
     problem('STORE_NEARLY_FULL', SINGAPORE, 5 * DAY, `The store of region ${SINGAPORE} is almost full: 1 % is free. Delete old images or add space.`, { severity: 'WARNING' }),

@@ -15,7 +15,7 @@ export const needsPerson = ({ severity }) => severity !== 'WARNING';
 /** The page on which the user can act. */
 function pageOf({ code, region, image }) {
   if (image) return address('versions', image);
-  if (code === 'IMAGES_LOST' || code === 'DISKS_DAMAGED') return address('copies', '', { region, order: 'status' });
+  if (code === 'IMAGES_LOST' || code === 'DISKS_DAMAGED' || code === 'SOURCE_FAULTY') return address('copies', '', { region, order: 'status' });
   if (code === 'STORE_NEARLY_FULL') return address('copies', '', { region, order: 'oldest' });
   return address('regions', '', region ? { region } : {});
 }

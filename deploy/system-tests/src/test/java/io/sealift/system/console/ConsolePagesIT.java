@@ -226,8 +226,8 @@ class ConsolePagesIT {
   void theOverviewListsTheProblemsAndOffersEachRemedyForAShell() throws Exception {
     ConsoleUser user = at("#/overview");
     user.page().context().grantPermissions(List.of("clipboard-read", "clipboard-write"));
-    assertThat(user.page().locator(".problems li")).hasCount(6);
-    assertThat(user.page().locator(".trouble")).hasAttribute("data-count", "4");
+    assertThat(user.page().locator(".problems li")).hasCount(7);
+    assertThat(user.page().locator(".trouble")).hasAttribute("data-count", "5");
     user.examine("problems");
 
     user.page().locator("[data-code=RULE_STUCK] button").click();

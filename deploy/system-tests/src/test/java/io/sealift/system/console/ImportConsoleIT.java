@@ -3,6 +3,8 @@ package io.sealift.system.console;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static io.sealift.system.cluster.TestCluster.NORTH;
 import static io.sealift.system.cluster.TestCluster.SOUTH;
+import static io.sealift.system.console.BrowserDisks.convert;
+import static io.sealift.system.console.BrowserDisks.cutOff;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -44,18 +46,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @InBrowser
 class ImportConsoleIT {
   private static final TestDisk DISK = new TestDisk(31, 3, 20);
-
-  /** Reads a whole disk as the console does, and returns its SHA-256. */
-  private static final String DIGEST =
-      """
-      async (input) => {
-        const { openDisk } = await import('/console/import/disk.js');
-        const disk = await openDisk(input.files[0]);
-        const bytes = await disk.read(0, disk.sizeBytes);
-        const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', bytes));
-        return Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('');
-      }
-      """;
 
   private final Path work;
   private final Path raw;
@@ -244,22 +234,9 @@ class ImportConsoleIT {
     assertThat(user.page().evaluate("window.clicks")).isEqualTo(6);
   }
 
-  private static void convert(Path from, String format, Path to) throws Exception {
-    List<String> command = new ArrayList<>(List.of("qemu-img", "convert", "-f", "raw", "-O"));
-    command.addAll(List.of(format.split(" ")));
-    command.addAll(List.of(from.toString(), to.toString()));
-    Shell.run(command.toArray(String[]::new));
-  }
-
   private Object read(Path file) {
-    ConsoleUser user = users.come().open("#/images").signedIn(cluster.administratorKey());
-    user.page()
-        .evaluate(
-            "document.body.append(Object.assign(document.createElement('input'),"
-                + " {type: 'file', id: 'tested'}))");
-    Locator input = user.page().locator("#tested");
-    input.setInputFiles(file);
-    return input.evaluate(DIGEST);
+    return BrowserDisks.sha256(
+        users.come().open("#/images").signedIn(cluster.administratorKey()), file);
   }
 
   @ParameterizedTest
@@ -297,17 +274,9 @@ class ImportConsoleIT {
       })
   void aFileThatWasCutOffIsNotReadAsZeros(String format) throws Exception {
     assumeTrue(InstalledProgram.find("qemu-img").isPresent(), "qemu-img is not installed");
-    Path file = cutOff(format, work.resolve("cut." + (format.startsWith("vpc") ? "vhd" : "disk")));
+    Path file = cutOff(raw, format, work.resolve("cut." + (format.startsWith("vpc") ? "vhd" : "disk")));
 
     assertThatThrownBy(() -> read(file)).hasMessageContaining("import.damaged");
-  }
-
-  private Path cutOff(String format, Path file) throws Exception {
-    convert(raw, format, file);
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      channel.truncate(channel.size() / 2);
-    }
-    return file;
   }
 
   @ParameterizedTest
@@ -354,7 +323,7 @@ class ImportConsoleIT {
 
   @Test
   void anImportThatWasStoppedContinuesWithTheSameDigestOnly() throws Exception {
-    Path file = DISK.write(work.resolve("stopped.raw"));
+    Path file = new TestDisk(33, 3, 20).write(work.resolve("stopped.raw"));
     ConsoleUser user = users.come().open("#/images").signedIn(cluster.administratorKey());
     // The upload of the last segment never ends.
     Pattern last = Pattern.compile("/v1/uploads/[^/]+/2\\?");
@@ -372,7 +341,8 @@ class ImportConsoleIT {
     // The same name, size and time.
     Path same = Files.copy(file, work.resolve("same.raw"));
     FileTime time = Files.getLastModifiedTime(file);
-    Files.write(file, "other bytes".getBytes(UTF_8), StandardOpenOption.WRITE);
+    Files.delete(file);
+    new TestDisk(34, 3, 1).write(file);
     Files.setLastModifiedTime(file, time);
     begin(user, file);
     Locator page = user.page().locator("main");
@@ -404,7 +374,7 @@ class ImportConsoleIT {
   void aBadNameIsRefusedAtOnceAndACutFileLeavesNoJob() throws Exception {
     assumeTrue(InstalledProgram.find("qemu-img").isPresent(), "qemu-img is not installed");
     ConsoleUser user = users.come().open("#/images").signedIn(cluster.administratorKey());
-    chosen(user, cutOff("qcow2", work.resolve("100.qcow2")));
+    chosen(user, cutOff(raw, "qcow2", work.resolve("100.qcow2")));
     Locator name = user.page().locator("#import-name");
     assertThat(name).hasValue("image-100");
     name.fill("my disk");
