@@ -106,7 +106,7 @@ function StatusOfVersion({ image, isOwn }) {
 
 const DISKS = () => [
   { id: 'name', label: t('image.snapshot'), cell: (disk) => html`<${Id} id=${disk.snapshotId} />` },
-  { id: 'digest', label: t('digest.disk'), isLabelled: true, isWide: true, cell: (disk) => html`<${Digest} digest=${disk.digest} />` },
+  { id: 'digest', label: t('digest.disk'), isLabelled: true, cell: (disk) => html`<${Digest} digest=${disk.digest} />` },
   { id: 'size', label: t('images.size'), align: 'end', cell: (disk) => bytes(disk.sizeBytes) },
   { id: 'stored', label: t('image.stored'), align: 'end', isLabelled: true, cell: (disk) => bytes(disk.storedBytes) },
 ];
