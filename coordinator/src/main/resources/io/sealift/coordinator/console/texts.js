@@ -535,7 +535,6 @@ const texts = {
   'image.delete.shared': 'First stop sharing it, unless the share covers all versions. These accounts lose access: {accounts}',
   'image.delete.copies': 'Finished copies that are kept: {n}',
   'image.deleted': '{name} is deleted.',
-  'snapshots.name': 'Name and digest',
   'snapshots.search': 'Search by name, ID or digest',
   'past': 'History',
   'past.of': 'History of {name}',

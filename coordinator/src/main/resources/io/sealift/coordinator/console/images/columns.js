@@ -12,7 +12,7 @@ export const imageColumns = () => [
   { id: 'region', label: t('region'), cell: (image) => image.region },
   { id: 'status', label: t('images.state'), sort: { ascending: 'status' }, cell: (image) => (image.withdrawn && image.status === 'AVAILABLE'
     ? html`<${State} state="WITHDRAWN" text=${t('version.WITHDRAWN')} />` : html`<${Status} image=${image} />`) },
-  { id: 'size', label: t('images.size'), align: 'end', cell: (image) => html`<${Size} disks=${image.disks} />` },
+  { id: 'size', label: t('images.size'), align: 'end', isLabelled: true, cell: (image) => html`<${Size} disks=${image.disks} />` },
   { id: 'stored', label: t('image.stored'), align: 'end', isLabelled: true, cell: (image) => html`<${Stored} disks=${image.disks} />` },
   { id: 'created', label: t('images.created'), sort: { ascending: 'oldest', descending: 'newest' }, cell: (image) => html`<${When} at=${image.createdAt} />` },
   { id: 'key', isRare: true, isLabelled: true, label: t('key'), cell: (image) => html`<${Key} ...${image} />` },

@@ -71,7 +71,7 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
         ${mayChangeOwn && isAvailable && html`<button type="button" class="primary" onClick=${() => setDialog('copy')}>${t('copy.image')}</button>`}</div><//>
     <${Said} said=${said} />
     ${failure && html`<${Alert}>${failureText(failure)}<//>`}
-    ${image.statusReason && html`<${Alert}>${t('unusable.' + image.status)}${image.status === 'DAMAGED' && html` ${image.statusReason}`}<//>`}
+    ${image.statusReason && html`<${Alert}>${t('unusable.' + image.status)}${image.status === 'DAMAGED' && ` ${image.statusReason}`}<//>`}
     <div class="card"><${Facts} image=${image} isOwn=${isOwn && !session.scope} /></div>
     ${isOwn && html`<${Copies} imageId=${image.imageId} />`}
     <section class="section disks"><h2>${t('image.disks')}</h2>
@@ -106,8 +106,8 @@ function StatusOfVersion({ image, isOwn }) {
 
 const DISKS = () => [
   { id: 'name', label: t('image.snapshot'), cell: (disk) => html`<${Id} id=${disk.snapshotId} />` },
-  { id: 'digest', label: t('digest.disk'), isLabelled: true, cell: (disk) => html`<${Digest} digest=${disk.digest} />` },
-  { id: 'size', label: t('images.size'), align: 'end', cell: (disk) => bytes(disk.sizeBytes) },
+  { id: 'digest', label: t('digest.disk'), isLabelled: true, isWide: true, cell: (disk) => html`<${Digest} digest=${disk.digest} />` },
+  { id: 'size', label: t('images.size'), align: 'end', isLabelled: true, cell: (disk) => bytes(disk.sizeBytes) },
   { id: 'stored', label: t('image.stored'), align: 'end', isLabelled: true, cell: (disk) => bytes(disk.storedBytes) },
 ];
 

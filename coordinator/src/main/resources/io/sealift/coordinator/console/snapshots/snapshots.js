@@ -56,13 +56,13 @@ export function Snapshots({ view, session, mayChange, narrow }) {
 }
 
 const columns = (onOpen) => [
-  { id: 'name', label: t('snapshots.name'), cell: (snapshot) => html`<span class="name cut" title=${[nameOf(snapshot), snapshot.description].filter(Boolean).join(': ')}>${nameOf(snapshot)}</span>
+  { id: 'name', label: t('images.name'), cell: (snapshot) => html`<span class="name cut" title=${[nameOf(snapshot), snapshot.description].filter(Boolean).join(': ')}>${nameOf(snapshot)}</span>
     <div><${Digest} digest=${snapshot.digest} /></div>` },
   { id: 'region', label: t('region'), cell: (snapshot) => snapshot.region },
   { id: 'status', label: t('images.state'), cell: (snapshot) => html`<${State} state=${snapshot.status} />` },
-  { id: 'size', label: t('images.size'), align: 'end', cell: (snapshot) => html`<${Size} disks=${[snapshot]} />` },
+  { id: 'size', label: t('images.size'), align: 'end', isLabelled: true, cell: (snapshot) => html`<${Size} disks=${[snapshot]} />` },
   { id: 'stored', label: t('image.stored'), align: 'end', isLabelled: true, cell: (snapshot) => html`<${Stored} disks=${[snapshot]} />` },
-  { id: 'created', label: t('images.created'), cell: (snapshot) => html`<${When} at=${snapshot.createdAt} />` },
+  { id: 'created', isRare: true, label: t('images.created'), cell: (snapshot) => html`<${When} at=${snapshot.createdAt} />` },
   { id: 'images', label: t('snapshots.in'), only: 'table', cell: ({ imageIds }) => (imageIds.length === 1
     ? html`<${Id} id=${imageIds[0]} href=${address('images', imageIds[0])} />`
     : imageIds.map((id) => html`<${Id} key=${id} id=${id} href=${address('images', id)} />`)) },

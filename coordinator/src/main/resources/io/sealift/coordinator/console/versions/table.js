@@ -17,6 +17,8 @@ const SIZE = 50;
 const VERSIONS = 2;
 // How many of the newest versions are searched for the one that a chosen region has.
 const SEARCHED = 20;
+// With more columns for regions, the stored bytes would leave no room for the names.
+const FEW_COLUMNS = 6;
 const UNFINISHED = ['MISSING', 'WAITING', 'CREATING', 'CREATE_FAILED'];
 
 /** Keeps the newest versions, the latest, and the one that the name means in the region. */
@@ -34,11 +36,12 @@ export function Images({ view, session, mayChange, narrow }) {
   const [act, acting] = useActions(session.accountId, found.again);
   const { value } = found;
   const pageOf = (family, query) => versionsAddress(family.name, { account: isOwn ? '' : family.owner, ...query });
+  const regions = value && regionColumns(region ? [region] : regionsOf(value.families));
   const columns = value && [
     { id: 'name', label: t('images.name'), cell: ({ family, isFirst }) => isFirst && html`<${Name} family=${family} isOwn=${isOwn} href=${pageOf(family)} />` },
     { id: 'version', label: t('version'), isLabelled: true, cell: ({ family, version }) => html`<a class="cell number" href=${pageOf(family, { version: version.version })}>${version.version}</a> <${Label} version=${version} />` },
-    ...factColumns(),
-    ...regionColumns(region ? [region] : regionsOf(value.families)),
+    ...factColumns().filter(({ id }) => id !== 'stored' || regions.length <= FEW_COLUMNS),
+    ...regions,
     columnForUse(session, region, act, t('use.short')),
     ...(mayChange ? [{ id: 'actions', label: t('actions'), cell: ({ family, version }) => html`<${VersionMenu} family=${family} version=${version} isOwn=${isOwn} act=${act}
       more=${[{ text: t(family.rule ? 'rule.change' : 'rule.set'), onPress: () => act('rule', family) }]} />` }] : []),

@@ -1,13 +1,12 @@
 package io.sealift.system.console;
 
 import com.microsoft.playwright.Locator;
-import java.util.ArrayList;
-import java.nio.channels.FileChannel;
-import java.util.List;
-import java.nio.file.Path;
 import io.sealift.system.process.Shell;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-
+import java.util.ArrayList;
+import java.util.List;
 
 /** Writes disk files with qemu-img, and reads them with the console's code. */
 final class BrowserDisks {

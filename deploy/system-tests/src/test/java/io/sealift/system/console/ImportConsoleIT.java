@@ -20,13 +20,10 @@ import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.cluster.TestCluster;
 import io.sealift.system.cluster.TestDisk;
-import io.sealift.system.process.Shell;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -274,7 +271,8 @@ class ImportConsoleIT {
       })
   void aFileThatWasCutOffIsNotReadAsZeros(String format) throws Exception {
     assumeTrue(InstalledProgram.find("qemu-img").isPresent(), "qemu-img is not installed");
-    Path file = cutOff(raw, format, work.resolve("cut." + (format.startsWith("vpc") ? "vhd" : "disk")));
+    Path file =
+        cutOff(raw, format, work.resolve("cut." + (format.startsWith("vpc") ? "vhd" : "disk")));
 
     assertThatThrownBy(() -> read(file)).hasMessageContaining("import.damaged");
   }

@@ -358,7 +358,11 @@ class OperatorsConsoleIT {
         new ClusterClient(new ClientSettings(cluster.endpoint(), key, Optional.empty()));
     ObjectNode request =
         ClusterClient.object().put("requestToken", "huge").put("region", SOUTH).put("name", "huge");
-    request.putArray("disks").addObject().put("sizeBytes", 1L << 40);
+    request
+        .putArray("disks")
+        .addObject()
+        .put("sizeBytes", 1L << 40)
+        .put("digest", ClusterClient.ANY_DIGEST);
     String jobId = greedy.post("/v1/imports", request).path("jobId").asText();
 
     ConsoleUser user = administrator("#/regions?region=" + SOUTH);
