@@ -50,9 +50,7 @@ public record RebuildResource(Commands commands) {
           "must be \"all\", or at most %d ids of entries from the report of a rebuild; they begin with e-"
               .formatted(MAX_ADOPTED));
     }
-    if (!adopt.isEmpty()) {
-      call.audit().sets("adopt", String.join(",", adopt));
-    }
+    adopt.forEach(entry -> call.audit().sets("adopt", entry));
     return commands.send(
         call,
         new RebuildRegion(

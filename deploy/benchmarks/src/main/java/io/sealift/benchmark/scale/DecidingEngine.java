@@ -33,6 +33,8 @@ import java.util.List;
  * passes only when the caller says so. Confined to one thread.
  */
 final class DecidingEngine {
+  private static final TextSigner ENTRIES = new TextSigner(List.of(new byte[32]));
+
   private static final Duration COMMAND = Duration.ofMillis(1);
 
   final ClusterState state = new ClusterState();
@@ -45,7 +47,7 @@ final class DecidingEngine {
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
   DecidingEngine(Policy policy) {
-    this.decider = new JobDecider(policy, ids, new TextSigner(List.of(new byte[32])).verifier());
+    this.decider = new JobDecider(policy, ids, ENTRIES.verifier());
     decider.claimed(new Changes(state, now), now);
   }
 
@@ -99,7 +101,7 @@ final class DecidingEngine {
     decider.advance(changes, now);
     changes.records().values().forEach(record -> record.ifPresent(entities::encode));
     TaskTickets tickets = new TaskTickets(signer::sign, signer.now(), Policy.TICKET_VALIDITY);
-    TaskMessages writer = new TaskMessages(state, tickets, new TextSigner(List.of(new byte[32])));
+    TaskMessages writer = new TaskMessages(state, tickets, ENTRIES);
     List<TaskMessage> published = new ArrayList<>();
     changes.tasks().forEach(task -> writer.of(task).ifPresent(published::add));
     published.forEach(tasks::encode);
