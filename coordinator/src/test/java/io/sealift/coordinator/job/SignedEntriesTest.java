@@ -9,17 +9,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.api.AccountRole;
+import io.sealift.api.Build;
 import io.sealift.api.ImageStatus;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.rules.Numbering;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.UnknownStore;
+import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
@@ -32,6 +36,7 @@ import io.sealift.protocol.TaskMessage;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -262,6 +267,19 @@ class SignedEntriesTest {
 
     rebuild(NORTH, "all");
     assertThat(Numbering.next(cluster.state, WEB).number()).isEqualTo(2);
+  }
+
+  @Test
+  void aWithdrawnBuildComesBackWithdrawnUnderAnyNumber() {
+    Build build =
+        new FamilyVersions(cluster.state, WEB).builds(copy.version()).findFirst().orElseThrow();
+    loseJournal();
+    Family family = new Family(WEB, 2, Optional.empty(), List.of(new Family.Withdrawn(2, build)));
+    cluster.state.apply(family.key(), family);
+
+    assertThat(lines(rebuild(SOUTH))).contains(copy.words() + " was added; it had been deleted");
+    assertThat(Version.of(cluster.state, copy.version()).status())
+        .isEqualTo(Version.Status.WITHDRAWN);
   }
 
   @Test

@@ -208,9 +208,10 @@ record CatalogAdditions(
     }
     group(snapshot.account(), described.attributes().resourceGroup());
     Optional<Image> unfinished = state().image(described.imageId());
+    boolean isNewVersion = state().families().images(described.version()).isEmpty();
     // A signature stays valid after a deletion, so the administrator must hear of this case.
     boolean wasDeleted =
-        state().families().images(described.version()).isEmpty()
+        isNewVersion
             && described.version().number()
                 <= Family.of(state(), described.version().family()).deletedUpTo();
     VersionId version = unfinished.map(Image::version).orElseGet(() -> freeVersion(described));
@@ -244,7 +245,20 @@ record CatalogAdditions(
               new ImageProfile(
                   image.imageId(), ImageProfile.Status.CURRENT, described.traits(), List.of()));
     }
+    if (isNewVersion && hasWithdrawnBuild(version)) {
+      ledger().move(Version.of(state(), version), Version.Status.WITHDRAWN);
+    }
     notes.accept(image.words() + " was added" + (wasDeleted ? "; it had been deleted" : ""));
+  }
+
+  /** A region may have kept a withdrawn build under another number. */
+  private boolean hasWithdrawnBuild(VersionId version) {
+    return Family.of(state(), version.family()).withdrawn().stream()
+        .anyMatch(
+            gone ->
+                new FamilyVersions(state(), version.family())
+                    .builds(version)
+                    .anyMatch(gone.build()::equals));
   }
 
   /**

@@ -133,6 +133,22 @@ class RebuildIT {
   }
 
   @Test
+  void signedEntriesNeedNoAdoption() throws Exception {
+    Path directory = work.resolve("cluster");
+    fill(directory, DISK.write(work.resolve("disk.raw")));
+    delete(directory.resolve("kafka"));
+    Files.delete(directory.resolve("coordinator").resolve("journal.generation"));
+
+    try (TestCluster cluster = TestCluster.start(directory)) {
+      ClusterClient client = cluster.client();
+      client.run("rebuild");
+
+      assertThat(client.get("/v1/lookup", Map.of("image", "web:1")).path("copies"))
+          .hasSize(ALL.size());
+    }
+  }
+
+  @Test
   void theCatalogueComesBackFromTheStoresAndNothingInThemIsSwept() throws Exception {
     Path disk = DISK.write(work.resolve("disk.raw"));
     Path directory = work.resolve("cluster");
