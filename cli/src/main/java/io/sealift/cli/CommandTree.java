@@ -1,8 +1,8 @@
 package io.sealift.cli;
 
 import io.sealift.api.AccountApi;
-import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.CommandFailures;
+import io.sealift.cli.command.TerminalCommand;
 import io.sealift.cli.command.account.AccessKeyAction;
 import io.sealift.cli.command.account.AccessKeyCreate;
 import io.sealift.cli.command.account.AccessKeyRotate;
@@ -108,7 +108,7 @@ public final class CommandTree {
 
   private CommandLine build(List<String> words) {
     CommandLine root = program().build(words);
-    ClientCommand.setEnvironment(root, environment);
+    TerminalCommand.setEnvironment(root, environment);
     CommandHelp.complete(root, GROUPS, environment.getOrDefault(SOURCE_COMMANDS, ""));
     CommandFailures failures = new CommandFailures();
     // Otherwise a file named @x, found by a wildcard, could add options.

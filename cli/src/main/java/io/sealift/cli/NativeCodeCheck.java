@@ -24,6 +24,7 @@ public record NativeCodeCheck(Path directory, CommandLine.IExecutionStrategy nex
           "region-agent",
           "certificates",
           "import",
+          "digest",
           "export",
           "serve",
           "disk");

@@ -15,6 +15,7 @@ import io.sealift.cli.command.catalog.Listing;
 import io.sealift.cli.command.catalog.ShowCommand;
 import io.sealift.cli.command.catalog.SnapshotDelete;
 import io.sealift.cli.command.copy.CopyCommand;
+import io.sealift.cli.command.image.DigestCommand;
 import io.sealift.cli.command.image.ImageExport;
 import io.sealift.cli.command.image.ImageImport;
 import io.sealift.cli.command.image.ImageServe;
@@ -93,6 +94,7 @@ record ObjectCommands(InputStream input, LongFunction<SnapshotGeometry> geometry
     image.add("unshare", ImageUnshare::new);
     image.add("export", ImageExport::new);
     image.add("serve", ImageServe::new);
+    image.add("digest", () -> new DigestCommand(input, geometry));
     image.add("verify", ImageVerify::new);
     image.add("repair", ImageRepair::new);
     image.add("delete", ImageDelete::new);

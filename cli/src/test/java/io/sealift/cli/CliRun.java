@@ -32,7 +32,7 @@ public record CliRun(int exitCode, String out, String err) {
 
   /** Creates the program with all commands of this module. */
   static CommandLine program(Map<String, String> environment) {
-    return new CommandTree(environment, System.in, program -> {}).build();
+    return commands(environment, System.in).build();
   }
 
   /** Runs one command, for tests that need a process of its own. */

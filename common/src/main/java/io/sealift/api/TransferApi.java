@@ -83,15 +83,10 @@ public final class TransferApi {
    *
    * @param region that of the source while the image is a copy that has not finished
    * @param snapshotIds one for each disk. They change after the copy, and after a repair
-   * @param contentIds one for each disk. They are equal in all copies of one import
    * @param notice says that the data comes from another copy, and why
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
-  public record ReadPlace(
-      RegionId region,
-      List<SnapshotId> snapshotIds,
-      List<String> contentIds,
-      Optional<String> notice) {}
+  public record ReadPlace(RegionId region, List<SnapshotId> snapshotIds, Optional<String> notice) {}
 
   /**
    * A reader received bytes that do not match the digest.
@@ -134,7 +129,11 @@ public final class TransferApi {
    *     plain}, {@code compact} or {@code full}
    */
   public record DownloadJson(
-      Endpoint endpoint, String certificateSha256, String transfer, List<DownloadDiskJson> disks) {}
+      Endpoint endpoint,
+      String certificateSha256,
+      RegionId region,
+      String transfer,
+      List<DownloadDiskJson> disks) {}
 
   /**
    * A disk to download.

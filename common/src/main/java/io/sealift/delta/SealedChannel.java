@@ -161,7 +161,7 @@ public final class SealedChannel implements AutoCloseable {
     try {
       return BlockHashes.decode(geometry, segment, receive(Kind.BLOCK_LIST, 0));
     } catch (MessageFormatException e) {
-      throw new FailureException(FailureCode.UNSUPPORTED, String.valueOf(e.getMessage()), e);
+      throw new FailureException(FailureCode.DIGEST_MISMATCH, String.valueOf(e.getMessage()), e);
     }
   }
 

@@ -57,6 +57,9 @@ final class Examples {
                   IMPORT,
                   IMPORT + " --label build-42 --wait",
                   "image import - --region north --name web <disk")),
+          Map.entry(
+              "image digest",
+              List.of("image digest web.qcow2", "image digest system.raw --data-disk data.raw")),
           Map.entry("image copy", List.of(COPY, "image copy web --to south=prod --max-rate 50M")),
           Map.entry(
               "image export",

@@ -44,6 +44,7 @@ public final class Details {
         .add("Shared with", Wording.list(image.sharedWith()))
         .add("Family", image.family().equals(image.name()) ? "" : image.family())
         .add("Version", image.version())
+        .add("Digest", image.digest())
         .add("Label", image.label())
         .add("Address", image.importedFrom().flatMap(ImportedFrom::address))
         .add("Checksum", image.importedFrom().flatMap(ImportedFrom::checksum))
@@ -73,7 +74,8 @@ public final class Details {
     return new Details()
         .add("Snapshot id", disk.snapshotId())
         .add("Disk size", Amounts.bytes(disk.sizeBytes()))
-        .add("Stored", Amounts.bytes(disk.storedBytes()));
+        .add("Stored", Amounts.bytes(disk.storedBytes()))
+        .add("Disk digest", disk.digest());
   }
 
   private static Details of(ImageHold hold) {
@@ -94,6 +96,7 @@ public final class Details {
         .add("Status reason", snapshot.statusReason())
         .add("Disk size", Amounts.bytes(snapshot.sizeBytes()))
         .add("Stored", Amounts.bytes(snapshot.storedBytes()))
+        .add("Disk digest", snapshot.digest())
         .addKey(snapshot.keyName(), snapshot.keyId())
         .add("Source region", snapshot.sourceRegion())
         .add("Source snapshot id", snapshot.sourceSnapshotId())

@@ -3,6 +3,7 @@ package io.sealift.client.remote;
 import io.sealift.api.TransferApi.DownloadJson;
 import io.sealift.client.transfer.AgentBusyException;
 import io.sealift.client.transfer.AgentClient;
+import io.sealift.client.transfer.DigestMismatchException;
 import io.sealift.client.transfer.ReadSession;
 import io.sealift.client.transfer.TransferOffer;
 import io.sealift.client.transfer.TransferRefusedException;
@@ -116,13 +117,22 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
       work.on(way);
       answeredAtNanos = System.nanoTime();
       image.agentAnswers();
+    } catch (DigestMismatchException e) {
+      leave(way);
+      image.offers().reject(way.disk().snapshotId(), e);
+      // The next try reads another copy.
+      throw new IOException(e.getMessage(), e);
     } catch (AgentBusyException | TransferRefusedException e) {
       throw e;
     } catch (IOException e) {
-      route.compareAndSet(way, null);
-      way.session().close();
+      leave(way);
       throw e;
     }
+  }
+
+  private void leave(Route way) {
+    route.compareAndSet(way, null);
+    way.session().close();
   }
 
   private Route route() throws IOException, InterruptedException {
@@ -147,7 +157,7 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
   }
 
   private Route connect() throws IOException, InterruptedException {
-    DownloadJson answer = image.offer();
+    DownloadJson answer = image.offers().ask();
     TransferOffer offer = TransferOffer.of(answer);
     AgentClient agent = new AgentClient(offer);
     TransferOffer.OfferedDisk offered = offer.disks().get(number);

@@ -2,11 +2,11 @@ package io.sealift.client.remote;
 
 import io.sealift.api.ImageJson;
 import io.sealift.api.TransferApi;
-import io.sealift.api.TransferApi.DownloadJson;
 import io.sealift.api.TransferApi.ReadPlace;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
+import io.sealift.client.transfer.DownloadOffers;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.ImageId;
@@ -27,6 +27,7 @@ final class ImageAccess {
   private final String name;
   private final Consumer<String> notes;
   private final ReadLease lease;
+  private final DownloadOffers offers;
   private final AtomicReference<String> lastWarning = new AtomicReference<>("");
   private final AtomicBoolean waitsForAgent = new AtomicBoolean();
 
@@ -39,14 +40,20 @@ final class ImageAccess {
     this.name = ImageNames.version(image);
     this.notes = notes;
     this.lease = new ReadLease(this::ask, System::nanoTime);
+    this.offers =
+        new DownloadOffers(
+            client,
+            id,
+            () -> client.callWithin(ReadLease.VALID, TransferApi.READ_IMAGE.of(id)),
+            this::warn);
   }
 
   ReadLease lease() {
     return lease;
   }
 
-  DownloadJson offer() throws IOException, InterruptedException {
-    return client.callWithin(ReadLease.VALID, TransferApi.READ_IMAGE.of(id));
+  DownloadOffers offers() {
+    return offers;
   }
 
   private List<SnapshotId> ask() throws FailureException, IOException, InterruptedException {

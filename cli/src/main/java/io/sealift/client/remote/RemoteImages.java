@@ -116,15 +116,6 @@ public final class RemoteImages implements AutoCloseable {
     return images;
   }
 
-  /**
-   * Returns a name for the bytes of each disk. Unlike a version's number, it never means other
-   * bytes after a restore.
-   */
-  public static List<String> contentIds(ApiClient client, ImageJson image)
-      throws IOException, InterruptedException {
-    return client.call(TransferApi.CHECK_READ.of(image.imageId())).contentIds();
-  }
-
   private static boolean isReadable(ImageJson image) {
     return image
             .status()

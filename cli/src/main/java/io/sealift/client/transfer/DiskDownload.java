@@ -278,13 +278,14 @@ public final class DiskDownload {
           shown.addAndGet(block.length());
           done.addAndGet(block.length());
         };
+    Transfer transfer = route.offers().limit(offered.snapshotId(), route.transfer());
     boolean complete = false;
     try (OlderVersion version = older.get()) {
-      version.useFor(route.transfer());
+      version.useFor(transfer);
       agent.download(
           offered,
           segment,
-          route.transfer(),
+          transfer,
           channel -> {
             ChannelSource source =
                 new ChannelSource(
@@ -294,7 +295,7 @@ public final class DiskDownload {
                     Pages.of(offered.snapshotId()),
                     received::addAndGet);
             list.orElseThrow().require(source.hashes());
-            source.receive(version, writer, link, link.way(route.transfer(), Long.MAX_VALUE));
+            source.receive(version, writer, link, link.way(transfer, Long.MAX_VALUE));
             source.done(new byte[0]);
           });
       complete = true;

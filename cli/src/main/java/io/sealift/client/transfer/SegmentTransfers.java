@@ -151,6 +151,8 @@ final class SegmentTransfers {
         lastSuccess.set(System.nanoTime());
         retryReason = "";
         return true;
+      } catch (DigestMismatchException e) {
+        offers.reject(current.offer.disks().get(piece.disk()).snapshotId(), e);
       } catch (LocalFileException | TransferRefusedException e) {
         throw e;
       } catch (AgentBusyException e) {

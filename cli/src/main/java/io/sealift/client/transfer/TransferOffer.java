@@ -4,7 +4,6 @@ import io.sealift.api.TransferApi;
 import io.sealift.api.TransferApi.DownloadJson;
 import io.sealift.api.TransferApi.UploadJson;
 import io.sealift.client.ApiClient;
-import io.sealift.copy.ImageId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.digest.DiskDigest;
@@ -40,6 +39,17 @@ public record TransferOffer(Endpoint endpoint, String certificateSha256, List<Of
   public interface Source {
     /** Returns a new offer for the same disks. */
     TransferOffer fetch() throws IOException, InterruptedException;
+
+    /** Returns a stricter mode if the settings for the region of this offered snapshot need one. */
+    default Transfer limit(SnapshotId snapshot, Transfer wanted) {
+      return wanted;
+    }
+
+    /** Reports an offered snapshot as wrong. Throws unless the next offer has another copy. */
+    default void reject(SnapshotId snapshot, DigestMismatchException problem)
+        throws IOException, InterruptedException {
+      throw problem;
+    }
   }
 
   /**
@@ -54,11 +64,6 @@ public record TransferOffer(Endpoint endpoint, String certificateSha256, List<Of
       String ticket,
       Optional<DiskDigest> digest,
       Set<Integer> uploaded) {}
-
-  /** Asks a coordinator where to download an image. */
-  public static Source ofDownload(ApiClient client, ImageId image) {
-    return () -> of(client.call(TransferApi.DOWNLOAD_IMAGE.of(image)));
-  }
 
   /** Asks a coordinator where to upload the disks of an import. */
   public static Source ofUpload(ApiClient client, String jobId) {

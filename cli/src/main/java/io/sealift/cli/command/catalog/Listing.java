@@ -131,6 +131,7 @@ public record Listing<A, T>(
             new Column<>("REGION", SnapshotJson::region),
             new Column<>("STATUS", snapshot -> Wording.constant(snapshot.status())),
             new Column<>("SIZE", snapshot -> Amounts.bytes(snapshot.sizeBytes())),
+            new Column<>("STORED", snapshot -> Amounts.bytes(snapshot.storedBytes())),
             new Column<>("KEY", snapshot -> shortKey(snapshot.keyName())),
             new Column<>("ID", SnapshotJson::snapshotId)));
   }

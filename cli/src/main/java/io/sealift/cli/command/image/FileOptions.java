@@ -134,11 +134,16 @@ final class FileOptions {
   InspectedFiles open(
       ImportInput origin, InputStream input, ProgressDisplay display, Consumer<String> notes)
       throws IOException, InterruptedException, CommandFailure {
-    return InspectedFiles.open(
-        Stream.concat(Stream.of(origin.disk()), dataDisks.stream()).toList(),
-        new FileRules(format(), allowsTruncated),
-        new Workspace(temporary(), maxUnpackedBytes, display, notes),
-        Optional.of(new PipedDisk(input, Optional.ofNullable(sizeBytes), origin.pipedChecksum())));
+    try {
+      return InspectedFiles.open(
+          Stream.concat(Stream.of(origin.disk()), dataDisks.stream()).toList(),
+          new FileRules(format(), allowsTruncated),
+          new Workspace(temporary(), maxUnpackedBytes, display, notes),
+          Optional.of(
+              new PipedDisk(input, Optional.ofNullable(sizeBytes), origin.pipedChecksum())));
+    } catch (CommandFailure e) {
+      throw origin.refused(e);
+    }
   }
 
   /** Reads the disks once, for their digests. */

@@ -18,11 +18,13 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.transfer.DiskDownload;
+import io.sealift.client.transfer.DownloadOffers;
 import io.sealift.client.transfer.PartialDisk;
 import io.sealift.client.transfer.TransferOffer;
 import io.sealift.client.transfer.TransferRefusedException;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
+import io.sealift.digest.ImageDigest;
 import io.sealift.disk.DiskHashes;
 import io.sealift.file.CompanionFile;
 import java.io.FileDescriptor;
@@ -125,10 +127,21 @@ public final class ImageExport extends ClientCommand {
   private DiskDownload.Route route(ApiClient client, ImageJson found, int connectionCount)
       throws IOException, InterruptedException, CommandFailure {
     ApiClient withLongTimeout = client.withTimeout(JobWatcher.TIMEOUT);
-    DownloadJson answer = withLongTimeout.call(TransferApi.DOWNLOAD_IMAGE.of(found.imageId()));
+    DownloadOffers offers =
+        new DownloadOffers(
+            withLongTimeout,
+            found.imageId(),
+            () -> withLongTimeout.call(TransferApi.DOWNLOAD_IMAGE.of(found.imageId())),
+            line -> note("warning: " + line));
+    DownloadJson answer = offers.ask();
+    if (!answer.region().equals(found.region())) {
+      note(
+          "reading from region %s, because region %s had wrong data"
+              .formatted(answer.region(), found.region()));
+    }
     return new DiskDownload.Route(
         TransferOffer.of(answer),
-        TransferOffer.ofDownload(withLongTimeout, found.imageId()),
+        offers,
         connectionCount,
         JobWatcher.TIMEOUT,
         transfer.within(answer.transfer()));
@@ -265,6 +278,7 @@ public final class ImageExport extends ClientCommand {
         found.region(),
         found.family(),
         found.version(),
+        found.digest(),
         named.notice(),
         output.format().label(),
         downloads.stream().mapToLong(DiskDownload::receivedBytes).sum(),
@@ -276,6 +290,7 @@ public final class ImageExport extends ClientCommand {
       RegionId region,
       String family,
       int version,
+      Optional<ImageDigest> digest,
       Optional<String> notice,
       String format,
       long receivedBytes,

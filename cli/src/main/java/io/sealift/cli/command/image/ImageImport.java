@@ -45,11 +45,12 @@ import picocli.CommandLine.Parameters;
     name = "import",
     description = {
       "Import a disk image file, a block device or standard input as the next version of its name.",
-      "If the newest version has the same content, nothing changes. If the import stops, run the"
-          + " same command again to continue."
+      "If the newest version has the same digest, nothing changes. A withdrawn build is refused. If"
+          + " the import stops, run the same command again to continue."
     })
 public final class ImageImport extends FollowingCommand {
 
+  private static final int CONFLICT = 409;
   private static final String ANOTHER_TOKEN = "a new import needs another --request-token";
 
   @Parameters(
@@ -133,8 +134,6 @@ public final class ImageImport extends FollowingCommand {
     InspectedFiles source;
     try (ProgressDisplay display = progress()) {
       source = files.open(origin, input, display, this::note);
-    } catch (CommandFailure e) {
-      throw origin.refused(e);
     }
     try (source) {
       origin.requireUnchanged();
@@ -149,7 +148,7 @@ public final class ImageImport extends FollowingCommand {
       throws IOException, InterruptedException, CommandFailure {
     Map<String, Object> release = Map.of();
     try {
-      if (wait && !result.withdrawn().orElse(false)) {
+      if (wait) {
         VersionJson version = awaitRelease(client, result);
         release = Map.of("state", version.state(), "regions", version.regions());
       }
@@ -226,8 +225,7 @@ public final class ImageImport extends FollowingCommand {
           return job;
         };
     UsedCluster cluster = UsedCluster.announce(client, clusterSource(), this::note);
-    return new UnchangedImport(
-            client, cluster, id -> printId(printout, id), follower, this::note, program())
+    return new UnchangedImport(client, cluster, id -> printId(printout, id), follower, this::note)
         .finish(request, same);
   }
 
@@ -288,11 +286,11 @@ public final class ImageImport extends FollowingCommand {
             Optional.of(accepted.jobId()),
             accepted.family().or(job::name).orElseThrow(),
             accepted.version().or(job::version).orElseThrow(),
+            HashedDisk.digest(disks),
             Optional.empty(),
             job.targets().get(0).region().value(),
             upload.sentBytes(),
             false,
-            Optional.empty(),
             cluster.endpoint(),
             cluster.accountId());
     printId(printout, result.imageId());
@@ -339,6 +337,9 @@ public final class ImageImport extends FollowingCommand {
     } catch (RestFailure e) {
       if (e.refused()) {
         state.withdraw(e);
+      }
+      if (e.field().equals("requestToken") && e.status() == CONFLICT) {
+        onEarlyEnd("the disks or the options have changed; " + ANOTHER_TOKEN);
       }
       throw e;
     }

@@ -3,6 +3,7 @@ package io.sealift.cli.command.image;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
+import io.sealift.digest.ImageDigest;
 import java.net.URI;
 import java.util.Optional;
 
@@ -12,10 +13,10 @@ record ImportResult(
     Optional<CopyJobId> jobId,
     String family,
     int version,
+    ImageDigest digest,
     Optional<String> label,
     String region,
     long sentBytes,
     boolean upToDate,
-    Optional<Boolean> withdrawn,
     URI endpoint,
     AccountId accountId) {}

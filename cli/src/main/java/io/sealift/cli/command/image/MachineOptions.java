@@ -1,6 +1,5 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.api.ImageJson;
 import io.sealift.api.ImportRequest;
 import io.sealift.api.ImportRequestBuilder;
 import io.sealift.client.report.CommandFailure;
@@ -66,13 +65,6 @@ final class MachineOptions {
       notes.accept("warning: the OVA states %s, but --boot-mode sets %s".formatted(stated, chosen));
     }
     return request.withBootMode(Optional.of(chosen));
-  }
-
-  /** Whether an image has all that a request says about its machine. */
-  static boolean fits(ImageJson image, ImportRequest request) {
-    return allows(request.bootMode(), image.bootMode())
-        && allows(request.architecture(), image.architecture())
-        && allows(request.platform(), image.platform());
   }
 
   /** Whether a field of a request is absent, or equal to that of an image. */

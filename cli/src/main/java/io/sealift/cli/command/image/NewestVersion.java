@@ -3,7 +3,6 @@ package io.sealift.cli.command.image;
 import io.sealift.api.FamilyJson;
 import io.sealift.api.ImageApi;
 import io.sealift.api.ImageJson;
-import io.sealift.api.ImageJson.ImageDisk;
 import io.sealift.api.ImageStatus;
 import io.sealift.api.ImportRequest;
 import io.sealift.api.ImportedFrom;
@@ -51,9 +50,9 @@ record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> n
   record IsNew(int after) implements Verdict {}
 
   /** This image holds the same bytes. */
-  record IsSame(VersionJson version, ImageJson image) implements Verdict {}
+  record IsSame(ImageJson image) implements Verdict {}
 
-  /** This unfinished import holds the same bytes so far. */
+  /** This unfinished import has the same digest. */
   record Continues(ImageJson image) implements Verdict {
     /** What its own client was answered, as far as the image says it. */
     ImportAccepted accepted() {
@@ -72,13 +71,13 @@ record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> n
     IsNew isNew = new IsNew(versions.isEmpty() ? 0 : versions.get(0).version());
     for (VersionJson version : versions) {
       if (isImported(version)) {
-        return same(version).orElse(isNew);
+        break;
       }
       Optional<ImageJson> image =
           joins && !version.regions().get(0).state().is(ImageStatus.CREATE_FAILED)
               ? image(client, version.regions().get(0))
               : Optional.empty();
-      if (image.isPresent() && mayBeSame(image.get())) {
+      if (image.flatMap(ImageJson::build).filter(request.build()::matches).isPresent()) {
         if (awaitEnd(image.get())) {
           return compare(true);
         }
@@ -87,12 +86,31 @@ record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> n
         }
       }
     }
-    return isNew;
+    Optional<IsSame> same = check(client, request);
+    return same.isPresent() ? same.get() : isNew;
   }
 
   /**
-   * Returns the newest version, or a withdrawn one, if it came from a file with the request's
-   * checksum, and has a usable copy. Reads no disk.
+   * Asks a coordinator whether the import is up to date. It refuses a withdrawn build.
+   *
+   * @return empty also if the access key may see no copy of the equal version
+   */
+  private static Optional<IsSame> check(ApiClient client, ImportRequest request)
+      throws IOException, InterruptedException {
+    Optional<Integer> equal = client.call(TransferApi.CHECK_IMPORT, request).upToDate();
+    if (equal.isPresent()) {
+      for (VersionJson version : versions(client, request.name())) {
+        if (version.version() == equal.get()) {
+          return image(client, version, request).map(IsSame::new);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Checks a file by its checksum, if the newest version or a withdrawn one came from it. Reads no
+   * disk, because that version has the digests.
    */
   static Optional<IsSame> withSameFile(ApiClient client, ImportRequest request, ImportInput origin)
       throws IOException, InterruptedException {
@@ -106,14 +124,17 @@ record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> n
                         || version.state().is(VersionState.WITHDRAWN))
             .filter(version -> isOfSameFile(version, request, origin))
             .findFirst();
-    for (VersionCopy copy :
-        newest.map(version -> usableCopies(version, request)).orElse(List.of())) {
-      Optional<ImageJson> image = image(client, copy);
-      if (image.filter(found -> MachineOptions.fits(found, request)).isPresent()) {
-        return Optional.of(new IsSame(newest.orElseThrow(), image.get()));
-      }
+    Optional<ImageJson> image =
+        newest.isEmpty() ? Optional.empty() : image(client, newest.get(), request);
+    if (image.isEmpty()) {
+      return Optional.empty();
     }
-    return Optional.empty();
+    return check(
+        client,
+        request.withDisks(
+            image.get().disks().stream()
+                .map(disk -> new ImportRequest.Disk(disk.sizeBytes(), disk.digest()))
+                .toList()));
   }
 
   private static boolean isOfSameFile(
@@ -145,12 +166,25 @@ record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> n
             .isAnyOf(ImageStatus.WAITING, ImageStatus.CREATING, ImageStatus.CREATE_FAILED);
   }
 
-  /** The import's own region is first. */
-  private static List<VersionCopy> usableCopies(VersionJson version, ImportRequest request) {
-    return version.regions().stream()
-        .filter(copy -> copy.state().is(ImageStatus.AVAILABLE))
-        .sorted(Comparator.comparing(copy -> !copy.region().value().equals(request.region())))
-        .toList();
+  /** Returns a complete copy, that of the import's region if possible. Its agents may be away. */
+  private static Optional<ImageJson> image(
+      ApiClient client, VersionJson version, ImportRequest request)
+      throws IOException, InterruptedException {
+    List<VersionCopy> copies =
+        version.regions().stream()
+            .filter(copy -> copy.state().isAnyOf(ImageStatus.AVAILABLE, ImageStatus.UNREACHABLE))
+            .sorted(
+                Comparator.comparing(
+                        (VersionCopy copy) -> !copy.region().value().equals(request.region()))
+                    .thenComparing(copy -> !copy.state().is(ImageStatus.AVAILABLE)))
+            .toList();
+    for (VersionCopy copy : copies) {
+      Optional<ImageJson> image = image(client, copy);
+      if (image.isPresent()) {
+        return image;
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns empty if the image was deleted meanwhile, or is outside the access key's scope. */
@@ -167,46 +201,6 @@ record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> n
       }
       throw e;
     }
-  }
-
-  /** The same bytes for another kind of machine are a new version. */
-  private boolean mayBeSame(ImageJson image) {
-    return MachineOptions.fits(image, request)
-        && image.disks().stream()
-            .map(ImageDisk::sizeBytes)
-            .toList()
-            .equals(request.disks().stream().map(ImportRequest.Disk::sizeBytes).toList());
-  }
-
-  /** One readable image answers for its version. */
-  private Optional<Verdict> same(VersionJson version) throws IOException, InterruptedException {
-    String problem = "no region has a usable copy";
-    for (VersionCopy copy : usableCopies(version, request)) {
-      try {
-        Optional<ImageJson> image = image(client, copy);
-        if (image.isPresent()) {
-          boolean isSame =
-              mayBeSame(image.get())
-                  && client
-                      .call(TransferApi.DOWNLOAD_IMAGE.of(image.get().imageId()))
-                      .disks()
-                      .stream()
-                      .map(
-                          disk ->
-                              new ImportRequest.Disk(disk.geometry().sizeBytes(), disk.digest()))
-                      .toList()
-                      .equals(request.disks());
-          return isSame ? Optional.of(new IsSame(version, image.get())) : Optional.empty();
-        }
-
-      } catch (IOException e) {
-        problem = String.valueOf(e.getMessage());
-      }
-    }
-    notes.accept(
-        "cannot compare with %s:%s (%s); importing a new version"
-            .formatted(request.name(), version.version(), problem));
-    return Optional.empty();
   }
 
   /** Waits while another client works on an import. Returns false if the import stands still. */

@@ -3,10 +3,8 @@ package io.sealift.cli.command.image;
 import io.sealift.api.ImageJson;
 import io.sealift.api.ImportRequest;
 import io.sealift.api.JobJson;
-import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.StartedCopy;
-import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
@@ -34,8 +32,7 @@ record UnchangedImport(
     UsedCluster cluster,
     Consumer<ImageId> printId,
     Follower follower,
-    Consumer<String> notes,
-    ProgramName program) {
+    Consumer<String> notes) {
   /** Shows a copy to the user, and returns its ended job. */
   @FunctionalInterface
   interface Follower {
@@ -59,29 +56,25 @@ record UnchangedImport(
     if (!MachineOptions.allows(request.tags(), Optional.of(image.tags()))) {
       ignored.add("tags");
     }
-    boolean isWithdrawn = same.version().state().is(VersionState.WITHDRAWN);
+
     printId.accept(imageId);
     notes.accept(
-        "%s is up to date%s%s"
+        "%s is up to date%s"
             .formatted(
                 ImageNames.version(image),
                 ignored.isEmpty()
                     ? ""
-                    : ", and does not get the new " + String.join(" and ", ignored),
-                isWithdrawn
-                    ? ", but it is withdrawn; to use it again: "
-                        + program.command("image release", ImageNames.version(image))
-                    : ""));
+                    : ", and does not get the new " + String.join(" and ", ignored)));
     return new ImportResult(
         imageId,
         image.jobId(),
         image.family(),
         image.version(),
+        image.digest().orElseThrow(),
         image.label(),
         request.region(),
         0,
         true,
-        Optional.of(isWithdrawn),
         cluster.endpoint(),
         cluster.accountId());
   }

@@ -98,7 +98,7 @@ final class FamilyTable {
 
   /** Without regions, one column sums them up. */
   private TerminalTable table(List<String> regions, Instant now, int labelLength) {
-    List<String> head = new ArrayList<>(List.of("NAME", "VERSION", "CREATED", "SIZE"));
+    List<String> head = new ArrayList<>(List.of("NAME", "VERSION", "CREATED", "SIZE", "STORED"));
     head.addAll(regions.isEmpty() && !rows.isEmpty() ? List.of("REGIONS") : regions);
     head.addAll(labelLength > 0 ? List.of("LABEL") : List.of());
     List<List<String>> lines = new ArrayList<>();
@@ -109,7 +109,8 @@ final class FamilyTable {
                   row.name(),
                   version(row.version()),
                   Amounts.age(row.version().createdAt(), now),
-                  Amounts.bytes(row.version().sizeBytes())));
+                  Amounts.bytes(row.version().sizeBytes()),
+                  stored(row)));
       line.addAll(
           regions.isEmpty()
               ? List.of(summary(row))
@@ -124,6 +125,15 @@ final class FamilyTable {
       lines.add(line);
     }
     return new TerminalTable(head, lines);
+  }
+
+  /** The space that the version takes in one region. Its copies differ only a little. */
+  private static String stored(Row row) {
+    return row.copies().values().stream()
+        .flatMap(copy -> copy.storedBytes().stream())
+        .max(Long::compare)
+        .map(Amounts::bytes)
+        .orElse("-");
   }
 
   private static String version(VersionJson version) {

@@ -171,9 +171,7 @@ public final class DiskCreate extends ClientCommand {
             imageId,
             ImageNames.version(image),
             image.region().value(),
-            socket == null
-                ? Optional.empty()
-                : Optional.of(RemoteImages.contentIds(client, image).get(number)),
+            socket == null ? Optional.empty() : Optional.of(image.disks().get(number).digest()),
             secret.map(answer -> ApiJson.texts(answer.wrapped()))));
   }
 

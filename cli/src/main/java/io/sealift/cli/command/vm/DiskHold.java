@@ -6,7 +6,6 @@ import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
-import io.sealift.client.remote.RemoteImages;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.disk.image.VmDiskWriter;
@@ -59,11 +58,14 @@ public final class DiskHold extends ClientCommand {
         ReadableImage.image(client, disk.content().image(), Optional.of(disk.content().region()))
             .image();
     int number =
-        RemoteImages.contentIds(client, image).indexOf(disk.content().contentId().orElse(""));
+        image.disks().stream()
+            .map(each -> Optional.of(each.digest()))
+            .toList()
+            .indexOf(disk.content().digest());
     if (number < 0) {
       throw new CommandFailure(
           ExitCode.REFUSED,
-          "%s is now another import than the one that %s was created from; nothing was changed"
+          "%s now has other bytes than those that %s was created from; nothing was changed"
               .formatted(disk.content().image(), disk.path()));
     }
     new VmDiskWriter(disk.path(), disk.passphrase(client))

@@ -11,6 +11,7 @@ import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.copy.ImageId;
+import io.sealift.digest.DiskDigest;
 import io.sealift.disk.layout.Qcow2Layout;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.CompanionFile;
@@ -40,7 +41,7 @@ record VmDiskFile(Path path, KeyFile content) {
   /**
    * @param diskId also the UUID of the disk's secret in libvirt
    * @param image the version, as {@code web:7}
-   * @param contentId names the bytes of a linked disk's backing file
+   * @param digest of a linked disk's backing file
    * @param wrapped the wrapped passphrase, as the API gave it; empty for a plain disk
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
@@ -49,7 +50,7 @@ record VmDiskFile(Path path, KeyFile content) {
       ImageId imageId,
       String image,
       String region,
-      Optional<String> contentId,
+      Optional<DiskDigest> digest,
       Optional<Map<String, String>> wrapped) {}
 
   /** The file of a VM's disk with this number, beside its system disk {@code NAME.qcow2}. */
@@ -94,7 +95,7 @@ record VmDiskFile(Path path, KeyFile content) {
             image.imageId(),
             ImageNames.version(image),
             image.region().value(),
-            content.contentId(),
+            content.digest(),
             content.wrapped());
     AtomicFile.writePrivate(keyFileOf(path), CODEC.encode(moved));
     return new VmDiskFile(path, moved);

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.api.rest;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.api.RefusedException;
 import io.sealift.api.TransferApi;
@@ -95,17 +94,13 @@ public record DownloadsResource(
               return new ReadPlace(
                   source.region(),
                   source.snapshots(),
-                  source.disks(state).map(DownloadsResource::contentId).toList(),
                   notice(image, usual, source));
             });
     var unused = offers.agentOf(place.region(), clock.instant());
     return Response.ok(place);
   }
 
-  /** A hash, because the receiver of a share must not learn the ids of other snapshots. */
-  private static String contentId(Snapshot disk) {
-    return Hashes.sha256Hex(disk.digest().value().getBytes(UTF_8));
-  }
+
 
   /**
    * Reports that a region has sent bytes that do not match the digest. Afterwards your access key

@@ -141,6 +141,7 @@ public record TransferOffers(
     return new DownloadJson(
         agent.controlEndpoint(),
         agent.certificateSha256(),
+        region,
         policy.transfer(account, region, wanted.to()).name().toLowerCase(Locale.ROOT),
         offered);
   }

@@ -1,7 +1,7 @@
 package io.sealift.site.trial;
 
+import io.sealift.cli.command.TerminalCommand;
 import io.sealift.cli.argument.ByteCount;
-import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
@@ -129,7 +129,7 @@ public final class UpCommand implements Callable<Integer> {
       }
     }
 
-    if (ClientCommand.isTerminal(environment)) {
+    if (TerminalCommand.isTerminal(environment)) {
       spec.commandLine().getErr().println("Starting Sealift. This takes up to a minute.");
       spec.commandLine().getErr().flush();
     }

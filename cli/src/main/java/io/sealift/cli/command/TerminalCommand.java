@@ -1,0 +1,191 @@
+package io.sealift.cli.command;
+
+import io.sealift.api.Remedy;
+import io.sealift.api.VersionApi.ImageFound;
+import io.sealift.cli.terminal.GracefulStop;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.ProgramName;
+import io.sealift.cli.terminal.ProgressBars;
+import io.sealift.cli.terminal.ProgressLines;
+import io.sealift.cli.terminal.TerminalWidth;
+import io.sealift.cli.terminal.TimeLimit;
+import io.sealift.cli.terminal.Waits;
+import io.sealift.client.download.Address;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.report.ShellWord;
+import io.sealift.protocol.ForeignText;
+import io.sealift.schedule.SteadyClock;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/**
+ * A command that shows progress and can be interrupted. Its failures end in one line, by {@link
+ * CommandFailures}.
+ */
+public abstract class TerminalCommand implements Callable<Integer> {
+
+  private static final String PROGRESS = "SEALIFT_PROGRESS";
+  private static final String TERMINAL = "SEALIFT_TERMINAL";
+
+  private final Waits waits = new Waits(this::note);
+  private Map<String, String> environment = Map.of();
+  private String advice = "";
+  private ProgressDisplay display = ProgressDisplay.SILENT;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  /** Gives the environment variables to all commands of a tree, before one of them runs. */
+  public static void setEnvironment(CommandLine tree, Map<String, String> environment) {
+    if (tree.getCommand() instanceof TerminalCommand command) {
+      command.environment = environment;
+    }
+    tree.getSubcommands().values().forEach(each -> setEnvironment(each, environment));
+  }
+
+  protected abstract ExitCode run() throws IOException, InterruptedException, CommandFailure;
+
+  /** The subclass declares this mixin, because that decides the place of its option in the help. */
+  protected abstract Printout printout();
+
+  @Override
+  public final Integer call() throws IOException, InterruptedException, CommandFailure {
+    if (printsResultOnTerminal()) {
+      printout().fitTo(new TerminalWidth());
+    }
+    TimeLimit limit = new TimeLimit(timeout());
+    try (GracefulStop stop = GracefulStop.ofThisThread()) {
+      try (limit) {
+        return run().value();
+      } catch (IOException | InterruptedException | CommandFailure e) {
+        // Reported here, because after a signal the process ends as soon as the stop is closed.
+        Exception problem =
+            stop.isRequested()
+                ? new InterruptedException()
+                : limit.isOver() ? waits.timedOut(timeout().orElseThrow()) : e;
+        int exitCode = CommandFailures.report(problem, spec.commandLine());
+        if (!advice.isEmpty()) {
+          CommandFailures.print(err(), advice);
+        }
+        return exitCode;
+      }
+    }
+  }
+
+  /**
+   * Notes that the command can continue when it runs again with these further options. From now on,
+   * a failure prints that command line.
+   */
+  protected final void resumable(String... furtherOptions) {
+    advice =
+        Stream.of(
+                Stream.of(spec.root().name()),
+                spec.commandLine().getParseResult().originalArgs().stream(),
+                Stream.of(furtherOptions))
+            .flatMap(words -> words)
+            .map(Address::withoutSecrets)
+            .map(ShellWord::quoted)
+            .collect(Collectors.joining(" ", "to continue: ", ""));
+  }
+
+  /** Notes what to tell the user if the command ends early, for example by Ctrl-C. */
+  protected final void onEarlyEnd(String line) {
+    advice = line;
+  }
+
+  /** How long the command may take; without a limit by default. */
+  protected Optional<Duration> timeout() {
+    return Optional.empty();
+  }
+
+  protected final Waits waits() {
+    return waits;
+  }
+
+  protected final void notResumable() {
+    advice = "";
+  }
+
+  protected final Map<String, String> environment() {
+    return environment;
+  }
+
+  /** Writes command lines that the user can paste. */
+  protected final ProgramName program() {
+    return printout().program();
+  }
+
+  protected final CommandSpec spec() {
+    return spec;
+  }
+
+  /** Shows progress as bars on a terminal, as lines elsewhere, and not at all with --json. */
+  protected final ProgressDisplay progress() {
+    if (printout().asJson() && !environment.getOrDefault(PROGRESS, "").equals("always")) {
+      return ProgressDisplay.SILENT;
+    }
+    display =
+        isTerminal(environment)
+            ? new ProgressBars(err())
+            : new ProgressLines(err(), new SteadyClock());
+    return display;
+  }
+
+  /** Prints a line for people on standard error; with --json, only a warning. */
+  protected final void note(String line) {
+    if (!printout().asJson() || line.startsWith("warning: ")) {
+      display.note(
+          () -> {
+            err().println(ForeignText.printable(line));
+            err().flush();
+          });
+    }
+  }
+
+  /** Suggests the next command to a person at a terminal. */
+  protected final void suggest(String purpose, String command, Object... arguments) {
+    if (isInteractive()) {
+      note(program().hint(Remedy.of(purpose, command, arguments)));
+    }
+  }
+
+  /** Whether a person reads the output at a terminal. */
+  protected final boolean isInteractive() {
+    return isTerminal(environment) && !printout().asJson();
+  }
+
+  /** Whether standard output, too, goes to a person's terminal, and not to a script. */
+  protected final boolean printsResultOnTerminal() {
+    try {
+      return isInteractive() && Files.isSameFile(Path.of("/dev/stdout"), Path.of("/dev/stderr"));
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Whether standard error is a terminal. The launcher checks it, because Java cannot. */
+  public static boolean isTerminal(Map<String, String> environment) {
+    return environment.getOrDefault(TERMINAL, "").equals("1");
+  }
+
+  private PrintWriter err() {
+    return spec.commandLine().getErr();
+  }
+
+  /** Prints the notice about an image's version, if there is one. */
+  protected final void noteVersion(ImageFound found) {
+    found.notice().ifPresent(this::note);
+  }
+}

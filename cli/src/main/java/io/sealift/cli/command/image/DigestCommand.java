@@ -1,0 +1,75 @@
+package io.sealift.cli.command.image;
+
+import io.sealift.api.ImportRequest;
+import io.sealift.cli.command.TerminalCommand;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.input.InspectedFiles;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.transfer.HashedDisk;
+import io.sealift.copy.SnapshotGeometry;
+import io.sealift.digest.ImageDigest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.function.LongFunction;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code image digest}: prints the digest that an import of the same files would get. */
+@Command(
+    name = "digest",
+    description = {
+      "Print the digest of a disk image file. Needs no cluster.",
+      "It depends only on the bytes of the disks, so a raw file and its qcow2 have the same digest."
+          + " Compare it with 'image show', or use it as web@DIGEST."
+    })
+public final class DigestCommand extends TerminalCommand {
+  @Parameters(
+      paramLabel = "FILE",
+      description = "The system disk or an OVA, as for 'image import'.")
+  private String argument = "";
+
+  @Mixin private Printout printout = new Printout();
+  @Mixin private FileOptions files;
+  @Mixin private SourceOptions sourceOptions = new SourceOptions();
+
+  private final InputStream input;
+
+  private record Result(ImageDigest digest, List<ImportRequest.Disk> disks) {}
+
+  /** Creates a command that reads {@code -} from the input. */
+  public DigestCommand(InputStream input, LongFunction<SnapshotGeometry> geometry) {
+    this.input = input;
+    this.files = new FileOptions(geometry);
+  }
+
+  @Override
+  protected ExitCode run() throws IOException, InterruptedException, CommandFailure {
+    FileArgument given = FileArgument.parse(argument, "FILE");
+    files.check(given);
+    List<HashedDisk> disks;
+    try (ImportInput origin =
+            sourceOptions.resolve(
+                given, environment(), () -> files.downloads(environment()), this::note);
+        ProgressDisplay display = progress()) {
+      origin.fetch(display);
+      try (InspectedFiles source = files.open(origin, input, display, this::note)) {
+        origin.requireUnchanged();
+        disks = files.hash(source, display, this::note);
+      }
+      origin.imported();
+    }
+    ImageDigest digest = HashedDisk.digest(disks);
+    printout.result(new Result(digest, disks.stream().map(HashedDisk::description).toList()));
+    printout.line(digest + "  " + given.fileName().orElse("-"));
+    return ExitCode.DONE;
+  }
+
+  @Override
+  protected Printout printout() {
+    return printout;
+  }
+}
