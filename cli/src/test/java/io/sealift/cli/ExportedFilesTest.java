@@ -104,7 +104,7 @@ class ExportedFilesTest extends WithTransfers {
   void aContinuedQcow2ExportRepairsTablesDataAndPadding() throws Exception {
     Path whole = directory.resolve("whole.qcow2");
     int all = exported("golden:1", whole, "--transfer=plain");
-    interruptAt(agent.requests.get() + 4);
+    interruptAt(agent.requests.get() + 3);
     assertEnded(exporting("golden:1", qcow2, "--connections=1"), 130, "to continue");
     agent.fault = n -> 0;
     Path part = directory.resolve("out.qcow2.part");

@@ -10,7 +10,6 @@ import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.api.MemoryCoordinator;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
-import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
@@ -20,11 +19,13 @@ import io.sealift.delta.LinkSpeed;
 import io.sealift.delta.OlderVersion;
 import io.sealift.delta.PageIndexes;
 import io.sealift.delta.Pages;
+import io.sealift.delta.ReadRequest;
 import io.sealift.delta.SealedChannel;
 import io.sealift.delta.SegmentSender;
 import io.sealift.disk.Disk;
 import io.sealift.disk.DiskHashes;
 import io.sealift.disk.FileDisk;
+import io.sealift.protocol.BlockBitmap;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.SegmentReceipt;
@@ -36,12 +37,9 @@ import io.sealift.ticket.TicketRefusedException;
 import io.sealift.ticket.TicketVerifier;
 import io.sealift.ticket.TransferTicket;
 import io.sealift.tls.TlsCertificate;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -118,6 +116,7 @@ final class FakeAgent implements AutoCloseable {
     server.start();
     blockPort.setExecutor(threads);
     blockPort.createContext("/v1/", this::carry);
+    blockPort.createContext(ReadRequest.PREFIX, this::read);
     blockPort.start();
     coordinator.agentsListenAt(port);
   }
@@ -127,7 +126,7 @@ final class FakeAgent implements AutoCloseable {
     SnapshotGeometry geometry = geometry(snapshotId);
     byte[] disk = new byte[Math.toIntExact(geometry.sizeBytes())];
     for (int segment = 0; segment < geometry.segmentCount(); segment++) {
-      byte[] bytes = segments.getOrDefault(snapshotId + "/" + segment, new byte[0]);
+      byte[] bytes = segments.getOrDefault(place(snapshotId, segment), new byte[0]);
       System.arraycopy(bytes, 0, disk, (int) geometry.segmentOffset(segment), bytes.length);
     }
     return disk;
@@ -152,12 +151,12 @@ final class FakeAgent implements AutoCloseable {
     try (exchange) {
       SegmentTransfer.Start start =
           StrictJson.mapper().readValue(exchange.getRequestBody(), SegmentTransfer.Start.class);
-      byte[] key = Base64.getDecoder().decode(start.key().orElseThrow());
+
       String id = "transfer-" + announced.incrementAndGet();
       expected.put(
           "Sealift-Transfer " + id,
           new Expected(
-              ticket.get(), TransferCipher.ofAgent(key), start.transfer().orElse(Transfer.FULL)));
+              ticket.get(), start.key().orElseThrow(), start.transfer().orElse(Transfer.FULL)));
       Endpoint blocks = new Endpoint("127.0.0.1", blockPort.getAddress().getPort());
       json(exchange, StrictJson.mapper().writeValueAsString(new SegmentTransfer.Ready(blocks, id)));
     }
@@ -175,8 +174,44 @@ final class FakeAgent implements AutoCloseable {
     }
   }
 
-  /** A transfer that was announced. */
-  private record Expected(TransferTicket.OfUser ticket, TransferCipher cipher, Transfer transfer) {}
+  /** A transfer or a read session that was announced. */
+  private record Expected(TransferTicket.OfUser ticket, String base64Key, Transfer transfer) {
+    byte[] key() {
+      return Base64.getDecoder().decode(base64Key);
+    }
+  }
+
+  private void read(HttpExchange exchange) throws IOException {
+    ReadRequest request =
+        ReadRequest.parse(
+                exchange.getRequestURI().getPath(),
+                exchange.getRequestHeaders().getFirst(BlockBitmap.HEADER))
+            .orElseThrow();
+    Expected session =
+        Objects.requireNonNull(expected.get("Sealift-Transfer " + request.sessionId()));
+    TransferCipher cipher = TransferCipher.ofAgent(request.answerKey(session.key()));
+    try (exchange;
+        SealedChannel channel =
+            new SealedChannel(new ExchangeWire(exchange), cipher, StopSignal.NONE)) {
+      exchange.sendResponseHeaders(200, 0);
+      try {
+        request.answer(
+            served(session.ticket().snapshotId().value()),
+            channel,
+            session.transfer(),
+            (settled, sent) -> {});
+      } catch (FailureException e) {
+        // The forged disk lacks a block.
+        channel.refuse(422, "no such block (DIGEST_MISMATCH)");
+      }
+    } catch (FailureException e) {
+      throw new IOException(e);
+    }
+  }
+
+  private Disk served(String snapshotId) {
+    return new ForgedDisk(open(snapshotId, Lie.HASHES), open(snapshotId, Lie.BLOCKS));
+  }
 
   /** Runs an announced transfer at the block port. */
   private void carry(HttpExchange exchange) throws IOException {
@@ -186,7 +221,10 @@ final class FakeAgent implements AutoCloseable {
             expected.remove(exchange.getRequestHeaders().getFirst("Authorization")));
     try (exchange;
         SealedChannel channel =
-            new SealedChannel(new ExchangeWire(exchange), announcement.cipher(), StopSignal.NONE)) {
+            new SealedChannel(
+                new ExchangeWire(exchange),
+                TransferCipher.ofAgent(announcement.key()),
+                StopSignal.NONE)) {
       int status = fault.applyAsInt(requests.incrementAndGet());
       if (status < 0) {
         return;
@@ -196,44 +234,20 @@ final class FakeAgent implements AutoCloseable {
       if (status > 0) {
         channel.refuse(status, refusal);
       } else if (announcement.ticket() instanceof TransferTicket.Upload ticket) {
-        upload(channel, announcement.transfer(), ticket, segment);
+        try {
+          upload(channel, announcement.transfer(), ticket, segment);
+        } catch (FailureException e) {
+          channel.refuse(422, "%s (%s)".formatted(e.getMessage(), e.code()));
+          exchange.getRequestBody().readAllBytes();
+        }
       } else {
+        Disk disk = served(steps[3]);
         var unused =
-            new SegmentSender(
-                    open(steps[3], Lie.BLOCKS),
-                    open(steps[3], Lie.HASHES).hashes(segment),
-                    Pages.of(new SnapshotId(steps[3])))
+            new SegmentSender(disk, disk.hashes(segment), Pages.of(new SnapshotId(steps[3])))
                 .serve(channel, announcement.transfer(), (settled, sent) -> {});
       }
     } catch (FailureException e) {
       throw new IOException(e);
-    }
-  }
-
-  private record ExchangeWire(HttpExchange exchange) implements SealedChannel.Wire {
-    @Override
-    @SuppressWarnings("ByteBufferBackingArray") // The buffer has its own array.
-    public void write(ByteBuffer frame) {
-      try {
-        exchange.getResponseBody().write(frame.array(), 0, frame.position());
-        exchange.getResponseBody().flush();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
-
-    @Override
-    public void read(byte[] into, int length, StopSignal waiting) throws FailureException {
-      try {
-        new DataInputStream(exchange.getRequestBody()).readFully(into, 0, length);
-      } catch (IOException e) {
-        throw new FailureException(FailureCode.SOURCE_UNREACHABLE, "the client has left", e);
-      }
-    }
-
-    @Override
-    public boolean hasInput() {
-      return false;
     }
   }
 
@@ -296,7 +310,7 @@ final class FakeAgent implements AutoCloseable {
         // A busy machine must not look like a slow link.
         link.way(transfer == Transfer.AUTO ? Transfer.PLAIN : transfer, Long.MAX_VALUE));
     AttemptId attempt = new AttemptId("a-" + requests.get());
-    segments.putIfAbsent(snapshotId + "/" + segment, plain);
+    segments.putIfAbsent(place(snapshotId, segment), plain);
     try (Disk disk = open(snapshotId, disk(snapshotId))) {
       long bytes = disk.dataBlocks(segment).bytes();
       SegmentReceipt receipt =
@@ -327,6 +341,11 @@ final class FakeAgent implements AutoCloseable {
     } catch (FailureException e) {
       throw new IOException(e);
     }
+  }
+
+  /** The digest is the key, so that this agent also has the copies of a snapshot. */
+  private String place(String snapshotId, int segment) {
+    return coordinator.engine().snapshot(new SnapshotId(snapshotId)).digest() + "/" + segment;
   }
 
   private SnapshotGeometry geometry(String snapshotId) {

@@ -122,15 +122,15 @@ class NbdImportTest extends WithTransfers {
     agent.fault = request -> 0;
     if (changed) {
       change(disk, 0);
-      assertEnded(importing(), 1, "is not the disk that this import started with");
-      assertThat(imports()).containsExactly("CANCELLED");
+      assertEnded(importing(), 4, "the disks or the options have changed");
+      assertThat(imports()).containsExactly("RUNNING");
     } else {
       assertEnded(importing(), 0, "Imported as web");
       assertImported(0);
     }
   }
 
-  /** A comparison with the newest version interrupts its other readers at the first difference. */
+  /** A transfer that fails interrupts its other readers, and the import may then try again. */
   @Test
   void anInterruptedReaderLeavesTheConnectionUsable() throws Exception {
     serve(NBDKIT + "file disk");

@@ -110,13 +110,11 @@ class ResumedTransferTest extends WithTransfers {
 
     CliRun run = importing(system, "--request-token", "t1");
 
-    assertThat(run.exitCode()).isEqualTo(1);
+    assertThat(run.exitCode()).isEqualTo(4);
     assertThat(run.err())
         .contains(
-            "system.raw is not the disk that this import started with: segment 1 differs",
-            "the import was cancelled",
-            "a new import needs another --request-token");
-    assertThat(imports()).containsExactly("CANCELLED");
+            "the disks or the options have changed; a new import needs another --request-token");
+    assertThat(imports()).containsExactly("RUNNING");
   }
 
   @Test
@@ -131,8 +129,8 @@ class ResumedTransferTest extends WithTransfers {
     assertThat(again.exitCode()).as(again.err()).isZero();
     assertThat(again.json().get("imageId")).isEqualTo(json("image show golden:1").get("imageId"));
     assertThat(again.json().path("sentBytes").asLong()).isZero();
-    assertThat(changed.exitCode()).isEqualTo(1);
-    assertThat(changed.err()).contains("segment 1 differs", "another --request-token");
+    assertThat(changed.exitCode()).isEqualTo(4);
+    assertThat(changed.err()).contains("have changed", "another --request-token");
     assertThat(changed.out()).isEmpty();
   }
 

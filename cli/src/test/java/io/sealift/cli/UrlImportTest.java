@@ -65,6 +65,19 @@ class UrlImportTest extends WithTransfers {
   }
 
   @Test
+  void theChecksumOfAWithdrawnVersionIsRefusedWithoutADownload() throws Exception {
+    imported("debian-12");
+    server.answer(file(DISK));
+    String checksum = "sha256:" + sum("SHA-256");
+    assertThat(importing(secretUrl, "--checksum", checksum).exitCode()).isZero();
+    assertEnded(importing(secretUrl, "--checksum", checksum), 0, "debian-12:2 is up to date");
+    json("image withdraw debian-12:2");
+    server.close();
+
+    assertEnded(importing(secretUrl, "--checksum", checksum), 4, "image release debian-12:2");
+  }
+
+  @Test
   void aWrongChecksumMakesNoImageAndLeavesNoFile() throws Exception {
     server.answer(file(DISK));
     Path local = Files.write(directory.resolve("web.raw"), DISK);

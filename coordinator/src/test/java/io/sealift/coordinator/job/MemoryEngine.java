@@ -11,6 +11,7 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AgentName;
@@ -131,9 +132,10 @@ public final class MemoryEngine {
   public synchronized Image imported(AccountId account, String region, String name) {
     String request =
         """
-        {"requestToken":"t-%s","region":"%s","name":"%s","disks":[{"sizeBytes":1048576}]}\
+        {"requestToken":"t-%s","region":"%s","name":"%s",\
+        "disks":[{"sizeBytes":1048576,"digest":"%s"}]}\
         """
-            .formatted(cluster.next(), region, name);
+            .formatted(cluster.next(), region, name, TestDigests.of(cluster.next()));
     CommandOutcome outcome =
         decide(account, new Command.SubmitImport(read(request, ImportRequest.class)));
     CopyJobId job = new CopyJobId(outcome.subject().orElseThrow(() -> new AssertionError(outcome)));

@@ -59,17 +59,17 @@ class FamilyTableTest extends WithCoordinator {
 
   @Test
   void aLabelIsShortenedFirst() throws IOException {
-    List<String> lines = printed(70, "south");
+    List<String> lines = printed(79, "south");
 
     assertThat(lines.get(0)).contains("north  south");
-    assertThat(lines.get(1)).hasSize(70).contains("  0123456789").endsWith("…");
+    assertThat(lines.get(1)).hasSize(79).contains("  0123456789").endsWith("…");
   }
 
   @Test
   void regionsThatDoNotFitAreSummedUp() throws IOException {
-    List<String> lines = printed(60, "eu-frankfurt,ap-singapore");
+    List<String> lines = printed(69, "eu-frankfurt,ap-singapore");
 
-    assertThat(lines.get(1)).hasSize(60).contains("3 of 3 ok");
+    assertThat(lines.get(1)).hasSize(69).contains("3 of 3 ok");
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.api.rest;
 
-
 import io.sealift.api.RefusedException;
 import io.sealift.api.TransferApi;
 import io.sealift.api.TransferApi.MismatchReport;
@@ -16,12 +15,10 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Mismatch;
-import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.Right;
 import io.sealift.copy.SnapshotId;
-import io.sealift.signature.Hashes;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
@@ -92,15 +89,11 @@ public record DownloadsResource(
               Image usual = source(state, call, image);
               Image source = trusted(state, call, usual);
               return new ReadPlace(
-                  source.region(),
-                  source.snapshots(),
-                  notice(image, usual, source));
+                  source.region(), source.snapshots(), notice(image, usual, source));
             });
     var unused = offers.agentOf(place.region(), clock.instant());
     return Response.ok(place);
   }
-
-
 
   /**
    * Reports that a region has sent bytes that do not match the digest. Afterwards your access key

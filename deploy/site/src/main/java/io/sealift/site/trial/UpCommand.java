@@ -1,7 +1,7 @@
 package io.sealift.site.trial;
 
-import io.sealift.cli.command.TerminalCommand;
 import io.sealift.cli.argument.ByteCount;
+import io.sealift.cli.command.TerminalCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;

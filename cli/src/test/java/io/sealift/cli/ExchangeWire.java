@@ -1,0 +1,39 @@
+package io.sealift.cli;
+
+import com.sun.net.httpserver.HttpExchange;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.StopSignal;
+import io.sealift.delta.SealedChannel;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+
+/** The bodies of a request to the fake agent, and of its answer. */
+record ExchangeWire(HttpExchange exchange) implements SealedChannel.Wire {
+  @Override
+  @SuppressWarnings("ByteBufferBackingArray") // The buffer has its own array.
+  public void write(ByteBuffer frame) {
+    try {
+      exchange.getResponseBody().write(frame.array(), 0, frame.position());
+      exchange.getResponseBody().flush();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void read(byte[] into, int length, StopSignal waiting) throws FailureException {
+    try {
+      new DataInputStream(exchange.getRequestBody()).readFully(into, 0, length);
+    } catch (IOException e) {
+      throw new FailureException(FailureCode.SOURCE_UNREACHABLE, "the client has left", e);
+    }
+  }
+
+  @Override
+  public boolean hasInput() {
+    return false;
+  }
+}
