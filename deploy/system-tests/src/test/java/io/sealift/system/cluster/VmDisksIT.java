@@ -120,7 +120,8 @@ class VmDisksIT {
 
   @Test
   void aLinkedDiskReadsARunningCopyAndTheCopyThatReplacesIt() throws Exception {
-    String source = owner.importImage(NORTH, "early", raw);
+    // Compressed, the text would be copied in seconds.
+    String source = owner.importImage(NORTH, "early", raw, "--transfer=full");
     String key = owner.createKey(SOUTH);
     String job =
         owner.submit(
