@@ -94,6 +94,7 @@ class AdmissionDryRunTest {
         0,
         Optional.of(new CommittedSnapshot(id, "0".repeat(64), "80", plainBytes, plainBytes + 100)),
         NOW,
+        id,
         TestDigests.of(id),
         true,
         Optional.empty());

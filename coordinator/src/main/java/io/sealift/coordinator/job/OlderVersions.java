@@ -93,20 +93,13 @@ public record OlderVersions(ClusterState state) {
   }
 
   /**
-   * Returns a disk with the same digest, or else the nearest version of the same name. An unrelated
-   * disk is never used. An import only claims its digest, and must not learn about an image outside
-   * its scope that way.
+   * Returns a copy of the same import, or else the nearest version of the same name. An unrelated
+   * disk is never used.
    */
   private Optional<SnapshotId> best(Disk disk) {
     Snapshot content = disk.content();
     return Stream.<Supplier<Stream<Snapshot>>>of(
-            () ->
-                state
-                    .health()
-                    .equalTo(content, Snapshot.Status.AVAILABLE)
-                    .filter(
-                        equal -> content.committed().isPresent() || content.source().isPresent())
-                    .limit(MAX_CANDIDATES),
+            () -> state.health().equalTo(content, Snapshot.Status.AVAILABLE).limit(MAX_CANDIDATES),
             () ->
                 disk.versions().isEmpty()
                     ? sameName(disk)

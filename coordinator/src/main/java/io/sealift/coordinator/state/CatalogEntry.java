@@ -40,6 +40,7 @@ import java.util.regex.Pattern;
 public record CatalogEntry(
     AccountId owner,
     SnapshotPlan plan,
+    SnapshotId origin,
     KeyReference key,
     String name,
     CopyJobId jobId,
@@ -81,7 +82,8 @@ public record CatalogEntry(
   }
 
   /** One disk of the image. A lost disk needs these fields for its repair. */
-  public record Disk(SnapshotId snapshotId, DiskDigest digest, SnapshotGeometry geometry) {
+  public record Disk(
+      SnapshotId snapshotId, SnapshotId origin, DiskDigest digest, SnapshotGeometry geometry) {
     /** Whether a snapshot has the bytes of this disk. */
     public boolean isIn(SnapshotPlan other) {
       return digest.equals(other.digest()) && geometry.equals(other.geometry());
@@ -105,6 +107,7 @@ public record CatalogEntry(
     return new CatalogEntry(
         snapshot.account(),
         snapshot.plan(),
+        snapshot.origin(),
         snapshot.keyReference(),
         place.name(),
         place.jobId(),
@@ -120,7 +123,7 @@ public record CatalogEntry(
     List<Disk> disks =
         image.snapshots().stream()
             .map(id -> state.snapshot(replaced.apply(id)).orElseThrow())
-            .map(disk -> new Disk(disk.snapshotId(), disk.digest(), disk.geometry()))
+            .map(disk -> new Disk(disk.snapshotId(), disk.origin(), disk.digest(), disk.geometry()))
             .toList();
     Version version = Version.of(state, image.version());
     return new OfImage(

@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Derived index for scrub and repair: the available and damaged snapshots of each region by age,
- * its damaged snapshots, and the finished snapshots with each digest.
+ * its damaged snapshots, and the finished copies of each import.
  */
 public final class HealthIndex {
   private static final Comparator<Snapshot> OLDEST_FIRST =
       Comparator.comparing(Snapshot::createdAt).thenComparing(Snapshot::snapshotId);
 
-  private record Content(DiskDigest digest, AccountId account) {
+  private record Content(SnapshotId origin, DiskDigest digest, AccountId account) {
     static Content of(Snapshot snapshot) {
-      return new Content(snapshot.digest(), snapshot.account());
+      return new Content(snapshot.origin(), snapshot.digest(), snapshot.account());
     }
   }
 
@@ -99,7 +99,12 @@ public final class HealthIndex {
         damaged.getOrDefault(region, Collections.emptyNavigableSet()));
   }
 
-  /** Returns the account's other snapshots with this status that have the same plain bytes. */
+  /**
+   * Returns the account's other copies of the same import that have this status.
+   *
+   * <p>An equal digest is not enough. An importer and its region together can claim the digest of
+   * an image that they may not read, and would then get its bytes as a repair.
+   */
   public Stream<Snapshot> equalTo(Snapshot snapshot, Snapshot.Status status) {
     return Groups.of(copies, Content.of(snapshot)).stream()
         .filter(id -> !id.equals(snapshot.snapshotId()))

@@ -26,6 +26,7 @@ import java.util.Optional;
  *     durable
  * @param committed set once the manifest is durable. It takes the place of the snapshot's {@link
  *     SealedSegment}s
+ * @param origin the imported snapshot that all its copies descend from
  * @param digest names its plain bytes. The importing client fixes it, and every copy inherits it
  * @param compressed whether the store may compress its blocks. Every copy inherits it, too
  * @param damage set while the status is {@code DAMAGED}. A lost snapshot keeps it, in case it is
@@ -47,6 +48,7 @@ public record Snapshot(
     long transferredBytes,
     Optional<CommittedSnapshot> committed,
     Instant createdAt,
+    SnapshotId origin,
     DiskDigest digest,
     boolean compressed,
     Optional<Damage> damage)

@@ -255,6 +255,7 @@ final class SameWishTest {
             0,
             like.committed(),
             like.createdAt(),
+            OLD_DISK,
             TestDigests.of(OLD_DISK),
             true,
             Optional.empty()));

@@ -111,6 +111,7 @@ final class TestCluster {
                 new CommittedSnapshot(
                     new SnapshotId(id), "0".repeat(64), "90", 2 * MIB, 100 * MIB)),
         NOW,
+        new SnapshotId(id),
         TestDigests.of(new SnapshotId(id)),
         true,
         Optional.empty());

@@ -241,6 +241,7 @@ final class TestEntities {
         copied ? 12_345 : 0,
         made.map(id -> new CommittedSnapshot(id, "ab".repeat(32), "c0", 1 << 20, (1 << 20) + 8192)),
         AT,
+        TARGET,
         TestDigests.of(TARGET),
         true,
         Optional.empty());

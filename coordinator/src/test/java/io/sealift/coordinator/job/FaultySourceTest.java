@@ -101,6 +101,19 @@ class FaultySourceTest {
   }
 
   @Test
+  void aClaimOfAnotherImagesDigestDoesNotBringItsBytes() {
+    Image forged = cluster.image(0, 1);
+    Snapshot claim = cluster.state.snapshot(forged.snapshots().get(0)).orElseThrow();
+    cluster.state.apply(
+        claim.key(), claim.withDigest(cluster.state.snapshot(disk).orElseThrow().digest()));
+    TargetCopy target = copying(forged, WEST, ACME);
+
+    mismatch(FailureCode.DIGEST_MISMATCH);
+
+    assertThat(cluster.again(target).state()).isInstanceOf(TargetState.CreateFailed.class);
+  }
+
+  @Test
   void segmentsThatTheSourceHasLeftOutComeFromAnotherRegion() {
     Image copy = world.copy(image, SOUTH);
     Snapshot liar = cluster.state.snapshot(copy.snapshots().get(0)).orElseThrow();

@@ -60,6 +60,7 @@ final class TestImages {
             like.transferredBytes(),
             like.committed(),
             like.createdAt(),
+            id,
             source
                 .flatMap(from -> cluster.state.snapshot(from.snapshotId()))
                 .map(Snapshot::digest)

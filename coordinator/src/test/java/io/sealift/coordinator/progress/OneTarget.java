@@ -81,6 +81,7 @@ abstract class OneTarget {
         0,
         Optional.empty(),
         NOW,
+        id,
         TestDigests.of(id),
         true,
         Optional.empty());

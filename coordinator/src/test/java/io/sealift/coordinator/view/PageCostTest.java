@@ -99,6 +99,7 @@ class PageCostTest {
             0,
             empty(),
             at,
+            disk,
             TestDigests.of(disk),
             true,
             Optional.empty()));

@@ -113,6 +113,7 @@ class PastCopiesTest {
             50,
             Optional.of(new CommittedSnapshot(disk, "0".repeat(64), "80", 900, 1_000)),
             at(110),
+            disk,
             TestDigests.of(disk),
             true,
             Optional.empty());

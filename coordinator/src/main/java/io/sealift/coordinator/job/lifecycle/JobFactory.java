@@ -295,6 +295,7 @@ public record JobFactory(DecisionContext context) implements Decider {
                 0,
                 Optional.empty(),
                 now(),
+                source.map(Snapshot::origin).orElse(id),
                 content.digest(),
                 content.compressed(),
                 Optional.empty()));

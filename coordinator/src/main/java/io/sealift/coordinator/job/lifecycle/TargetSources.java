@@ -24,8 +24,8 @@ public record TargetSources(DecisionContext context) implements Decider {
   private static final int MAX_CANDIDATES = 200;
 
   /**
-   * Continues a target from other snapshots with the same digests, all in one region. Returns false
-   * if it can reach none. A faulty hub is bypassed, because it must not cut off its sites.
+   * Continues a target from other copies of the same disks, all in one region. Returns false if it
+   * can reach none. A faulty hub is bypassed, because it must not cut off its sites.
    */
   public boolean takeAnother(TargetCopy target) {
     List<List<Snapshot>> copies =

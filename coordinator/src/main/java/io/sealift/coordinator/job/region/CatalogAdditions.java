@@ -127,6 +127,7 @@ record CatalogAdditions(
         0,
         Optional.of(found.committed()),
         entry.createdAt(),
+        entry.origin(),
         entry.plan().digest(),
         entry.plan().compressed(),
         Optional.empty());
@@ -299,6 +300,7 @@ record CatalogAdditions(
         0,
         Optional.empty(),
         sibling.createdAt(),
+        disk.origin(),
         disk.digest(),
         sibling.compressed(),
         Optional.empty());
