@@ -89,7 +89,8 @@ final class HostileAgent {
     Manifest genuine = files.manifest();
     String random = new RandomIdSource().next();
     SnapshotId id = new SnapshotId("s-" + random);
-    Path directory = Files.createDirectory(cluster.files(region, id.value()).directory());
+    // In the store, a directory without a manifest would be deleted.
+    Path directory = Files.createDirectory(cluster.store(region).resolveSibling(id.value()));
     for (String segment : files.segments().keySet()) {
       Files.copy(files.directory().resolve(segment), directory.resolve(segment));
     }
@@ -121,6 +122,7 @@ final class HostileAgent {
               SealedField.of(new CatalogText(entry), key, id, Salts.draw()));
       Files.write(directory.resolve("manifest.json"), ManifestCodec.encode(manifest, key));
     }
+    Files.move(directory, cluster.files(region, id.value()).directory());
     return id.value();
   }
 

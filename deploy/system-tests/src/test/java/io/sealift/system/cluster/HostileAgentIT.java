@@ -105,8 +105,10 @@ class HostileAgentIT {
     return files;
   }
 
-  private void awaitRepair(SnapshotFiles damaged) {
-    until("the repair", () -> !damaged.exist());
+  private void awaitRepair(String image, SnapshotFiles damaged) {
+    until(
+        "the repair",
+        () -> !damaged.exist() && image(image).path("status").asText().equals("AVAILABLE"));
   }
 
   /** Decrypts the files themselves, because an export would take another source. */
@@ -149,7 +151,7 @@ class HostileAgentIT {
     west.forges(
         way,
         () -> {
-          awaitRepair(damage(forged));
+          awaitRepair(forged, damage(forged));
           return forged;
         });
 
@@ -166,7 +168,7 @@ class HostileAgentIT {
       cluster.startAgent(SOUTH, 1);
     }
 
-    awaitRepair(damaged);
+    awaitRepair(original, damaged);
     assertStoresTheDisk(original);
     assertThat(
             jobs()
@@ -203,8 +205,12 @@ class HostileAgentIT {
   }
 
   private List<String> availableIn(String region) {
-    return client.images(region).stream()
-        .filter(id -> image(id).path("status").asText().equals("AVAILABLE"))
+    return client
+        .get("/v1/images", Map.of("region", region))
+        .path("images")
+        .valueStream()
+        .filter(image -> image.path("status").asText().equals("AVAILABLE"))
+        .map(image -> image.path("imageId").asText())
         .toList();
   }
 
@@ -292,7 +298,7 @@ class HostileAgentIT {
       assertThat(output).doesNotExist();
     }
 
-    awaitRepair(rewritten);
+    awaitRepair(original, rewritten);
     assertStoresTheDisk(original);
   }
 
