@@ -180,6 +180,28 @@ class VersionCommandsTest extends WithCoordinator {
   }
 
   @Test
+  void aDigestStandsForAVersion() {
+    String first = imported("web");
+    imported("web");
+    String named = "web@" + json("image show web:1").get("digest").asText();
+
+    assertThat(json("image show " + named).get("imageId").asText()).isEqualTo(first);
+    assertThat(run("image pin " + named).out()).startsWith("web:1 is pinned");
+    assertThat(run("image show web@sl1-abc").err()).contains("64 lower-case", "image digest FILE");
+  }
+
+  @Test
+  void aWithdrawnVersionIsReleasedAlsoAfterItsDeletion() {
+    imported("web");
+    imported("web");
+    json("image withdraw web:2");
+    json("image delete web:2");
+
+    assertThat(run("image release web:2").out()).contains("its build may be imported again");
+    assertThat(run("image release web:2").err()).contains("no such version");
+  }
+
+  @Test
   void aListTakesOneName() {
     assertThat(run("image list web").err()).contains("no image is named \"web\"");
     assertThat(run("image list web db").exitCode()).isEqualTo(2);
