@@ -21,9 +21,6 @@ public record CommittedSnapshot(
     String dataSegments,
     long plainBytes,
     long storedBytes) {
-  /** Twice the largest disk. A region reports the sizes, and their sums must not overflow. */
-  private static final long MAX_BYTES = 2 * SnapshotGeometry.MAX_SIZE_BYTES;
-
   /** Room for the manifest and the tables of a tiny disk. */
   private static final long SPARE_BYTES = 16 << 20;
 
@@ -35,7 +32,7 @@ public record CommittedSnapshot(
     if (digits == 0 || digits % 2 != 0 || !Hex.hasDigits(dataSegments, digits)) {
       throw new IllegalArgumentException("data segments must be bytes in hexadecimal digits");
     }
-    if (plainBytes < 0 || storedBytes < 1 || Math.max(plainBytes, storedBytes) > MAX_BYTES) {
+    if (plainBytes < 0 || storedBytes < 1) {
       throw new IllegalArgumentException(
           "sizes out of range: %d bytes plain, %d stored".formatted(plainBytes, storedBytes));
     }

@@ -112,7 +112,8 @@ final class TransferRoutesTest extends WithApi {
     api.agents.heard(TestCluster.agent("east-1", EAST, 2), NOW);
     JsonNode offer = api.post("/v1/images/m-one/download", "").json();
     JsonNode disk = offer.path("disks").path(0);
-    assertThat(disk.path("dataSegments").toString()).isEqualTo("[0,3]");
+    assertThat(disk.path("digest"))
+        .isEqualTo(api.get("/v1/images/m-one").json().at("/disks/0/digest"));
     assertThat(offer.path("transfer").asText()).isEqualTo("auto");
     assertThat(offer.path("certificateSha256").asText()).hasSize(64);
     assertThat(verified(disk.path("ticket").asText())).isInstanceOf(TransferTicket.Download.class);
