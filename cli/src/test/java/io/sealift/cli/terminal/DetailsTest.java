@@ -30,13 +30,14 @@ class DetailsTest extends WithCoordinator {
         found -> found.withObject("/image").put("createdAt", "2025-12-31T23:57:00.123456789Z"));
 
     assertThat(image("south"))
-        .map(line -> line.replaceAll("-\\w{20}", "-ID"))
+        .map(line -> line.replaceAll("[0-9a-f]{64}", "HEX").replaceAll("-\\w{20}", "-ID"))
         .containsExactly(
             "Name             web",
             "Image id         m-ID",
             "Region           south",
             "Owner            alice",
             "Version          1",
+            "Digest           sl1-HEX",
             "Status           available",
             "Progress         100%",
             "Key              default",
@@ -49,7 +50,8 @@ class DetailsTest extends WithCoordinator {
             "Disks",
             "  - Snapshot id  s-ID",
             "    Disk size    1.0 MiB",
-            "    Stored       16.4 KiB");
+            "    Stored       16.4 KiB",
+            "    Disk digest  sld1-HEX");
   }
 
   @Test
