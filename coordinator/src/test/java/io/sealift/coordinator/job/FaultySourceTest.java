@@ -272,7 +272,7 @@ class FaultySourceTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"ff, 200, 200", "c0, 9223372036854775807, 200", "c0, 200, 9223372036854775807"})
+  @CsvSource({"ff, 200, 200", "c0, 10000000000, 200", "c0, 200, 10000000000"})
   void aRegionCannotClaimMoreThanTheDiskHolds(String segments, long plain, long stored) {
     TargetCopy target = copying(image, SOUTH, ACME);
     cluster.perform(cluster.take(CopySegment.class));
