@@ -91,7 +91,7 @@ record SampleAnswers(String agent, String certificateSha256) {
     }
     return switch (plain.getSimpleName()) {
       case "boolean" -> true;
-      case "int", "Integer" -> field.equals("dataSegments") ? 0 : 1;
+      case "int", "Integer" -> 1;
       case "long" -> 4096L;
       case "String" -> field.equals("certificateSha256") ? certificateSha256 : "auto";
       case "Instant" -> Instant.EPOCH;
@@ -99,6 +99,8 @@ record SampleAnswers(String agent, String certificateSha256) {
       case "WeeklyHours" -> "sun";
       case "SnapshotGeometry" -> SnapshotGeometry.ofSize(4096);
       case "AccountId", "RegionId", "AgentId" -> "a";
+      case "DiskDigest" -> "sld1-" + "0".repeat(64);
+      case "ImageDigest" -> "sl1-" + "0".repeat(64);
       case "CopyJobId" -> "j-1";
       case "ImageId" -> "m-1";
       case "SnapshotId" -> "s-1";
