@@ -34,8 +34,6 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.TargetCopy;
-import io.sealift.coordinator.state.TargetId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyId;
@@ -104,13 +102,6 @@ class CatalogTest {
   private Image copied(String jobId) {
     CopyJobId job = new CopyJobId(jobId);
     return cluster.image(cluster.target(job, cluster.job(job).targets().get(0)));
-  }
-
-  private TargetCopy targetOf(Image copy) {
-    return cluster
-        .state
-        .find(TargetCopy.class, TargetCopy.KIND + new TargetId(copy.jobId(), copy.region()))
-        .orElseThrow();
   }
 
   @Test

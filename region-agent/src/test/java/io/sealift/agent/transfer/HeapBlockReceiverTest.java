@@ -2,7 +2,7 @@ package io.sealift.agent.transfer;
 
 import java.nio.ByteBuffer;
 
-/** A resealed copy reads into the heap, where the cipher is fastest. */
+/** The further connections of a long link read into the heap. */
 class HeapBlockReceiverTest extends BlockReceiverContract {
   @Override
   ByteBuffer memory(int length) {
