@@ -92,9 +92,13 @@ class SealedUploadTest {
 
   @Test
   void aBitmapThatNamesNoBlockOrTooManyIsRefused() throws Exception {
-    String line = "the bitmap of blocks must name blocks of the segment";
-    refused(put(0, List.of(list("00"))), 400, line);
-    refused(put(0, List.of(list("08"), Message.block(0, BYTES))), 400, line);
+    for (String bitmap : List.of("00", "08")) {
+      Answer answer = put(0, List.of(list(bitmap), Message.block(0, BYTES)));
+
+      assertThat(answer.statusCode()).isEqualTo(422);
+      assertThat(answer.text()).contains("the bitmap of blocks must name blocks of the segment");
+    }
+    leftNothing();
   }
 
   @Test
