@@ -62,8 +62,10 @@ class RebuildCommandTest extends WithCoordinator {
   }
 
   @Test
-  void anAdoptionNeedsOneRegion() {
-    assertEnded(run("rebuild --adopt all"), 2, "--adopt needs exactly one --region");
+  void anAdoptionNeedsNamedRegions() {
+    assertEnded(run("rebuild --adopt all"), 2, "--adopt needs --region");
+    assertEnded(run(BOTH + " --adopt e-" + "0".repeat(32)), 2, "--adopt needs --region");
+    assertThat(run(BOTH + " --adopt all").out()).contains("north: ", "south: ");
   }
 
   @Test

@@ -83,12 +83,7 @@ public record CatalogEntry(
 
   /** One disk of the image. A lost disk needs these fields for its repair. */
   public record Disk(
-      SnapshotId snapshotId, SnapshotId origin, DiskDigest digest, SnapshotGeometry geometry) {
-    /** Whether a snapshot has the bytes of this disk. */
-    public boolean isIn(SnapshotPlan other) {
-      return digest.equals(other.digest()) && geometry.equals(other.geometry());
-    }
-  }
+      SnapshotId snapshotId, SnapshotId origin, DiskDigest digest, SnapshotGeometry geometry) {}
 
   /**
    * Returns the entry of a snapshot that is being committed. A repair takes the place of the broken

@@ -49,7 +49,6 @@ public sealed interface Entity
         Repair,
         Mismatch,
         UnreadSnapshots,
-        AdoptedFamily,
         UnknownStore,
         Family,
         FamilyShare,

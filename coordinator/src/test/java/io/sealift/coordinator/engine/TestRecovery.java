@@ -8,7 +8,6 @@ import io.sealift.api.WeeklyHours;
 import io.sealift.coordinator.state.AccessKeyUse;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.AdoptedFamily;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FinishedRestore;
@@ -121,7 +120,6 @@ final class TestRecovery {
             Mismatch.Reporter.ofRegion(account, TestEntities.SOUTH),
             TestEntities.AT));
     addAccessKeys(all, account);
-    all.put("adopted-family", new AdoptedFamily(new FamilyId(account, "web"), 7));
     all.put("held-family", new HeldFamily(new FamilyId(account, "web"), TestEntities.AT));
     all.put("unknown-store", new UnknownStore(TestEntities.SOUTH));
     all.put(

@@ -197,33 +197,18 @@ class SignedEntriesTest {
   }
 
   @Test
-  void oneTrustedRegionBringsBackTheCopiesOfAllRegions() {
+  void anAdoptionCountsOnlyForItsRegion() {
     loseServer();
     assertThat(lines(rebuild(NORTH)).get(0))
         .endsWith("sealift rebuild --region north-1 --adopt all");
     assertThat(images()).isEmpty();
 
     rebuild(NORTH, "all");
-    rebuild(SOUTH);
-
-    assertThat(images()).containsExactly(original, copy);
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      quoteCharacter = '`',
-      value = {
-        "\"number\":1,\"number\":2",
-        ":\"web\",:\"payroll\"",
-        "\"traits\":{,\"traits\":{\"bootMode\":\"UEFI\""
-      })
-  void anAdoptionAdmitsOnlyEqualCopies(String genuine, String forged) {
-    forge(copy, text -> text.replace(genuine, forged));
-    loseServer();
-    rebuild(NORTH, "all");
-
     assertThat(listedIds(rebuild(SOUTH))).hasSize(2);
     assertThat(images()).containsExactly(original);
+
+    rebuild(SOUTH, "all");
+    assertThat(images()).containsExactly(original, copy);
   }
 
   @Test

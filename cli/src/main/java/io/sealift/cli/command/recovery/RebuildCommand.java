@@ -65,15 +65,17 @@ public final class RebuildCommand extends ClientCommand {
   @Option(
       names = "--adopt",
       paramLabel = "ENTRY",
-      description = "Believe this unsigned entry of one region, or all.")
+      description = "Believe this unsigned entry of one region, or all of each --region.")
   private List<String> adopt = new ArrayList<>();
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    if (!adopt.isEmpty() && regions.size() != 1) {
+    boolean adoptsAllOfNamed = adopt.equals(List.of(Rebuild.ALL)) && !regions.isEmpty();
+    if (!adopt.isEmpty() && regions.size() != 1 && !adoptsAllOfNamed) {
       throw new CommandFailure(
-          ExitCode.USAGE, "--adopt needs exactly one --region: the region that you trust");
+          ExitCode.USAGE,
+          "--adopt needs --region: the entry's region, or for \"all\" each region that you trust");
     }
     Rebuild request =
         new Rebuild(Optional.of(dryRun), Optional.of(adopt).filter(ids -> !ids.isEmpty()));

@@ -1,19 +1,11 @@
 package io.sealift.coordinator.job.region;
 
-import io.sealift.api.ImageStatus;
 import io.sealift.api.RecoveryApi;
 import io.sealift.api.Remedy;
 import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.lifecycle.Decider;
-import io.sealift.coordinator.rules.AccountResources;
-import io.sealift.coordinator.state.AdoptedFamily;
 import io.sealift.coordinator.state.CatalogEntry;
 import io.sealift.coordinator.state.CatalogEntry.OfImage;
-import io.sealift.coordinator.state.FamilyVersions;
-import io.sealift.coordinator.state.Garbage;
-import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.CatalogText;
@@ -24,13 +16,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Decides whether a rebuild believes a catalogue entry: a coordinator has signed it, an
- * administrator adopts it, or it only describes a copy of an adopted version. Confined to the
- * engine's thread.
+ * Decides whether a rebuild believes a catalogue entry: a coordinator has signed it, or an
+ * administrator adopts it. Confined to the engine's thread.
  */
 final class EntryTrust implements Decider {
   /** No cluster gets this far by itself, and it leaves nine tenths of a name's numbers. */
@@ -98,16 +88,11 @@ final class EntryTrust implements Decider {
     String id =
         "e-" + Hashes.sha256Hex(text.value().getBytes(StandardCharsets.UTF_8)).substring(0, 32);
     if (adopt.remove(id) || adoptsAll()) {
-      version
-          .filter(adopted -> !isAdopted(adopted))
-          .ifPresent(
-              adopted -> changes().put(new AdoptedFamily(adopted.family(), adopted.number())));
-    } else if (entry.image().filter(image -> isCopy(entry, image)).isEmpty()) {
-      foundUnsigned = true;
-      return Optional.of(
-          Remedy.of("to adopt it", "rebuild", "--region", region, "--adopt", id).after(claim));
+      return Optional.empty();
     }
-    return Optional.empty();
+    foundUnsigned = true;
+    return Optional.of(
+        Remedy.of("to adopt it", "rebuild", "--region", region, "--adopt", id).after(claim));
   }
 
   private boolean isPlausible(CatalogEntry entry) {
@@ -115,60 +100,5 @@ final class EntryTrust implements Decider {
         && Stream.concat(
                 Stream.of(entry.createdAt()), entry.image().map(OfImage::createdAt).stream())
             .allMatch(at -> !at.isBefore(Instant.EPOCH) && at.isBefore(now().plus(MAX_AHEAD)));
-  }
-
-  private boolean isAdopted(VersionId version) {
-    return version.number() <= AdoptedFamily.highest(state(), version.family());
-  }
-
-  /** Such an entry adds only a place to read from, and every read is checked against the digest. */
-  private boolean isCopy(CatalogEntry entry, OfImage claimed) {
-    FamilyVersions family = new FamilyVersions(state(), claimed.version().family());
-    int position = claimed.snapshots().indexOf(entry.plan().snapshotId());
-    return isAdopted(claimed.version())
-        && family.id().account().equals(entry.owner())
-        && entry.profile().isEmpty()
-        && position >= 0
-        && claimed.disks().get(position).isIn(entry.plan())
-        && claimed.attributes().resourceGroup().stream()
-            .allMatch(new AccountResources(state(), entry.owner())::hasGroup)
-        && family.images(claimed.version()).anyMatch(known -> isSame(known, claimed))
-        && family
-            .in(claimed.version(), region)
-            .map(own -> own.imageId().equals(claimed.imageId()) && awaitsDisk(own, position))
-            .orElseGet(() -> hasNewIds(claimed));
-  }
-
-  private boolean isSame(Image known, OfImage claimed) {
-    List<Snapshot> disks = known.disks(state()).toList();
-    ImageProfile.Traits traits = ImageProfile.of(state(), known.imageId()).traits();
-    List<String> names = List.of(known.attributes().name(), known.version().family().name());
-    return known.isFinished()
-        && traits.ofCopy().equals(claimed.traits().ofCopy())
-        && names.contains(claimed.attributes().name())
-        && claimed.traits().family().stream().allMatch(names::contains)
-        && disks.size() == claimed.disks().size()
-        && IntStream.range(0, disks.size())
-            .allMatch(i -> claimed.disks().get(i).isIn(disks.get(i).plan()));
-  }
-
-  /**
-   * Whether the image came back from the manifest of another disk, and this one was never found.
-   */
-  private boolean awaitsDisk(Image image, int position) {
-    return image.status() == ImageStatus.LOST
-        && image
-            .disks(state())
-            .skip(position)
-            .limit(1)
-            .anyMatch(disk -> disk.committed().isEmpty());
-  }
-
-  private boolean hasNewIds(OfImage claimed) {
-    return state().image(claimed.imageId()).isEmpty()
-        && claimed.snapshots().stream().distinct().count() == claimed.disks().size()
-        && claimed.snapshots().stream()
-            .allMatch(
-                id -> state().snapshot(id).isEmpty() && state().find(Garbage.key(id)).isEmpty());
   }
 }

@@ -178,8 +178,8 @@ class RebuildIT {
       JsonNode unsigned = rebuild(administrator, steps.get(1));
       assertThat(unsigned.path(SOUTH).path("result").asText())
           .isEqualTo("snapshots: 0 added, 0 known, 0 lost, 1 skipped; keys: 1 added");
-      rebuild(administrator, steps.get(2).replace("REGION", WEST));
-      JsonNode added = rebuild(administrator, steps.get(3));
+      JsonNode added =
+          rebuild(administrator, steps.get(2).replace("REGION", String.join(" --region ", ALL)));
       assertThat(added.path(SOUTH).path("result").asText())
           .startsWith("snapshots: 1 added, 0 known, 0 lost, 0 skipped");
       assertThat(client.get("/v1/keys/" + key).path("state").asText()).isEqualTo("ENABLED");
@@ -198,7 +198,7 @@ class RebuildIT {
       administrator.run(steps.get(5));
       assertThat(client.get("/v1/restore").path("confirmed").asBoolean()).isTrue();
 
-      JsonNode again = rebuild(administrator, steps.get(1));
+      JsonNode again = rebuild(administrator, steps.get(3));
       assertThat(again.path(SOUTH).path("result").asText())
           .startsWith("snapshots: 0 added, 1 known, 0 lost");
       assertThat(ALL).allSatisfy(region -> assertThat(client.images(region)).hasSize(1));
