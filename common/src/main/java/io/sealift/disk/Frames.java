@@ -28,11 +28,13 @@ public final class Frames {
 
   /**
    * Decompresses a frame that was authenticated. Never writes more than {@code length} bytes, and
-   * returns false unless the frame has exactly that many.
+   * returns false unless the frame has exactly that many. Refuses further frames after the first
+   * one, because a source could hide its own bytes in them.
    */
   public static boolean decompress(byte[] frame, int frameLength, byte[] plain, int length) {
     try {
-      return Zstd.decompressByteArray(plain, 0, length, frame, 0, frameLength) == length;
+      return Zstd.findFrameCompressedSize(frame, 0, frameLength) == frameLength
+          && Zstd.decompressByteArray(plain, 0, length, frame, 0, frameLength) == length;
     } catch (ZstdException e) {
       return false;
     }

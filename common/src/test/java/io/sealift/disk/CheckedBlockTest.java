@@ -72,6 +72,14 @@ class CheckedBlockTest {
   }
 
   @Test
+  void aFrameWithHiddenBytesAfterItDoesNotLoad() throws FailureException {
+    String skippable = "502a4d18" + "02000000" + "6869";
+
+    assertThat(loads(plain, HexFormat.of().parseHex("28b52ffd60000f03800061" + skippable)))
+        .isFalse();
+  }
+
+  @Test
   void aBlockOfZerosNeverLoads() throws FailureException {
     byte[] zeros = new byte[BLOCK];
 

@@ -131,13 +131,11 @@ public final class Coordinator implements AutoCloseable {
     this.coordinatorId =
         settings.coordinatorId().isPresent() ? settings.coordinatorId().get() : files.ownId(ids);
     this.sealer = SecretSealer.open(files.secrets());
-
     boolean isNew = !Files.exists(files.administrator());
     this.administrator =
         new AdministratorAccount(
             AccessKeyFile.openOrCreate(files.administrator(), ids), isNew, sealer, clock);
-    AuditTrail trail =
-        AuditTrail.open(settings.audit(), coordinatorId, telemetry.registry(), ids, clock);
+    var trail = AuditTrail.open(settings.audit(), coordinatorId, telemetry.registry(), ids, clock);
     this.audits = opened(new CoordinatorAudit(trail, KeyNames.of(view, CiphertextBlob::keyOf)));
     RemovedRegions removals = new RemovedRegions(files.removedRegions());
     this.policy =

@@ -38,6 +38,8 @@ import java.util.Optional;
  * and counted as fenced.
  */
 record ReportDecider(DecisionContext context) implements Decider {
+  private static final int CORRUPT_TRIES = 3;
+
   void decide(ReportMessage message) {
     if (message instanceof ReportMessage.TargetPrepared prepared) {
       prepared(prepared);
@@ -310,6 +312,13 @@ record ReportDecider(DecisionContext context) implements Decider {
     }
     TargetCopy counted = target.get().withFailedAttempt();
     changes().put(counted);
+    // A source that sends garbage can blame the network for ever. Without another one, the copy
+    // waits.
+    if (code == FailureCode.TRANSFER_CORRUPT
+        && task.dispatch() >= CORRUPT_TRIES
+        && new FaultySources(context).leave(counted, task)) {
+      return;
+    }
     if (code.isServiceOutage() || (code.isOutage() && !counted.imported())) {
       waits().heldUp(task, counted, code, reason);
     } else if (again && code == FailureCode.STALLED) {

@@ -11,6 +11,7 @@ import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
@@ -80,8 +81,9 @@ public final class ImportRules {
   }
 
   /**
-   * Returns the newest finished version, if the import would only repeat it and a copy is usable.
-   * Refuses a withdrawn build, as the import would.
+   * Returns the newest finished version, if the import would only repeat it and a copy is usable. A
+   * reported copy does not count, so that an import can replace a forged one. Refuses a withdrawn
+   * build, as the import would.
    */
   public static Optional<VersionId> upToDate(
       ClusterState state, AccountId account, ImportRequest request) {
@@ -99,6 +101,7 @@ public final class ImportRules {
                 family
                     .images(newest)
                     .filter(family::isUsable)
+                    .filter(image -> !Mismatch.isReportedByOwner(state, image))
                     .flatMap(image -> image.build(state).stream())
                     .anyMatch(wanted::matches));
   }

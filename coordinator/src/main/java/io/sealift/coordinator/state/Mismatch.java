@@ -49,6 +49,13 @@ public record Mismatch(SnapshotId snapshotId, Reporter reporter, Instant since) 
     return reporter.key(snapshotId);
   }
 
+  /** Whether a region or an access key has reported the image for its owner's account. */
+  public static boolean isReportedByOwner(ClusterState state, Image image) {
+    return image.snapshots().stream()
+        .flatMap(disk -> of(state, disk).stream())
+        .anyMatch(report -> report.reporter.account().equals(image.account()));
+  }
+
   public static List<Mismatch> of(ClusterState state, SnapshotId snapshotId) {
     return List.copyOf(state.all(Mismatch.class, KIND + snapshotId + "/"));
   }

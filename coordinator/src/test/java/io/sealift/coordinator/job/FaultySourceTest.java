@@ -9,10 +9,13 @@ import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.ImageStatus;
+import io.sealift.api.ImportRequest;
+import io.sealift.api.ImportRequestBuilder;
 import io.sealift.api.JobState;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.coordinator.command.RegionCommand;
+import io.sealift.coordinator.rules.ImportRules;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.Snapshot;
@@ -111,6 +114,43 @@ class FaultySourceTest {
     mismatch(FailureCode.DIGEST_MISMATCH);
 
     assertThat(cluster.again(target).state()).isInstanceOf(TargetState.CreateFailed.class);
+  }
+
+  @Test
+  void aSourceThatSendsOnlyGarbageIsLeftAfterThreeTries() {
+    world.copy(image, SOUTH);
+    TargetCopy target = copying(image, WEST, ACME);
+    cluster.perform(cluster.take(CopySegment.class));
+
+    for (int tries = 0; tries < 3; tries++) {
+      assertThat(reports()).isEmpty();
+      cluster.fail(cluster.take(CopySegment.class), FailureCode.TRANSFER_CORRUPT);
+      cluster.pass(Duration.ofSeconds(10));
+      world.agents();
+    }
+
+    assertCameFrom(target, SOUTH);
+    assertThat(reports()).containsExactly(disk + " region " + WEST);
+  }
+
+  @Test
+  void anImportReplacesAVersionWithOnlyAReportedCopy() {
+    ImportRequest again =
+        ImportRequestBuilder.builder()
+            .requestToken("again")
+            .region(NORTH.value())
+            .name(image.version().family().name())
+            .disks(
+                image
+                    .disks(cluster.state)
+                    .map(each -> new ImportRequest.Disk(each.geometry().sizeBytes(), each.digest()))
+                    .toList())
+            .build();
+    assertThat(ImportRules.upToDate(cluster.state, ACME, again)).contains(image.version());
+
+    readerReports("ak-host");
+
+    assertThat(ImportRules.upToDate(cluster.state, ACME, again)).isEmpty();
   }
 
   @Test

@@ -6,7 +6,6 @@ import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.copy.FailureCode;
-import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotId;
@@ -192,12 +191,9 @@ final class StoreAudit {
       Optional<Snapshot> found = view.find(Snapshot.class, Snapshot.KIND + id);
       if (found.isPresent()) {
         SealId key = found.get().prepared().orElseThrow().sealId();
-        
+
         Snapshot other = owners.putIfAbsent(key, found.get());
-        require(
-            other == null,
-            "R22: a shared data key " + other,
-            found.get());
+        require(other == null, "R22: a shared data key " + other, found.get());
       }
     }
   }

@@ -15,12 +15,13 @@ import java.util.Optional;
 /** Removes images from the journal. The caller has checked the {@link DeletionRules}. */
 public record ImageRemoval(DecisionContext context) implements Decider {
   public void delete(Image image, CatalogCommand.Retention snapshots) {
-    List<SnapshotId> unused = DeletionRules.snapshotsOnlyOf(state(), image);
+    List<SnapshotId> unused =
+        snapshots == CatalogCommand.Retention.DELETE
+            ? DeletionRules.snapshotsOnlyOf(state(), image)
+            : List.of();
     // The image goes first, because the event of its version needs the digests of the snapshots.
     forget(image.imageId());
-    if (snapshots == CatalogCommand.Retention.DELETE) {
-      unused.forEach(id -> lifecycle().discard(image.region(), id));
-    }
+    unused.forEach(id -> lifecycle().discard(image.region(), id));
   }
 
   /** Removes an image with its profile, shares and holds. Its snapshots stay. */

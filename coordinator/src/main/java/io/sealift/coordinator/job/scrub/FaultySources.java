@@ -25,19 +25,14 @@ public record FaultySources(DecisionContext context) implements Decider {
 
   /** Continues a copy from another source after its task has failed, or ends it. */
   public void failed(TargetCopy target, CopyTask task, FailureCode code, String reason) {
-    List<Snapshot> sources =
-        disks(target, task).stream()
-            .flatMap(id -> state().snapshot(id).flatMap(Snapshot::source).stream())
-            .flatMap(source -> state().snapshot(source.snapshotId()).stream())
-            .toList();
+    List<Snapshot> sources = sources(target, task);
     int segment = task.work() instanceof CopyTask.Segment work ? work.segment() : 0;
     sources.forEach(source -> checks().suspect(source.region(), source.snapshotId(), segment));
     if (sources.isEmpty() || !code.blamesSource()) {
       lifecycle().fail(target, code, reason);
       return;
     }
-    sources.forEach(source -> record(source, target.reporter()));
-    if (!new TargetSources(context).takeAnother(target)) {
+    if (!leave(target, task)) {
       Snapshot faulty = sources.get(0);
       lifecycle()
           .fail(
@@ -48,10 +43,21 @@ public record FaultySources(DecisionContext context) implements Decider {
     }
   }
 
-  private List<SnapshotId> disks(TargetCopy target, CopyTask task) {
-    return task.work() instanceof CopyTask.Segment work
-        ? List.of(work.snapshotId())
-        : CommitBatch.of(state(), target);
+  /** Reports the sources of a task. Returns whether its target continues from other ones. */
+  public boolean leave(TargetCopy target, CopyTask task) {
+    sources(target, task).forEach(source -> record(source, target.reporter()));
+    return new TargetSources(context).takeAnother(target);
+  }
+
+  private List<Snapshot> sources(TargetCopy target, CopyTask task) {
+    List<SnapshotId> disks =
+        task.work() instanceof CopyTask.Segment work
+            ? List.of(work.snapshotId())
+            : CommitBatch.of(state(), target);
+    return disks.stream()
+        .flatMap(id -> state().snapshot(id).flatMap(Snapshot::source).stream())
+        .flatMap(source -> state().snapshot(source.snapshotId()).stream())
+        .toList();
   }
 
   /** Names only an image that the target's account may see. */

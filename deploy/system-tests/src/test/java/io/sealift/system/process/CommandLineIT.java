@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.sealift.system.cluster.OnSharedCluster;
 import io.sealift.system.cluster.SharedCluster;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,6 +74,19 @@ class CommandLineIT {
               assertThat(image.path("status").asText()).isEqualTo("AVAILABLE");
               assertThat(image.path("progress").asInt()).isEqualTo(100);
             });
+  }
+
+  /** The launcher gives each command only some of the libraries. */
+  @Test
+  void aCompressedFileHasTheDigestOfItsImport() throws IOException {
+    Path packed = work.resolve("disk.raw.gz");
+    try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(packed))) {
+      Files.copy(disk, out);
+    }
+
+    assertThat(terminal.json("image", "digest", packed.toString()).path("digest").asText())
+        .startsWith("sl1-")
+        .isEqualTo(terminal.json("image", "show", imageId).path("digest").asText());
   }
 
   @Test
