@@ -44,7 +44,7 @@ public final class BlockBitmap {
     return bits;
   }
 
-  private static int bytesFor(int blockCount) {
+  static int bytesFor(int blockCount) {
     return (blockCount + 7) / 8;
   }
 }

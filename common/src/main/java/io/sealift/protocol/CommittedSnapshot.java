@@ -75,7 +75,8 @@ public record CommittedSnapshot(
    * region, and other regions get tasks and reserve space by them.
    */
   public boolean fits(SnapshotGeometry geometry) {
-    return segments().length() <= geometry.segmentCount()
+    return dataSegments.length() == 2 * BlockBitmap.bytesFor(geometry.segmentCount())
+        && segments().length() <= geometry.segmentCount()
         && plainBytes <= geometry.sizeBytes()
         && storedBytes <= 2 * geometry.sizeBytes() + SPARE_BYTES;
   }

@@ -92,6 +92,12 @@ public sealed interface ReportMessage extends RegionMessage {
       long transferredBytes,
       Optional<StageTimes> times)
       implements AttemptReport {
+    public SegmentSealed {
+      if (transferredBytes < 0 || transferredBytes > SegmentReceipt.MAX_BYTES) {
+        throw new IllegalArgumentException("transferred bytes out of range: " + transferredBytes);
+      }
+    }
+
     /** The report of an import, for which all plain bytes were received. */
     public SegmentSealed(
         TaskHead head,

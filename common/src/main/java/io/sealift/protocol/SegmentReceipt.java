@@ -22,7 +22,7 @@ public record SegmentReceipt(
     long storedBytes,
     String digest) {
   /** Twice the largest segment. A region reports the sizes, and their sums must not overflow. */
-  private static final long MAX_BYTES = 32L << 30;
+  static final long MAX_BYTES = 32L << 30;
 
   public SegmentReceipt {
     if (segment < 0

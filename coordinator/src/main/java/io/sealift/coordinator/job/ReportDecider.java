@@ -191,19 +191,13 @@ record ReportDecider(DecisionContext context) implements Decider {
       changes().fence();
       return;
     }
-    if (report.snapshots().stream().allMatch(this::isPossible)) {
-      lifecycle().committed(target.get(), report.snapshots());
-    } else {
+    if (!lifecycle().committed(target.get(), report.snapshots())) {
       lifecycle()
           .fail(
               target.get(),
               FailureCode.INTERNAL,
               "the region has reported more data than the disk can hold");
     }
-  }
-
-  private boolean isPossible(CommittedSnapshot claim) {
-    return claim.fits(state().snapshot(claim.snapshotId()).orElseThrow().geometry());
   }
 
   /**

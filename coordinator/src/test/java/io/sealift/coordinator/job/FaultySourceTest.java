@@ -7,6 +7,7 @@ import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static io.sealift.coordinator.job.TestCluster.WEST;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.sealift.api.ImageStatus;
 import io.sealift.api.ImportRequest;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A region sends wrong bytes, or another one says so. The image is imported into the north. */
 class FaultySourceTest {
@@ -312,7 +314,27 @@ class FaultySourceTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"ff, 200, 200", "c0, 10000000000, 200", "c0, 200, 10000000000"})
+  @ValueSource(longs = {-5, Long.MAX_VALUE})
+  void aRegionCannotClaimImpossibleTraffic(long bytes) {
+    SnapshotId disk = copying(image, SOUTH, ACME).snapshots().get(0);
+    var head = cluster.take(CopySegment.class).head();
+    var receipt = cluster.receipt(0, cluster.attempt(), 100);
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(
+            () ->
+                new ReportMessage.SegmentSealed(
+                    head,
+                    receipt.attempt(),
+                    new AgentId("liar"),
+                    disk,
+                    receipt,
+                    bytes,
+                    Optional.empty()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ff, 200, 200", "c000, 200, 200", "c0, 10000000000, 200", "c0, 200, 10000000000"})
   void aRegionCannotClaimMoreThanTheDiskHolds(String segments, long plain, long stored) {
     TargetCopy target = copying(image, SOUTH, ACME);
     cluster.perform(cluster.take(CopySegment.class));

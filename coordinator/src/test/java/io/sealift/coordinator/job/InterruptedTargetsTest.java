@@ -11,13 +11,17 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Unusable;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyId;
+import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.FoundSnapshot;
 import io.sealift.protocol.ManifestProblem;
+import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.TaskMessage;
 import java.util.Objects;
 import java.util.Optional;
@@ -102,6 +106,31 @@ class InterruptedTargetsTest {
     assertThat(stores.manifests).containsKey(kept);
     assertThat(cluster.state.snapshot(kept).map(Snapshot::status))
         .contains(Snapshot.Status.AVAILABLE);
+  }
+
+  @Test
+  void aManifestOfALargerDiskFailsItsTarget() {
+    Image copy = copiedAfterBackup(1);
+    SnapshotId id = copy.snapshots().get(0);
+    FoundSnapshot found = Objects.requireNonNull(stores.manifests.get(id));
+    SnapshotPlan plan = found.plan();
+    stores.manifests.put(
+        id,
+        new FoundSnapshot(
+            new SnapshotPlan(
+                id, SnapshotGeometry.ofSize(1L << 30), plan.digest(), true, plan.source()),
+            found.prepared(),
+            found.key(),
+            found.keyOwner(),
+            new CommittedSnapshot(id, "ab".repeat(32), "ffff", 200, 200),
+            found.catalog(),
+            found.damage()));
+
+    restore();
+
+    assertThat(cluster.target(copy.jobId(), SOUTH).state())
+        .isInstanceOf(TargetState.CreateFailed.class);
+    assertThat(cluster.state.snapshot(id).flatMap(Snapshot::committed)).isEmpty();
   }
 
   @Test

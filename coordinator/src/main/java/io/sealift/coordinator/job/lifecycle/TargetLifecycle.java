@@ -110,8 +110,15 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   /**
    * Continues after some manifests became durable: with the remaining ones, or by completing the
    * target. Each manifest now names the snapshot's files, so the journal forgets the segments.
+   *
+   * @return false, with nothing changed, if the region claims what the journal's disks cannot hold
    */
-  public void committed(TargetCopy target, List<CommittedSnapshot> manifests) {
+  public boolean committed(TargetCopy target, List<CommittedSnapshot> manifests) {
+    if (!manifests.stream()
+        .allMatch(
+            claim -> claim.fits(state().snapshot(claim.snapshotId()).orElseThrow().geometry()))) {
+      return false;
+    }
     for (CommittedSnapshot manifest : manifests) {
       SnapshotId id = manifest.snapshotId();
       long transferredBytes = state().segments().transferredBytes(id);
@@ -126,6 +133,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     // Segments are removed last. Readers see one record after the other, and would otherwise see
     // the progress fall.
     manifests.forEach(manifest -> removeSegments(manifest.snapshotId()));
+    return true;
   }
 
   private void available(TargetCopy target) {

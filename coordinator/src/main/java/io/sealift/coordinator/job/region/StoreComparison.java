@@ -213,7 +213,10 @@ final class StoreComparison implements Decider {
   private void finish(Snapshot snapshot, FoundSnapshot found) {
     TargetCopy target = state().work().openTargetOf(snapshot.snapshotId()).orElseThrow();
     changes().put(snapshot.prepared(found.prepared()));
-    lifecycle().committed(target, List.of(found.committed()));
+    if (!lifecycle().committed(target, List.of(found.committed()))) {
+      giveUp(snapshot, FailureCode.INTERNAL, "its manifest does not fit the size of the disk");
+      return;
+    }
     tally = tally.countAdded();
     if (state().work().openTargetOf(snapshot.snapshotId()).isEmpty()) {
       tally = tally.withNote("%s was finished after the backup".formatted(words(snapshot)));
