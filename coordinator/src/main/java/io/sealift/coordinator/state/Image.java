@@ -138,10 +138,6 @@ public record Image(
 
   /** Returns the digest with the machine that starts from the image. */
   public Optional<Build> build(ClusterState state) {
-    ImageProfile.Traits traits = ImageProfile.of(state, imageId).traits();
-    return digest(state)
-        .map(
-            digest ->
-                new Build(digest, traits.bootMode(), traits.architecture(), traits.platform()));
+    return digest(state).map(ImageProfile.of(state, imageId).traits()::buildOf);
   }
 }

@@ -2,9 +2,11 @@ package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.sealift.api.Build;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.Right;
+import io.sealift.digest.ImageDigest;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
@@ -103,6 +105,10 @@ public record ImageProfile(
           .architecture(architecture)
           .bootMode(bootMode.or(() -> defaultBootMode(architecture)))
           .build();
+    }
+
+    public Build buildOf(ImageDigest digest) {
+      return new Build(digest, bootMode, architecture, platform);
     }
 
     /**

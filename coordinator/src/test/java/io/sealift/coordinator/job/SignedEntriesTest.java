@@ -254,6 +254,53 @@ class SignedEntriesTest {
     assertThat(Numbering.next(cluster.state, WEB).number()).isEqualTo(2);
   }
 
+  @ParameterizedTest
+  @CsvSource({"true,3", "false,2"})
+  void aStoreStaysUnknownUntilItsLastEntryIsAdoptedOrGone(boolean adopts, int next) {
+    Image second = stores.imported(ACME);
+    forge(second, text -> text.replace("the shop", "a shop"));
+    loseJournal();
+    UnknownStore unknown = new UnknownStore(NORTH);
+    cluster.state.apply(unknown.key(), unknown);
+    rebuild(SOUTH);
+
+    assertThat(lines(rebuild(NORTH))).last().asString().startsWith("the store stays unknown");
+    assertThat(images()).containsExactly(original, copy);
+    assertThat(Numbering.next(cluster.state, WEB).number()).isEqualTo(1_001);
+
+    if (adopts) {
+      rebuild(NORTH, "all");
+    } else {
+      second.snapshots().forEach(stores.manifests::remove);
+      rebuild(NORTH);
+    }
+    assertThat(UnknownStore.isIn(cluster.state, NORTH)).isFalse();
+    assertThat(Numbering.next(cluster.state, WEB).number()).isEqualTo(next);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      quoteCharacter = '`',
+      value = {"``,1,RELEASED", "\"bootMode\":\"UEFI\",3,WITHDRAWN"})
+  void anImageWhoseNumberIsTakenJoinsAnEqualBuildOrIsWithdrawn(
+      String traits, int number, Version.Status status) {
+    forge(
+        copy,
+        text ->
+            text.replace("\"number\":1", "\"number\":2")
+                .replace("\"traits\":{", "\"traits\":{" + traits));
+    assertThat(stores.imported(ACME).version()).isEqualTo(WEB.version(2));
+    loseJournal();
+    rebuild(NORTH);
+
+    rebuild(SOUTH, "all");
+
+    assertThat(images()).contains(copy.withVersion(WEB.version(number)));
+    assertThat(Version.of(cluster.state, WEB.version(number)).status()).isEqualTo(status);
+    assertThat(Version.of(cluster.state, WEB.version(1)).status())
+        .isEqualTo(Version.Status.RELEASED);
+  }
+
   @Test
   void aWithdrawnBuildComesBackWithdrawnUnderAnyNumber() {
     Build build =

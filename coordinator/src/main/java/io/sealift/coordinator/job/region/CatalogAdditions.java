@@ -1,6 +1,7 @@
 package io.sealift.coordinator.job.region;
 
 import io.sealift.api.AccountRole;
+import io.sealift.api.Build;
 import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.lifecycle.Decider;
@@ -26,6 +27,7 @@ import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.digest.DiskDigest;
+import io.sealift.digest.ImageDigest;
 import io.sealift.protocol.FoundSnapshot;
 import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.SnapshotPlan;
@@ -209,13 +211,12 @@ record CatalogAdditions(
     }
     group(snapshot.account(), described.attributes().resourceGroup());
     Optional<Image> unfinished = state().image(described.imageId());
-    boolean isNewVersion = state().families().images(described.version()).isEmpty();
+    VersionId version = unfinished.map(Image::version).orElseGet(() -> freeVersion(described));
+    boolean isNewVersion = state().families().images(version).isEmpty();
+
     // A signature stays valid after a deletion, so the administrator must hear of this case.
     boolean wasDeleted =
-        isNewVersion
-            && described.version().number()
-                <= Family.of(state(), described.version().family()).deletedUpTo();
-    VersionId version = unfinished.map(Image::version).orElseGet(() -> freeVersion(described));
+        isNewVersion && version.number() <= Family.of(state(), version.family()).deletedUpTo();
     Image image =
         new Image(
             described.imageId(),
@@ -233,11 +234,11 @@ record CatalogAdditions(
     if (unfinished.isEmpty()) {
       ledger().entered(image, described.label(), described.importedFrom());
     }
-    if (unfinished.isEmpty() && !version.equals(described.version())) {
-      ledger().move(Version.of(state(), version), Version.Status.WITHDRAWN);
+    boolean isRenumbered = unfinished.isEmpty() && !version.equals(described.version());
+    if (isRenumbered) {
       notes.accept(
-          "%s is another image now; the older one is %s, and withdrawn"
-              .formatted(described.version(), version));
+          "%s is another image now; the older one is %s%s"
+              .formatted(described.version(), version, isNewVersion ? ", and withdrawn" : ""));
     }
 
     if (!described.traits().equals(ImageProfile.Traits.NONE)) {
@@ -246,7 +247,8 @@ record CatalogAdditions(
               new ImageProfile(
                   image.imageId(), ImageProfile.Status.CURRENT, described.traits(), List.of()));
     }
-    if (isNewVersion && hasWithdrawnBuild(version)) {
+    // An old image with a new number must not become the latest.
+    if (isNewVersion && (isRenumbered || hasWithdrawnBuild(version))) {
       ledger().move(Version.of(state(), version), Version.Status.WITHDRAWN);
     }
     notes.accept(image.words() + " was added" + (wasDeleted ? "; it had been deleted" : ""));
@@ -274,12 +276,13 @@ record CatalogAdditions(
                 .images(described.version())
                 .anyMatch(image -> image.status() != ImageStatus.CREATE_FAILED)
             && !family.holds(described.version(), digests);
+    Build build = described.traits().buildOf(ImageDigest.of(digests));
     return !isTaken
         ? described.version()
         : family
             .newestFirst()
             .map(Version::id)
-            .filter(id -> family.holds(id, digests))
+            .filter(id -> family.builds(id).anyMatch(build::equals))
             .findFirst()
             .orElseGet(() -> Numbering.next(state(), family.id()));
   }

@@ -93,12 +93,16 @@ final class StoreComparison implements Decider {
     if (Restore.holds(state(), operation.region())) {
       endPartlyFinished();
     }
-    // The store stays unknown if none of it was believed, because its numbers must not be given
-    // again.
-    boolean awaitsAdoption =
-        tally.has(trust.advice()) && state().snapshots().isEmpty(operation.region());
-    if (UnknownStore.isIn(state(), operation.region()) && !awaitsAdoption) {
-      changes().remove(UnknownStore.KIND + operation.region());
+    if (UnknownStore.isIn(state(), operation.region())) {
+      // The numbers of entries that an administrator can still adopt must not be given again.
+      if (tally.has(trust.advice())) {
+        tally =
+            tally.withLine(
+                "the store stays unknown, and rules copy nothing to it: adopt its unsigned"
+                    + " snapshots, or move them out of the store and rebuild again");
+      } else {
+        changes().remove(UnknownStore.KIND + operation.region());
+      }
     }
     int count = tally.lost().count();
     for (SnapshotId id : tally.lost().unreported()) {
