@@ -45,6 +45,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -75,8 +76,12 @@ final class FakeAgent implements AutoCloseable {
   enum Lie {
     LIST,
     HASHES,
-    BLOCKS
+    BLOCKS,
+    /** Refuses the forged segments, as an honest agent with a damaged store does. */
+    REFUSAL
   }
+
+  private static final String ALTERED = "a block was altered (SOURCE_CORRUPT)";
 
   volatile Lie lie = Lie.LIST;
 
@@ -194,12 +199,13 @@ final class FakeAgent implements AutoCloseable {
         SealedChannel channel =
             new SealedChannel(new ExchangeWire(exchange), cipher, StopSignal.NONE)) {
       exchange.sendResponseHeaders(200, 0);
+      String snapshotId = session.ticket().snapshotId().value();
+      if (lie == Lie.REFUSAL && isForged(snapshotId, request.segment())) {
+        channel.refuse(422, ALTERED);
+        return;
+      }
       try {
-        request.answer(
-            served(session.ticket().snapshotId().value()),
-            channel,
-            session.transfer(),
-            (settled, sent) -> {});
+        request.answer(served(snapshotId), channel, session.transfer(), (settled, sent) -> {});
       } catch (FailureException e) {
         // The forged disk lacks a block.
         channel.refuse(422, "no such block (DIGEST_MISMATCH)");
@@ -207,6 +213,13 @@ final class FakeAgent implements AutoCloseable {
     } catch (FailureException e) {
       throw new IOException(e);
     }
+  }
+
+  private boolean isForged(String snapshotId, int segment) {
+    byte[] forged = disk(snapshotId);
+    forger.accept(snapshotId, forged);
+    int at = Arrays.mismatch(forged, disk(snapshotId));
+    return at >= 0 && at / geometry(snapshotId).segmentSizeBytes() == segment;
   }
 
   private Disk served(String snapshotId) {
@@ -242,6 +255,10 @@ final class FakeAgent implements AutoCloseable {
         }
       } else {
         Disk disk = served(steps[3]);
+        if (lie == Lie.REFUSAL && isForged(steps[3], segment)) {
+          channel.refuse(422, ALTERED);
+          return;
+        }
         var unused =
             new SegmentSender(disk, disk.hashes(segment), Pages.of(new SnapshotId(steps[3])))
                 .serve(channel, announcement.transfer(), (settled, sent) -> {});

@@ -256,15 +256,14 @@ class ImportAndExportTest extends WithTransfers {
   void aDefiniteRefusalOfASegmentEndsAnExportAtOnce() throws IOException {
     importing(disk("system.raw", 1 << 20, 0, 4, 8));
     int afterImport = agent.requests.get();
-    agent.refusal = "{\"code\":\"SOURCE_CORRUPT\",\"message\":\"block 2 of segment 1 is bad\"}";
+    agent.refusal = "{\"code\":\"KEY_DISABLED\",\"message\":\"the key is disabled\"}";
     agent.fault = n -> n == afterImport + 1 ? -1 : 422;
 
     CliRun run = exporting("golden:1", directory.resolve("out.raw"), "--connections", "1");
 
     assertThat(run.exitCode()).isEqualTo(1);
     assertThat(run.err())
-        .isEqualTo(
-            "sealift: block 2 of segment 1 is bad (SOURCE_CORRUPT)" + System.lineSeparator());
+        .isEqualTo("sealift: the key is disabled (KEY_DISABLED)" + System.lineSeparator());
     assertThat(agent.requests.get()).isLessThanOrEqualTo(afterImport + 3);
   }
 

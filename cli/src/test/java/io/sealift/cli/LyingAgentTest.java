@@ -7,6 +7,7 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.remote.RemoteImage;
 import io.sealift.client.remote.RemoteImages;
+import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import java.io.IOException;
 import java.net.URI;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The agent of region a answers with other bytes than the digest names. */
+/** The agent of region a answers with other bytes than the digest names, or refuses them. */
 @Timeout(120)
 class LyingAgentTest extends WithTransfers {
   /** Block 5 is alone in its segment; block 9 is not. */
@@ -75,10 +76,14 @@ class LyingAgentTest extends WithTransfers {
         };
   }
 
-  private byte[] readAsVm() throws FailureException {
+  private RemoteImages host() {
     ApiClient client =
         new ApiClient(new ClientSettings(URI.create(proxy.endpoint() + "/"), key), Duration.ZERO);
-    try (RemoteImages images = new RemoteImages(client, "a", any -> true, notes::add);
+    return new RemoteImages(client, "a", any -> true, notes::add);
+  }
+
+  private byte[] readAsVm() throws FailureException {
+    try (RemoteImages images = host();
         RemoteImage image = images.open(images.find("golden:1").orElseThrow().imageId())) {
       byte[] bytes = new byte[1 << 20];
       image.disk(0).read(0, bytes, 0, bytes.length);
@@ -118,7 +123,11 @@ class LyingAgentTest extends WithTransfers {
   void anExportWithoutAnotherCopyFailsAndNamesTheRegion(FakeAgent.Lie lie) {
     lie(lie, Forgery.HOLE);
 
-    assertEnded(exporting("golden:1", output), 1, "region a has wrong data");
+    CliRun run = exporting("golden:1", output);
+
+    assertEnded(run, 1, "region a has wrong data");
+    assertThat(run.err()).contains("sealift status");
+
     assertThat(output).doesNotExist();
     assertThat(proxy.bodies("POST .*/mismatch")).hasSize(1);
   }
@@ -131,6 +140,27 @@ class LyingAgentTest extends WithTransfers {
     assertThatThrownBy(this::readAsVm)
         .isInstanceOf(FailureException.class)
         .hasMessageContaining("region a");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BLOCKS", "REFUSAL"})
+  void aVmStillReadsTheOtherBlocksOfTheOnlyCopy(FakeAgent.Lie lie) throws Exception {
+    lie(lie, Forgery.OTHER_BYTE);
+    byte[] block = new byte[BLOCK];
+
+    try (RemoteImages images = host();
+        RemoteImage image = images.open(images.find("golden:1").orElseThrow().imageId())) {
+      for (int reads = 0; reads < 3; reads++) {
+        assertThatThrownBy(() -> image.disk(0).read(9 * BLOCK, block, 0, BLOCK))
+            .isInstanceOfSatisfying(
+                FailureException.class,
+                e -> assertThat(e.code()).isEqualTo(FailureCode.SOURCE_CORRUPT));
+      }
+      image.disk(0).read(0, block, 0, BLOCK);
+    }
+
+    assertThat(block).isEqualTo(Arrays.copyOf(Files.readAllBytes(system), BLOCK));
+    assertThat(proxy.bodies("POST .*/mismatch")).hasSize(1);
   }
 
   /** The coordinator keeps offering the same copy, because the report does not reach it. */

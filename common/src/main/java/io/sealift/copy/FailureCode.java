@@ -109,7 +109,9 @@ public enum FailureCode {
     return blamesSource() || this == SOURCE_GONE || this == KEY_NOT_FOUND;
   }
 
-  /** Whether a copy got wrong bytes from its source, so that another source may succeed. */
+  /**
+   * Whether a copy or a reader got wrong bytes from its source, so that another source may succeed.
+   */
   public boolean blamesSource() {
     return this == SOURCE_CORRUPT || this == DIGEST_MISMATCH;
   }

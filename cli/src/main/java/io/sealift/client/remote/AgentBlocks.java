@@ -3,10 +3,10 @@ package io.sealift.client.remote;
 import io.sealift.api.TransferApi.DownloadJson;
 import io.sealift.client.transfer.AgentBusyException;
 import io.sealift.client.transfer.AgentClient;
-import io.sealift.client.transfer.DigestMismatchException;
 import io.sealift.client.transfer.ReadSession;
 import io.sealift.client.transfer.TransferOffer;
 import io.sealift.client.transfer.TransferRefusedException;
+import io.sealift.client.transfer.WrongDataException;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotId;
@@ -117,10 +117,11 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
       work.on(way);
       answeredAtNanos = System.nanoTime();
       image.agentAnswers();
-    } catch (DigestMismatchException e) {
-      leave(way);
+    } catch (WrongDataException e) {
       image.offers().reject(way.disk().snapshotId(), e);
       // The next try reads another copy.
+      leave(way);
+
       throw new IOException(e.getMessage(), e);
     } catch (AgentBusyException | TransferRefusedException e) {
       throw e;

@@ -29,6 +29,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 
@@ -166,7 +167,7 @@ public final class AgentClient {
       String encoded = decode(answer, SegmentTransfer.SegmentList.class).hashes();
       hashes = DiskHashes.decode(disk.geometry(), Base64.getDecoder().decode(encoded));
     } catch (IOException | IllegalArgumentException | MessageFormatException e) {
-      throw new DigestMismatchException("the list of segments is malformed", e);
+      throw new WrongDataException("the list of segments is malformed", e);
     }
     try {
       hashes.require(disk.digest().orElseThrow());
@@ -178,8 +179,8 @@ public final class AgentClient {
 
   /** Converts a failure of a transfer, so that its type says whether a retry can help. */
   static IOException failure(FailureException e) {
-    return e.code() == FailureCode.DIGEST_MISMATCH
-        ? new DigestMismatchException(String.valueOf(e.getMessage()), e)
+    return e.code().blamesSource()
+        ? new WrongDataException(String.valueOf(e.getMessage()), e)
         : LocalFileException.of(e);
   }
 
@@ -238,14 +239,13 @@ public final class AgentClient {
     if (status == NO_SPACE) {
       return new RegionFullException(words);
     }
-    if (words.endsWith("(%s)".formatted(FailureCode.DIGEST_MISMATCH))) {
-      return new DigestMismatchException(words);
+    if (hasCode(words, FailureCode::blamesSource)) {
+      return new WrongDataException(words);
     }
     if (status == TOO_MANY) {
       return new AgentBusyException(words);
     }
-    if (Arrays.stream(FailureCode.values())
-        .anyMatch(code -> code.isServiceOutage() && words.endsWith("(%s)".formatted(code)))) {
+    if (hasCode(words, FailureCode::isServiceOutage)) {
       return new ServiceOutageException(words);
     }
     // A conflict is retried, because the next offer shows whether the job was paused or cancelled.
@@ -255,6 +255,11 @@ public final class AgentClient {
             || status == CONFLICT
             || status >= FIRST_SERVER_ERROR;
     return passing ? new IOException(words) : new TransferRefusedException(words);
+  }
+
+  private static boolean hasCode(String words, Predicate<FailureCode> kind) {
+    return Arrays.stream(FailureCode.values())
+        .anyMatch(code -> kind.test(code) && words.endsWith("(%s)".formatted(code)));
   }
 
   /** Reads the reason of a refusal, which is either a line of text or JSON with a code. */

@@ -1,5 +1,6 @@
 package io.sealift.client.transfer;
 
+import io.sealift.api.Remedy;
 import io.sealift.api.TransferApi;
 import io.sealift.api.TransferApi.DownloadJson;
 import io.sealift.api.TransferApi.MismatchReport;
@@ -9,10 +10,12 @@ import io.sealift.copy.ImageId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -21,6 +24,9 @@ import java.util.function.Consumer;
  */
 public final class DownloadOffers implements TransferOffer.Source {
   private static final int NOT_FOUND = 404;
+
+  /** A VM may read a bad block without end. Reports are repeated, because a verify ends them. */
+  private static final long REPORT_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final ApiClient client;
   private final ImageId image;
@@ -31,6 +37,7 @@ public final class DownloadOffers implements TransferOffer.Source {
   private final Map<SnapshotId, DownloadJson> answers = new ConcurrentHashMap<>();
 
   private final Set<SnapshotId> faulty = ConcurrentHashMap.newKeySet();
+  private final Map<SnapshotId, Long> reportedAtNanos = new HashMap<>();
 
   /** Sends the request for an offer. */
   @FunctionalInterface
@@ -67,7 +74,7 @@ public final class DownloadOffers implements TransferOffer.Source {
    * Never goes back to a copy that has failed before, so two faulty copies cause no endless loop.
    */
   @Override
-  public void reject(SnapshotId snapshot, DigestMismatchException problem)
+  public void reject(SnapshotId snapshot, WrongDataException problem)
       throws IOException, InterruptedException {
     boolean isFirst = faulty.add(snapshot);
     String line =
@@ -77,17 +84,27 @@ public final class DownloadOffers implements TransferOffer.Source {
       report(snapshot);
       next = ask();
     } catch (RestFailure e) {
-      throw e.isDecision() ? new DigestMismatchException(line + "; " + e.getMessage(), e) : e;
+      throw e.isDecision() ? failure(line + "; " + e.reason(), e) : e;
     }
     if (next.disks().stream().anyMatch(disk -> faulty.contains(disk.snapshotId()))) {
-      throw new DigestMismatchException(line + "; there is no other copy", problem);
+      throw failure(line + "; there is no other copy within reach", problem);
     }
     if (isFirst) {
       warnings.accept("%s; continuing from region %s".formatted(line, next.region()));
     }
   }
 
-  private void report(SnapshotId snapshot) throws IOException, InterruptedException {
+  private static WrongDataException failure(String line, Exception cause) {
+    Remedy remedy = Remedy.of("to see what to do, the image's owner can run", "status");
+    return new WrongDataException(remedy.after(line), cause);
+  }
+
+  /** Other threads wait, so that their next offer follows the report. */
+  private synchronized void report(SnapshotId snapshot) throws IOException, InterruptedException {
+    Long last = reportedAtNanos.get(snapshot);
+    if (last != null && System.nanoTime() - last < REPORT_PAUSE_NANOS) {
+      return;
+    }
     try {
       client.call(TransferApi.REPORT_MISMATCH.of(image), new MismatchReport(snapshot));
     } catch (RestFailure e) {
@@ -96,6 +113,7 @@ public final class DownloadOffers implements TransferOffer.Source {
         throw e;
       }
     }
+    reportedAtNanos.put(snapshot, System.nanoTime());
   }
 
   private DownloadJson answer(SnapshotId snapshot) {

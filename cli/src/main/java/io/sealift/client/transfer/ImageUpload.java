@@ -136,7 +136,7 @@ public final class ImageUpload {
     } catch (IOException | FailureException e) {
       // A changed file is the more useful reason.
       disk.file().requireIntact();
-      if (e instanceof DigestMismatchException) {
+      if (e instanceof WrongDataException) {
         var unused = disk.readAgain(piece.segment());
       }
       throw e;

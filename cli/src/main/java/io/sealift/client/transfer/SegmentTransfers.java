@@ -151,7 +151,7 @@ final class SegmentTransfers {
         lastSuccess.set(System.nanoTime());
         retryReason = "";
         return true;
-      } catch (DigestMismatchException e) {
+      } catch (WrongDataException e) {
         offers.reject(current.offer.disks().get(piece.disk()).snapshotId(), e);
       } catch (LocalFileException | TransferRefusedException e) {
         throw e;

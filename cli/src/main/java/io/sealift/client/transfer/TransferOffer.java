@@ -46,7 +46,7 @@ public record TransferOffer(Endpoint endpoint, String certificateSha256, List<Of
     }
 
     /** Reports an offered snapshot as wrong. Throws unless the next offer has another copy. */
-    default void reject(SnapshotId snapshot, DigestMismatchException problem)
+    default void reject(SnapshotId snapshot, WrongDataException problem)
         throws IOException, InterruptedException {
       throw problem;
     }

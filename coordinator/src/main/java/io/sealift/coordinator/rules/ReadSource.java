@@ -63,8 +63,9 @@ public final class ReadSource {
   }
 
   /**
-   * Returns the source, unless the reader has reported it. Then it returns a copy with the same
-   * digests that the reader may read by itself, if possible one that answers.
+   * Returns the source, unless the reader has reported it. Then it prefers a copy with the same
+   * digests that the reader may read by itself, and that answers. Without one, the source stays,
+   * because its other blocks may be right, and the reader checks each one.
    */
   public static Image trusted(
       ClusterState state,
@@ -78,20 +79,12 @@ public final class ReadSource {
     return copies(state, source)
         .filter(copy -> mayRead.test(copy) && !reader.distrusts(state, copy))
         .filter(copy -> copy.isFinished() && Unusable.of(state, copy).isEmpty())
+        .filter(copy -> hasAgent.test(copy.region()))
         .min(
-            Comparator.<Image, Boolean>comparing(copy -> !hasAgent.test(copy.region()))
-                .thenComparing(copy -> !Hubs.isDirect(state, copy.region(), source.region()))
+            Comparator.<Image, Boolean>comparing(
+                    copy -> !Hubs.isDirect(state, copy.region(), source.region()))
                 .thenComparing(Image::createdAt))
-        .orElseThrow(
-            () ->
-                RefusedException.conflict(
-                        FIELD,
-                        "region %s has sent wrong bytes of %s, and this access key can read no other copy"
-                            .formatted(source.region(), source.version()))
-                    .remedy(
-                        "to check the image and use it again, its owner can run",
-                        "image verify",
-                        source.imageId()));
+        .orElse(source);
   }
 
   /** Returns the owner's images that have the same plain bytes in other snapshots. */

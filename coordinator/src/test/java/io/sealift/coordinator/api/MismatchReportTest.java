@@ -25,6 +25,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.signature.AccessKey;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -136,17 +137,29 @@ final class MismatchReportTest {
     assertThat(report(HOST, "s-copy")).isEqualTo(404);
     assertThat(report(HOST, "s-web")).isEqualTo(200);
 
-    ApiFixture.Reply refused = api.send(HOST, "POST", "/v1/images/m-web/read", "");
-    assertThat(refused.status()).isEqualTo(409);
-    assertThat(refused.message()).contains("region east has sent wrong bytes of m-web:1");
+    assertThat(offered(HOST, "read")).isEqualTo("s-web");
   }
 
   @Test
-  void aReaderIsRefusedAfterItHasReportedEveryCopy() throws Exception {
+  void aReaderGetsItsUsualCopyAfterItHasReportedEveryCopy() throws Exception {
     assertThat(report(ALICE_KEY, "s-web")).isEqualTo(200);
     assertThat(report(ALICE_KEY, "s-copy")).isEqualTo(200);
 
-    assertThat(api.get("/v1/images/m-web/read").status()).isEqualTo(409);
+    assertThat(offered(ALICE_KEY, "read")).isEqualTo("s-web");
+    assertThat(offered(ALICE_KEY, "download")).isEqualTo("s-web");
+  }
+
+  @Test
+  void aDamagedImageIsReadButNotExportedWhileTheOtherCopyHasNoAgent() throws Exception {
+    assertThat(report(ALICE_KEY, "s-web")).isEqualTo(200);
+    api.cluster.put(disk().damaged(new Snapshot.Damage("a flipped bit", api.now)));
+    api.cluster.put(image.withStatus(ImageStatus.DAMAGED));
+    api.now = api.now.plus(Duration.ofMinutes(5));
+    api.agents.heard(TestAgents.agent("a-" + EAST, EAST, 1, 1, api.now), api.now);
+
+    assertThat(offered(ALICE_KEY, "read")).isEqualTo("s-web");
+    assertThat(api.send(ALICE_KEY, "POST", "/v1/images/m-web/download", "").message())
+        .contains("DAMAGED");
   }
 
   @Test

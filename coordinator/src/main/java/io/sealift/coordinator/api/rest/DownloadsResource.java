@@ -51,7 +51,7 @@ public record DownloadsResource(
             state -> {
               Image image = visible(state, call, id);
               // After a report, the region may have found the damage. Another copy is read anyway.
-              if (!reader(call).distrusts(state, image)) {
+              if (trusted(state, call, image).equals(image)) {
                 UsableImages.require(state, image);
               }
               return disks(state, call, image, source(state, call, image));
@@ -97,7 +97,8 @@ public record DownloadsResource(
 
   /**
    * Reports that a region has sent bytes that do not match the digest. Afterwards your access key
-   * gets another copy of the image. The region checks the disk, and its owner sees a problem.
+   * gets another copy of the image, if there is one. The region checks the disk, and its owner sees
+   * a problem.
    */
   private CompletionStage<Response> reportMismatch(Call call) {
     ImageId id = call.id(ID, ImageId::new);
@@ -118,15 +119,11 @@ public record DownloadsResource(
         || source(state, call, image).snapshots().contains(disk);
   }
 
-  private static Mismatch.Reporter reader(Call call) {
-    return Mismatch.Reporter.ofKey(call.account(), call.identity().accessKeyId());
-  }
-
   private Image trusted(ClusterState state, Call call, Image usual) {
     return ReadSource.trusted(
         state,
         usual,
-        reader(call),
+        Mismatch.Reporter.ofKey(call.account(), call.identity().accessKeyId()),
         other -> mayRead(state, call, other),
         region -> offers.agents().pickForTransfer(region, clock.instant()).isPresent());
   }

@@ -134,14 +134,21 @@ class CorruptSourceIT {
 
     Terminal.Ended export = assertTimeout(AT_ONCE, () -> client.export(bad, NORTH, output));
 
-    // The agent refuses the block. Or the check is faster, and the coordinator refuses the next
-    // try.
-    assertThat(export.exitCode()).as("%s", export).isIn(1, 4);
+    assertThat(export.exitCode()).as("%s", export).isEqualTo(1);
     assertThat(export.err())
         .contains("block %d of segment %d".formatted(BLOCKS - 1, BAD_SEGMENT))
-        .containsAnyOf("SOURCE_CORRUPT", "DAMAGED");
+        .contains("region north has wrong data", "sealift status");
     assertThat(output).doesNotExist();
     awaitStatus(bad, "DAMAGED");
+    assertThat(client.export(bad, NORTH, output).exitCode()).isEqualTo(4);
+  }
+
+  @Test
+  void anExportOfACorruptBlockContinuesFromAnotherRegion() throws Exception {
+    String bad = withCopy("continued", "");
+    harm(bad);
+
+    assertExportIsItsDisk(bad, NORTH);
   }
 
   @Test
