@@ -108,6 +108,44 @@ class DigestCommandTest extends WithTransfers {
   }
 
   @Test
+  void anImportThatWasWithdrawnMeanwhileSaysSo() throws IOException {
+    Path bad = disk("bad.raw", 1 << 20, 1);
+    interruptAt(1);
+    importing(bad);
+    agent.fault = n -> 0;
+    json("image withdraw golden:1");
+    assertThat(run("image release golden:1").out()).contains("golden:1 is no longer withdrawn");
+    json("image withdraw golden:1");
+
+    assertEnded(importing(bad), 4, "sealift image release golden:1");
+  }
+
+  @Test
+  void aCancelledImportStaysWithdrawnUntilItsRelease() throws IOException {
+    Path bad = disk("bad.raw", 1 << 20, 1);
+    interruptAt(1);
+    importing(bad);
+    agent.fault = n -> 0;
+    json("image withdraw golden:1");
+    cancelImport();
+
+    assertEnded(importing(bad), 4, "sealift image release golden:1");
+    assertThat(run("image release golden:1").out()).contains("may be imported again");
+    assertThat(importing(bad).json().path("version").asInt()).isEqualTo(2);
+  }
+
+  @Test
+  void aWithdrawalNamesTheEqualVersions() throws IOException {
+    Path bad = disk("bad.raw", 1 << 20, 1);
+    importing(bad);
+    importing(disk("good.raw", 1 << 20, 0));
+    importing(bad);
+
+    assertEnded(
+        run("image rollback golden:3"), 0, "golden:1 has the same digest, and is withdrawn too");
+  }
+
+  @Test
   void aChangeThatKeepsTheFilesTimeEndsTheImport() throws IOException {
     Path system = disk("system.raw", 1 << 20, 0, 5);
     FileTime time = Files.getLastModifiedTime(system);

@@ -194,10 +194,11 @@ class VersionCommandsTest extends WithCoordinator {
   void aWithdrawnVersionIsReleasedAlsoAfterItsDeletion() {
     imported("web");
     imported("web");
+    String named = "web@" + json("image show web:2").get("digest").asText();
     json("image withdraw web:2");
-    json("image delete web:2");
+    assertThat(run("image delete " + named).out()).startsWith("deleted web:2: ");
 
-    assertThat(run("image release web:2").out()).contains("its build may be imported again");
+    assertThat(run("image release " + named).out()).contains("its build may be imported again");
     assertThat(run("image release web:2").err()).contains("no such version");
   }
 

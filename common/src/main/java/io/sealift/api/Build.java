@@ -2,6 +2,7 @@ package io.sealift.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.digest.ImageDigest;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -15,14 +16,33 @@ public record Build(
     Optional<String> architecture,
     Optional<String> platform) {
 
+  public static final String DEFAULT_BOOT_MODE = "BIOS";
+  public static final String DEFAULT_ARCHITECTURE = "x86_64";
+  public static final String DEFAULT_PLATFORM = "Others Linux";
+
+  /** Whether two images have the same bytes for the same machine, however they state it. */
+  public boolean isSameAs(Build other) {
+    return normal().equals(other.normal());
+  }
+
   /**
    * Whether an import of this build would repeat an existing one. What the import leaves out makes
    * no difference, so a job cannot pass a withdrawal by forgetting an option.
    */
   public boolean matches(Build existing) {
-    return digest.equals(existing.digest)
-        && (bootMode.isEmpty() || bootMode.equals(existing.bootMode))
-        && (architecture.isEmpty() || architecture.equals(existing.architecture))
-        && (platform.isEmpty() || platform.equals(existing.platform));
+    return existing.isSameAs(
+        new Build(
+            digest,
+            bootMode.or(existing::bootMode),
+            architecture.or(existing::architecture),
+            platform.or(existing::platform)));
+  }
+
+  private Build normal() {
+    return new Build(
+        digest,
+        Optional.of(bootMode.orElse(DEFAULT_BOOT_MODE)),
+        Optional.of(architecture.orElse(DEFAULT_ARCHITECTURE)),
+        Optional.of(platform.orElse(DEFAULT_PLATFORM).toLowerCase(Locale.ROOT)));
   }
 }

@@ -127,6 +127,7 @@ record CatalogDecider(DecisionContext context) implements Decider {
     if (!image.version().equals(before.orElseThrow().version())) {
       ledger().entered(image, Optional.empty(), Optional.empty());
       ledger().left(before.get());
+      ledger().keepWithdrawn(image.version());
     }
     Releases releases =
         new Releases(context, new FamilyVersions(state(), image.version().family()));

@@ -70,7 +70,13 @@ public record ImageReference(
                 new ImageReference(
                     family,
                     digest
-                        .map(wanted -> family.newestWith(wanted).map(Version::number).orElse(0))
+                        .map(
+                            wanted ->
+                                family
+                                    .withDigest(wanted)
+                                    .findFirst()
+                                    .map(Version::number)
+                                    .orElse(0))
                         .or(() -> number),
                     Optional.empty()));
   }

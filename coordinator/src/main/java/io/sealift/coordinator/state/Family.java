@@ -49,6 +49,11 @@ public record Family(
     return withdrawn.stream().anyMatch(entry -> entry.number() == number);
   }
 
+  /** Returns the numbers under which this build is withdrawn. */
+  public Stream<Integer> withdrawnAs(Build build) {
+    return withdrawn.stream().filter(entry -> entry.build().isSameAs(build)).map(Withdrawn::number);
+  }
+
   /** Replaces the withdrawn builds of one version. With none, they may be imported again. */
   public Family withWithdrawn(int number, Stream<Build> builds) {
     return new Family(

@@ -160,16 +160,36 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
         .flatMap(image -> image.build(state).stream());
   }
 
-  /** Returns the version that {@code NAME@DIGEST} means. */
-  public Optional<Version> newestWith(ImageDigest digest) {
+  /** Like {@link #builds}, but also with the claim of an unfinished import. */
+  public Stream<Build> claimedBuilds(VersionId version) {
+    return images(version).flatMap(image -> image.build(state).stream());
+  }
+
+  /** Returns the version and all that have or claim its build, the oldest first. */
+  public List<Version> equalTo(Version version) {
+    List<Build> own = claimedBuilds(version.id()).distinct().toList();
     return newestFirst()
-        .filter(version -> builds(version.id()).map(Build::digest).anyMatch(digest::equals))
-        .findFirst();
+        .filter(
+            other ->
+                other.number() == version.number()
+                    || claimedBuilds(other.id())
+                        .anyMatch(build -> own.stream().anyMatch(build::isSameAs)))
+        .sorted(Comparator.comparing(Version::number))
+        .toList();
+  }
+
+  /** Returns the versions with this digest. {@code NAME@DIGEST} means the first, the newest. */
+  public Stream<Version> withDigest(ImageDigest digest) {
+    return newestFirst()
+        .filter(version -> builds(version.id()).map(Build::digest).anyMatch(digest::equals));
   }
 
   /** Whether the version has the bytes of this image, for the same machine. */
   public boolean hasBuildOf(VersionId version, Image image) {
-    return image.build(state).filter(build -> builds(version).anyMatch(build::equals)).isPresent();
+    return image
+        .build(state)
+        .filter(build -> builds(version).anyMatch(build::isSameAs))
+        .isPresent();
   }
 
   /** Whether the version has disks with these digests, or its import claims them. */

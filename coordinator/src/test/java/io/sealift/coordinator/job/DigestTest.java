@@ -24,6 +24,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TestDigests;
+import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.digest.ImageDigest;
@@ -128,6 +129,7 @@ class DigestTest {
     assertThat(upToDate(request("web", "b"))).contains(2);
     assertThat(upToDate(request("web", "b").withBootMode(Optional.of("UEFI")))).contains(2);
     assertThat(upToDate(request("web", "b").withBootMode(Optional.of("BIOS")))).isEmpty();
+    assertThat(upToDate(request("web", "b").withPlatform(Optional.of("Debian")))).isEmpty();
     assertThat(upToDate(request("web", "a"))).isEmpty();
     assertThat(upToDate(request("other", "b"))).isEmpty();
   }
@@ -223,14 +225,106 @@ class DigestTest {
   }
 
   @Test
-  void aVersionThatIsWithdrawnDuringItsImportCountsOnceItIsFinished() {
-    TargetCopy upload = web.uploaded(ACME, request("web", "bad"));
-    web.run(VersionAction.WITHDRAW, "web:1");
-    assertThat(Family.of(state, WEB).withdrawn()).isEmpty();
+  void aRollbackWithdrawsEqualVersionsAndAReleaseBringsAllBack() {
+    imported("good");
+    imported("bad");
+    web.imported(ACME, request("web", "bad").withBootMode(Optional.of("BIOS")));
 
+    web.run(VersionAction.ROLLBACK, "web:3");
+    assertThat(web.latest()).isEqualTo(1);
+
+    web.run(VersionAction.RELEASE, "web:2");
+    assertThat(web.latest()).isEqualTo(3);
+    assertThat(Family.of(state, WEB).withdrawn()).isEmpty();
+  }
+
+  @Test
+  void aRollbackNeedsAnEarlierVersionOfAnotherBuild() {
+    imported("a");
+    imported("a");
+    assertThat(web.refusal(TestFamily.change(VersionAction.ROLLBACK, "web")))
+        .contains("web:2 has no earlier version");
+
+    web.imported(ACME, request("web", "a").withBootMode(Optional.of("UEFI")));
+    web.run(VersionAction.ROLLBACK, "web");
+    assertThat(web.latest()).isEqualTo(2);
+  }
+
+  @Test
+  void underARuleAnEqualVersionComesBackOnlyOnceItIsComplete() {
+    imported("good");
+    imported("bad");
+    web.set(TestRule.to(SOUTH));
+    web.slow.add(SOUTH);
+    imported("bad");
+
+    web.run(VersionAction.WITHDRAW, "web:3");
+    assertThat(web.version(2).status()).isEqualTo(Version.Status.WITHDRAWN);
+    web.run(VersionAction.RELEASE, "web:2");
+    assertThat(web.latest()).isEqualTo(2);
+
+    web.recover(SOUTH);
+    assertThat(web.latest()).isEqualTo(3);
+  }
+
+  @Test
+  void aRollbackWithdrawsAnUnfinishedImportOfItsBuild() {
+    imported("good");
+    imported("bad");
+    TargetCopy upload = web.uploaded(ACME, request("web", "bad"));
+
+    web.run(VersionAction.ROLLBACK, "web:2");
     web.completed(upload);
 
-    assertWithdrawnAs("web:1", new Command.SubmitImport(request("web", "bad")));
+    assertThat(web.latest()).isEqualTo(1);
+  }
+
+  @Test
+  void aClaimIsNoReasonToWithdrawAFinishedVersion() {
+    imported("good");
+    web.uploaded(ACME, request("web", "good"));
+
+    assertThat(web.refusal(TestFamily.change(VersionAction.WITHDRAW, "web:2")))
+        .contains("web:2 is unfinished, and only claims the build of web:1");
+  }
+
+  @Test
+  void aWithdrawnBuildThatArrivesWithoutAnImportIsWithdrawn() {
+    Image staged = web.imported(ACME, request("staging", "bad"));
+    imported("good");
+    imported("bad");
+    web.run(VersionAction.ROLLBACK, "web:2");
+    web.run(TestFamily.delete("web:2", empty(), false));
+
+    web.run(VersionsTest.modify(staged, empty(), empty(), Optional.of("web")));
+
+    assertThat(web.version(3).status()).isEqualTo(Version.Status.WITHDRAWN);
+  }
+
+  @Test
+  void aStatedDefaultOrAnotherCaseIsTheSameBuild() {
+    ImportRequest bad = request("web", "bad").withPlatform(Optional.of("Debian"));
+    web.imported(ACME, bad);
+    web.run(VersionAction.WITHDRAW, "web:1");
+
+    for (ImportRequest same :
+        List.of(
+            bad.withBootMode(Optional.of("BIOS")),
+            bad.withArchitecture(Optional.of("x86_64")),
+            bad.withPlatform(Optional.of("debian")))) {
+      assertWithdrawnAs("web:1", new Command.SubmitImport(same.withRequestToken("again")));
+    }
+    assertThat(upToDate(bad.withArchitecture(Optional.of("arm64")))).isEmpty();
+    assertThat(upToDate(bad.withPlatform(Optional.of("Ubuntu")))).isEmpty();
+  }
+
+  @Test
+  void aDeletionRefusesADigestOfSeveralVersions() {
+    imported("a");
+    imported("a");
+
+    assertThat(web.refusal(TestFamily.delete("web@" + digest("a"), empty(), false)))
+        .contains("web:2, web:1");
   }
 
   @Test

@@ -274,7 +274,7 @@ class VersionsTest {
     assertThat(web.latest()).isEqualTo(2);
   }
 
-  private static Command modify(
+  static Command modify(
       Image image, Optional<String> name, Optional<String> status, Optional<String> family) {
     return new CatalogCommand.ModifyImage(
         new CatalogCommand.ImageChange(

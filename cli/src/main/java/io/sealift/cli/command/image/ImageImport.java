@@ -7,6 +7,7 @@ import io.sealift.api.JobJson;
 import io.sealift.api.TransferApi;
 import io.sealift.api.TransferApi.ImportAccepted;
 import io.sealift.api.VersionJson;
+import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.command.FollowingCommand;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.Printout;
@@ -293,6 +294,7 @@ public final class ImageImport extends FollowingCommand {
             false,
             cluster.endpoint(),
             cluster.accountId());
+    requireNotWithdrawn(client, result);
     printId(printout, result.imageId());
     long sizeBytes = disks.stream().mapToLong(disk -> disk.description().sizeBytes()).sum();
     note(
@@ -306,6 +308,20 @@ public final class ImageImport extends FollowingCommand {
       suggest("copy it", "image copy", result.family(), "--to", "REGION");
     }
     return result;
+  }
+
+  /** A user may have withdrawn the version while its import ran, or stood still. */
+  private void requireNotWithdrawn(ApiClient client, ImportResult result)
+      throws IOException, InterruptedException, CommandFailure {
+    String name = result.family() + ":" + result.version();
+    for (VersionJson version : NewestVersion.versions(client, result.family())) {
+      if (version.version() == result.version() && version.state().is(VersionState.WITHDRAWN)) {
+        throw new CommandFailure(
+            ExitCode.REFUSED,
+            "%s is imported, but was withdrawn meanwhile; to allow it again: %s"
+                .formatted(name, program().command("image release", name)));
+      }
+    }
   }
 
   /** A script gets the bare id. */

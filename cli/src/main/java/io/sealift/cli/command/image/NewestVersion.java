@@ -86,7 +86,7 @@ record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> n
         }
       }
     }
-    Optional<IsSame> same = check(client, request);
+    Optional<IsSame> same = check(client, request, notes);
     return same.isPresent() ? same.get() : isNew;
   }
 
@@ -95,15 +95,22 @@ record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> n
    *
    * @return empty also if the access key may see no copy of the equal version
    */
-  private static Optional<IsSame> check(ApiClient client, ImportRequest request)
+  private static Optional<IsSame> check(
+      ApiClient client, ImportRequest request, Consumer<String> notes)
       throws IOException, InterruptedException {
     Optional<Integer> equal = client.call(TransferApi.CHECK_IMPORT, request).upToDate();
     if (equal.isPresent()) {
       for (VersionJson version : versions(client, request.name())) {
         if (version.version() == equal.get()) {
-          return image(client, version, request).map(IsSame::new);
+          Optional<IsSame> same = image(client, version, request).map(IsSame::new);
+          if (same.isPresent()) {
+            return same;
+          }
         }
       }
+      notes.accept(
+          "this build equals %s:%d, but this access key cannot copy it, so a new version is imported"
+              .formatted(request.name(), equal.get()));
     }
     return Optional.empty();
   }
@@ -134,7 +141,9 @@ record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> n
         request.withDisks(
             image.get().disks().stream()
                 .map(disk -> new ImportRequest.Disk(disk.sizeBytes(), disk.digest()))
-                .toList()));
+                .toList()),
+        // Without a match the disks are compared, which gives the same notes.
+        note -> {});
   }
 
   private static boolean isOfSameFile(

@@ -2,6 +2,7 @@ package io.sealift.cli.command.version;
 
 import io.sealift.api.ImageApi;
 import io.sealift.api.ImageApi.ImageDeletion;
+import io.sealift.api.ImageName;
 import io.sealift.api.VersionApi;
 import io.sealift.api.VersionApi.VersionDeletion;
 import io.sealift.api.VersionApi.VersionsDeleted;
@@ -10,6 +11,7 @@ import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.copy.Counted;
@@ -55,6 +57,11 @@ public final class ImageDelete extends ClientCommand {
         return ExitCode.DONE;
       }
     }
+    String shown =
+        ImageName.parse(image.name()).flatMap(ImageName::digest).isPresent()
+            ? ImageNames.version(
+                new ObjectFinder(client).image(image.name(), Optional.empty()).image())
+            : image.name();
     VersionDeletion deletion =
         new VersionDeletion(
             image.name(),
@@ -67,7 +74,7 @@ public final class ImageDelete extends ClientCommand {
     printout.line(
         "deleted %s%s: %s"
             .formatted(
-                image.name(),
+                shown,
                 image.region().map(region -> " in " + region).orElse(""),
                 Counted.of(deleted.deletedImages(), "image")));
     return ExitCode.DONE;

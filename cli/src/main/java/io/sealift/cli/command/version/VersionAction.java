@@ -72,10 +72,21 @@ public final class VersionAction extends ClientCommand {
     boolean force = spec().commandLine().getParseResult().hasMatchedOption("--force");
     FamilyJson family = client.call(route, new VersionChange(reference, Optional.of(force)));
     printout.result(family, Map.of("version", image.version()));
+    boolean isOnlyAllowed =
+        route.equals(VersionApi.RELEASE_VERSION)
+            && family.versions().stream()
+                .anyMatch(
+                    each ->
+                        each.version() == image.version()
+                            && !each.state().is(VersionState.RELEASED));
     printout.line(
-        "%s is %s; %s".formatted(ImageNames.version(image), outcome, FamilyTable.latest(family)));
+        "%s is %s; %s"
+            .formatted(
+                ImageNames.version(image),
+                isOnlyAllowed ? "no longer withdrawn" : outcome,
+                FamilyTable.latest(family)));
     if (outcome.equals("withdrawn")) {
-      adviseAfterWithdrawal(family, image.version());
+      adviseAfterWithdrawal(family, image);
     }
     return ExitCode.DONE;
   }
@@ -83,21 +94,34 @@ public final class VersionAction extends ClientCommand {
   /** Ends the withdrawal of a version that was deleted. Returns false if there is no such one. */
   private boolean releaseDeleted(ApiClient client, Printout printout)
       throws IOException, InterruptedException {
+    FamilyJson family;
     try {
-      printout.result(client.call(route, new VersionChange(version, Optional.empty())));
+      family = client.call(route, new VersionChange(version, Optional.empty()));
     } catch (RestFailure e) {
       if (e.status() == NOT_FOUND) {
         return false;
       }
       throw e;
     }
-    printout.line(version + " was deleted; its build may be imported again");
+    printout.result(family);
+    printout.line(
+        "%s was deleted; its build may be imported again; %s"
+            .formatted(version, FamilyTable.latest(family)));
     return true;
   }
 
-  private void adviseAfterWithdrawal(FamilyJson family, int withdrawn) {
+  private void adviseAfterWithdrawal(FamilyJson family, ImageJson image) {
+    int withdrawn = image.version();
     for (VersionJson passed : family.versions()) {
       int number = passed.version();
+      if (passed.state().is(VersionState.WITHDRAWN)
+          && number != withdrawn
+          && image
+              .digest()
+              .filter(digest -> passed.digest().equals(Optional.of(digest)))
+              .isPresent()) {
+        note("%s:%d has the same digest, and is withdrawn too".formatted(family.name(), number));
+      }
       if (passed.state().is(VersionState.SKIPPED)
           && number > family.latest().orElse(0)
           && number < withdrawn) {

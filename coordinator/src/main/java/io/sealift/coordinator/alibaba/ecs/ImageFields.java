@@ -1,5 +1,6 @@
 package io.sealift.coordinator.alibaba.ecs;
 
+import io.sealift.api.Build;
 import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.progress.ProgressAggregator;
@@ -47,7 +48,7 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
     Optional<TargetProgress> making = making(image);
     int percent = percent(image, making);
     boolean own = image.account().equals(viewer);
-    String platform = traits.platform().orElse("Others Linux");
+    String platform = traits.platform().orElse(Build.DEFAULT_PLATFORM);
     return new Fields()
         .put("ImageId", image.imageId().value())
         .put("ImageName", image.attributes().name())
@@ -61,8 +62,8 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
         .put("OSName", platform)
         .put("OSNameEn", platform)
         .put("OSType", traits.osType().orElse("linux"))
-        .put("Architecture", traits.architecture().orElse("x86_64"))
-        .put("BootMode", traits.bootMode().orElse("BIOS"))
+        .put("Architecture", traits.architecture().orElse(Build.DEFAULT_ARCHITECTURE))
+        .put("BootMode", traits.bootMode().orElse(Build.DEFAULT_BOOT_MODE))
         .put("LicenseType", traits.licenseType())
         .put("SecureBootOptions", new Fields().put("SecureBootSupport", traits.secureBoot()))
         .put("ProductCode", "")

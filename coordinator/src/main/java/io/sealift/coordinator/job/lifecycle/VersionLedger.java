@@ -46,17 +46,32 @@ public record VersionLedger(DecisionContext context) implements Decider {
 
   /** Without a rule, a version is released when its first image becomes available. */
   public void finished(Image image) {
-    Version version = Version.of(state(), image.version());
-    if (version.has(Status.WITHDRAWN)) {
-      noteWithdrawal(version.id());
+    VersionId id = image.version();
+    if (new FamilyVersions(state(), id.family()).images(id).filter(Image::isFinished).count()
+        != 1) {
+      return;
     }
-    if (version.has(Status.RELEASED)
-        && new FamilyVersions(state(), version.id().family())
-                .images(version.id())
-                .filter(Image::isFinished)
-                .count()
-            == 1) {
+    keepWithdrawn(id);
+    Version version = Version.of(state(), id);
+    if (version.has(Status.WITHDRAWN)) {
+      noteWithdrawal(id);
+    } else if (version.has(Status.RELEASED)) {
       tell("released", version, Optional.empty());
+    }
+  }
+
+  /**
+   * Withdraws a new version that has a withdrawn build. Only imports and copies are refused for
+   * that: not a rebuild, an image from snapshots, or a new name.
+   */
+  public void keepWithdrawn(VersionId id) {
+    Family record = Family.of(state(), id.family());
+    if (new FamilyVersions(state(), id.family())
+        .builds(id)
+        .flatMap(record::withdrawnAs)
+        .findAny()
+        .isPresent()) {
+      move(Version.of(state(), id), Status.WITHDRAWN);
     }
   }
 
@@ -101,7 +116,9 @@ public record VersionLedger(DecisionContext context) implements Decider {
     if (to == Status.WITHDRAWN || version.has(Status.WITHDRAWN)) {
       noteWithdrawal(version.id());
     }
-    if (to == Status.READY || to == Status.RELEASED || to == Status.WITHDRAWN) {
+    boolean isReleased =
+        new FamilyVersions(state(), version.id().family()).isReleased(version.withStatus(to));
+    if (to == Status.READY || isReleased || to == Status.WITHDRAWN) {
       tell(to.name().toLowerCase(Locale.ROOT), version, Optional.empty());
     }
   }
@@ -113,7 +130,9 @@ public record VersionLedger(DecisionContext context) implements Decider {
     Family next =
         record.withWithdrawn(
             id.number(),
-            isWithdrawn ? new FamilyVersions(state(), id.family()).builds(id) : Stream.empty());
+            isWithdrawn
+                ? new FamilyVersions(state(), id.family()).claimedBuilds(id)
+                : Stream.empty());
     if (!next.equals(record)) {
       changes().put(next);
     }

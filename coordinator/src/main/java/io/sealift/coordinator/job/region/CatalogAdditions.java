@@ -247,21 +247,14 @@ record CatalogAdditions(
               new ImageProfile(
                   image.imageId(), ImageProfile.Status.CURRENT, described.traits(), List.of()));
     }
-    // An old image with a new number must not become the latest.
-    if (isNewVersion && (isRenumbered || hasWithdrawnBuild(version))) {
+    if (isNewVersion && isRenumbered) {
+      // An old image with a new number must not become the latest.
       ledger().move(Version.of(state(), version), Version.Status.WITHDRAWN);
+    } else if (isNewVersion) {
+      // A region may have kept a withdrawn build under another number.
+      ledger().keepWithdrawn(version);
     }
     notes.accept(image.words() + " was added" + (wasDeleted ? "; it had been deleted" : ""));
-  }
-
-  /** A region may have kept a withdrawn build under another number. */
-  private boolean hasWithdrawnBuild(VersionId version) {
-    return Family.of(state(), version.family()).withdrawn().stream()
-        .anyMatch(
-            gone ->
-                new FamilyVersions(state(), version.family())
-                    .builds(version)
-                    .anyMatch(gone.build()::equals));
   }
 
   /**

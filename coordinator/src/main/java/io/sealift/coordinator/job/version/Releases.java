@@ -5,6 +5,7 @@ import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.rules.DueReleases;
 import io.sealift.coordinator.rules.RuleCopies;
+import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.ImageProfile;
@@ -16,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Moves {@code latest}. Under a rule, it moves only to a version that all required regions have,
@@ -99,6 +101,10 @@ public record Releases(DecisionContext context, FamilyVersions family) implement
   }
 
   public void release(Version version) {
+    if (!family.isFinished(version) && version.has(Status.WITHDRAWN)) {
+      endWithdrawal(version.number());
+      return;
+    }
     if (!family.isFinished(version)) {
       throw RefusedException.conflict(
           FIELD, "%s is not finished in any region".formatted(version.id()));
@@ -117,7 +123,32 @@ public record Releases(DecisionContext context, FamilyVersions family) implement
                 .remedy("wait, or run", "image copy", version.id(), "--to", lacking);
       }
     }
-    ledger().move(version, Status.RELEASED);
+    endWithdrawal(version.number());
+    bringBack(Version.of(state(), version.id()), Status.RELEASED);
+  }
+
+  /**
+   * Allows a version's build again, under all its numbers. They may be deleted. Under a rule, they
+   * wait like new versions.
+   */
+  void endWithdrawal(int number) {
+    Family record = Family.of(state(), family.id());
+    Stream<Integer> equal =
+        record.withdrawn().stream()
+            .filter(entry -> entry.number() == number)
+            .flatMap(entry -> record.withdrawnAs(entry.build()));
+    Status usual = family.rule().isPresent() ? Status.WAITING : Status.RELEASED;
+    for (int each : Stream.concat(Stream.of(number), equal).distinct().toList()) {
+      family
+          .find(each)
+          .filter(version -> version.has(Status.WITHDRAWN))
+          .ifPresent(version -> bringBack(version, usual));
+      ledger().noteWithdrawal(family.id().version(each));
+    }
+  }
+
+  private void bringBack(Version version, Status to) {
+    ledger().move(version, to);
     family
         .images(version.id())
         .map(image -> ImageProfile.of(state(), image.imageId()))
@@ -144,17 +175,42 @@ public record Releases(DecisionContext context, FamilyVersions family) implement
                   .formatted(version.id()))
           .remedy("to go back one version", "image rollback", family.latest().orElseThrow().id());
     }
-    // A version above the latest is not released yet, for example after a restore. Withdrawing it
-    // does not move the latest.
-    if (version.number() == latest()) {
-      stepBack(version, force);
+    for (Version equal : withdrawnWith(version)) {
+      // A version above the latest is not released yet, for example after a restore. Withdrawing it
+      // does not move the latest.
+      if (equal.number() == latest()) {
+        stepBack(equal, force);
+      }
+      ledger().move(equal, Status.WITHDRAWN);
     }
-    ledger().move(version, Status.WITHDRAWN);
   }
 
   public void withdraw(Version version, boolean force) {
-    leave(version, force);
-    ledger().move(version, Status.WITHDRAWN);
+    for (Version equal : withdrawnWith(version)) {
+      leave(equal, force);
+      ledger().move(equal, Status.WITHDRAWN);
+    }
+  }
+
+  /**
+   * Returns all versions of the build. The oldest is first, so that the latest cannot step back to
+   * one of them. Whoever may import can claim any digest, so a claim takes no finished version
+   * along.
+   */
+  private List<Version> withdrawnWith(Version version) {
+    List<Version> equal = family.equalTo(version);
+    Optional<Version> finished =
+        equal.stream()
+            .filter(other -> family.isFinished(other) && !other.has(Status.WITHDRAWN))
+            .findFirst();
+    if (finished.isPresent() && family.builds(version.id()).findAny().isEmpty()) {
+      throw RefusedException.conflict(
+              FIELD,
+              "%s is unfinished, and only claims the build of %s; cancel its job"
+                  .formatted(version.id(), finished.get().id()))
+          .remedy("or, to withdraw both", "image withdraw", finished.get().id());
+    }
+    return equal;
   }
 
   /**

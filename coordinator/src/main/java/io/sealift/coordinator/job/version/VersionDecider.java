@@ -24,6 +24,7 @@ import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
+import io.sealift.digest.ImageDigest;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -103,20 +104,25 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
   }
 
   /** Returns the version that the text names, if it was withdrawn and then deleted. */
-  private Optional<VersionId> deletedWithdrawn(String text) {
-    return ImageName.parse(text).stream()
-        .map(name -> Family.of(state(), new FamilyId(account, name.name())))
-        .flatMap(
-            family -> family.withdrawn().stream().map(entry -> family.id().version(entry.number())))
-        .filter(id -> id.toString().equals(text) && state().families().images(id).isEmpty())
-        .findFirst();
+  private Optional<VersionId> deletedWithdrawn(ImageName name) {
+    FamilyId id = new FamilyId(account, name.name());
+    return Family.of(state(), id).withdrawn().stream()
+        .filter(
+            entry ->
+                name.version().equals(Optional.of(Integer.toString(entry.number())))
+                    || name.digest().equals(Optional.of(entry.build().digest().value())))
+        .map(entry -> id.version(entry.number()))
+        .max(Comparator.comparing(VersionId::number))
+        .filter(
+            version -> name.account().isEmpty() && state().families().images(version).isEmpty());
   }
 
   private String change(FamilyCommand.ChangeVersion change) {
-    Optional<VersionId> deleted = deletedWithdrawn(change.image());
+    Optional<VersionId> deleted = ImageName.parse(change.image()).flatMap(this::deletedWithdrawn);
     if (deleted.isPresent() && change.action() == FamilyCommand.VersionAction.RELEASE) {
       // Nothing is left to release, but its build may be imported again.
-      ledger().noteWithdrawal(deleted.get());
+      releases(new FamilyVersions(state(), deleted.get().family()))
+          .endWithdrawal(deleted.get().number());
       return deleted.get().toString();
     }
     ImageReference reference = own(change.image());
@@ -140,6 +146,9 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
     FamilyVersions family = reference.family();
     Optional<RegionId> region =
         delete.region().map(named -> FieldRules.region("region", named, state().regions()));
+    ImageName.parse(delete.image())
+        .flatMap(ImageName::digest)
+        .ifPresent(digest -> requireSingle(family, new ImageDigest(digest)));
     List<Version> versions = chosen(reference, delete.allVersions());
     if (region.isEmpty()) {
       versions.stream()
@@ -200,6 +209,18 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
               .formatted(reference.family().id().name(), versions.size(), reference.numbers()));
     }
     return versions;
+  }
+
+  /** Otherwise a repeated deletion would take the next version with this digest. */
+  private static void requireSingle(FamilyVersions family, ImageDigest digest) {
+    List<String> versions =
+        family.withDigest(digest).map(version -> version.id().toString()).toList();
+    if (versions.size() > 1) {
+      throw RefusedException.invalid(
+          FIELD,
+          "several versions have this digest: name one (%s)"
+              .formatted(String.join(", ", versions)));
+    }
   }
 
   private void cancelCopies(Version version) {

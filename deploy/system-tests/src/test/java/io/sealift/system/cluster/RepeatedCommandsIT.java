@@ -259,6 +259,20 @@ class RepeatedCommandsIT {
   }
 
   @Test
+  void aPushKeyThatCannotCopyTheEqualVersionSaysSo() throws Exception {
+    Path file = disk("apart", 33);
+    json("image import %s --region north", file);
+    Terminal ci =
+        with(
+            json(
+                "account key-create %s --allow push --image apart --region south",
+                cluster.account()));
+
+    assertThat(ci.runHere("image", "import", file.toString()).succeeded().err())
+        .contains("equals apart:1, but this access key cannot copy it", "Imported as apart:2");
+  }
+
+  @Test
   void aPushKeySeesNoJobOfADeletedImageOutsideItsScope() throws Exception {
     String create = "account key-create " + cluster.account() + " --allow push --image %s";
     String job = json("image import %s --region north", disk("hidden", 32)).path("jobId").asText();
