@@ -210,11 +210,11 @@ record TicketAttacks(Scene scene) {
 
   void byUpload(Tally tally) throws Exception {
     Offer bobs = upload(2);
-    tally.attack("one block too many", verdict(put(bobs, "0", "e0", 3 * BLOCK_BYTES)), 400);
+    tally.attack("one block too many", verdict(put(bobs, "0", "e0", 3 * BLOCK_BYTES)), 422);
     tally.attack("a block that is not named", verdict(put(bobs, "0", "40", 2 * BLOCK_BYTES)), 409);
     tally.attack("a block that is missing", verdict(put(bobs, "0", "c0", BLOCK_BYTES)), 400, 409);
     tally.attack(
-        "a long bitmap", verdict(put(bobs, "0", "c0".repeat(2_000), 2 * BLOCK_BYTES)), 400);
+        "a long bitmap", verdict(put(bobs, "0", "c0".repeat(2_000), 2 * BLOCK_BYTES)), 422);
     tally.attack(
         "a block with another hash",
         verdict(put(bobs, "0", "80", BLOCK_BYTES, "y".repeat(BLOCK_BYTES))),

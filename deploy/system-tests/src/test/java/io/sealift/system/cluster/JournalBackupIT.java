@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.state.EngineClaim;
+import io.sealift.file.DataFormat;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Topics;
 import io.sealift.system.kafka.TopicChanges;
@@ -112,7 +113,7 @@ class JournalBackupIT {
           .noneMatch(record -> NEVER_DECIDED.equals(record.key()));
 
       // As on another machine, which has seen many owners since the backup.
-      Files.writeString(files.journalMark(), "1000");
+      Files.writeString(files.journalMark(), DataFormat.CURRENT + ":1000");
       Files.writeString(files.administrator(), oldKey);
       cluster.startCoordinator();
       Awaitility.await()
