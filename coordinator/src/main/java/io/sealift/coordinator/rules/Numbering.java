@@ -47,10 +47,15 @@ public final class Numbering {
         .filter(restore -> !hasReadAll(state, restore))
         .map(restore -> restore.highestVersion() + VersionNumbers.RESTORE_GAP)
         .orElse(
-            state.byPrefix(UnknownStore.KIND).isEmpty()
-                    && state.byPrefix(UnreadSnapshots.KIND).isEmpty()
+            state.byPrefix(UnknownStore.KIND).isEmpty() && !hasUnreadAfterRestore(state)
                 ? 0
                 : FinishedRestore.highestVersion(state) + VersionNumbers.RESTORE_GAP);
+  }
+
+  /** A journal that was never lost or restored knows all numbers, whatever a region reports. */
+  private static boolean hasUnreadAfterRestore(ClusterState state) {
+    return state.find(FinishedRestore.KEY).isPresent()
+        && !state.byPrefix(UnreadSnapshots.KIND).isEmpty();
   }
 
   /** Never true for a confirmed restore: its record stays only while a region is not compared. */

@@ -309,7 +309,8 @@ class SignedEntriesTest {
     Family family = new Family(WEB, 2, Optional.empty(), List.of(new Family.Withdrawn(2, build)));
     cluster.state.apply(family.key(), family);
 
-    assertThat(lines(rebuild(SOUTH))).contains(copy.words() + " was added; it had been deleted");
+    assertThat(lines(rebuild(SOUTH)))
+        .contains(copy.words() + " was added; it had been deleted, so it is withdrawn");
     assertThat(Version.of(cluster.state, copy.version()).status())
         .isEqualTo(Version.Status.WITHDRAWN);
   }

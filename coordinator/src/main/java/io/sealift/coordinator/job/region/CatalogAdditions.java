@@ -214,7 +214,7 @@ record CatalogAdditions(
     VersionId version = unfinished.map(Image::version).orElseGet(() -> freeVersion(described));
     boolean isNewVersion = state().families().images(version).isEmpty();
 
-    // A signature stays valid after a deletion, so the administrator must hear of this case.
+    // A signature stays valid after a deletion, so a region could otherwise make it the latest.
     boolean wasDeleted =
         isNewVersion && version.number() <= Family.of(state(), version.family()).deletedUpTo();
     Image image =
@@ -247,14 +247,17 @@ record CatalogAdditions(
               new ImageProfile(
                   image.imageId(), ImageProfile.Status.CURRENT, described.traits(), List.of()));
     }
-    if (isNewVersion && isRenumbered) {
-      // An old image with a new number must not become the latest.
+    if (wasDeleted || (isNewVersion && isRenumbered)) {
+      // An old image must not become the latest.
       ledger().move(Version.of(state(), version), Version.Status.WITHDRAWN);
     } else if (isNewVersion) {
       // A region may have kept a withdrawn build under another number.
       ledger().keepWithdrawn(version);
     }
-    notes.accept(image.words() + " was added" + (wasDeleted ? "; it had been deleted" : ""));
+    notes.accept(
+        image.words()
+            + " was added"
+            + (wasDeleted ? "; it had been deleted, so it is withdrawn" : ""));
   }
 
   /**

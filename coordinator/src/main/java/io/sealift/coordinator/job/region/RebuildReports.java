@@ -10,6 +10,9 @@ import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.UnknownStore;
+import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.ReportMessage.ManifestPage;
 import io.sealift.protocol.ReportMessage.ManifestsRead;
@@ -74,7 +77,8 @@ public record RebuildReports(DecisionContext context) implements Decider {
     step.accept(comparison);
     if (rebuild.effect() == Operation.Effect.TELL) {
       changes().undo(before);
-    } else if (comparison.tally().added() > rebuild.tally().added()
+    } else if ((comparison.tally().added() > rebuild.tally().added()
+            || awaitsKey(operation.region()))
         && !rebuild.automatic()
         && Restore.of(state()).isEmpty()) {
       // An administrator must confirm the rebuild like a restore, because manifests do not record
@@ -90,6 +94,12 @@ public record RebuildReports(DecisionContext context) implements Decider {
     Operation further = operation.withKind(comparison.progress());
     changes().ensure(further);
     return further;
+  }
+
+  /** Whether a lost journal's versions are still to come, when their keys are usable again. */
+  private boolean awaitsKey(RegionId region) {
+    return UnknownStore.isIn(state(), region)
+        && !UnreadSnapshots.of(state(), region).keys().isEmpty();
   }
 
   private static String words(Operation.Rebuild rebuild) {

@@ -259,13 +259,11 @@ final class StoreComparison implements Decider {
                 + operation.region()
             : "";
     tally = tally.countLeftAlone(problem.snapshotId(), problem.reason() + advice);
-    // If a usable key does not open the snapshot, its manifest is damaged. Another rebuild would
-    // not help.
+    // If a usable key does not open the snapshot, its manifest is damaged, or the region lies.
+    // Another rebuild would start at once, and would not help.
     problem
         .keyId()
-        .filter(
-            key ->
-                problem.code() != FailureCode.KEY_NOT_FOUND || !Rebuilding.isUsable(state(), key))
+        .filter(key -> !Rebuilding.isUsable(state(), key))
         .ifPresent(
             key -> changes().ensure(UnreadSnapshots.of(state(), operation.region()).with(key)));
   }
