@@ -19,7 +19,8 @@ class AddressTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"latest/web.qcow2", "7/web.raw", "sl1-0a/web.raw",  "m-abc/web.qcow2.sha256", ""})
+  @ValueSource(
+      strings = {"latest/web.qcow2", "7/web.raw", "sl1-0a/web.raw", "m-abc/web.qcow2.sha256", ""})
   void soIsASecretThatAUserChose(String path) {
     assertThat(Address.parse("http://host/%s/%s".formatted("a9".repeat(32), path)))
         .hasToString("http://host/SECRET/" + path);

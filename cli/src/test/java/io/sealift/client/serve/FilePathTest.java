@@ -1,9 +1,8 @@
 package io.sealift.client.serve;
 
-import org.junit.jupiter.api.Test;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,7 +33,11 @@ class FilePathTest {
         .containsExactly("alice/web@" + digest);
   }
 
-  @ParameterizedTest @ValueSource( strings = { "web.qcow2", "sl1-0a/web.raw",
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "web.qcow2",
+        "sl1-0a/web.raw",
         "latest/web",
         "latest/web.vmdk",
         "0/web.raw",

@@ -1,7 +1,5 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.coordinator.state.TestDigests;
-
 import static io.sealift.coordinator.api.TestCluster.ALICE;
 import static io.sealift.coordinator.api.TestCluster.EAST;
 import static io.sealift.coordinator.api.TestCluster.MIB;
@@ -17,6 +15,7 @@ import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyId;
@@ -41,7 +40,9 @@ final class TransferRoutesTest extends WithApi {
         """;
     String name = image.path("family").asText();
 
-    Reply equal = api.post("/v1/imports/check", request.formatted(name, image.at("/disks/0/digest").asText()));
+    Reply equal =
+        api.post(
+            "/v1/imports/check", request.formatted(name, image.at("/disks/0/digest").asText()));
     Reply other = api.post("/v1/imports/check", request.formatted(name, TestDigests.of("other")));
 
     assertThat(equal.json().path("upToDate")).isEqualTo(image.path("version"));
@@ -65,7 +66,8 @@ final class TransferRoutesTest extends WithApi {
             """
             {"requestToken":"t","region":"east","name":"new","disks":[{"sizeBytes":268435456,\
             "digest":"%s"}]}\
-            """.formatted(TestDigests.of("new")));
+            """
+                .formatted(TestDigests.of("new")));
     assertThat(accepted.text())
         .isEqualTo("{\"jobId\":\"j-up\",\"imageId\":\"m-up\",\"transfer\":\"auto\"}");
     assertThat(api.post("/v1/imports/j-up/upload", "").status()).isEqualTo(409);
