@@ -9,6 +9,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.digest.DiskDigest;
 import io.sealift.digest.ImageDigest;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ import java.util.Optional;
  * @param holds absent if there are none
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
+@RecordBuilder
 public record ImageJson(
     ImageId imageId,
     RegionId region,
@@ -59,7 +61,8 @@ public record ImageJson(
     Optional<ImageId> sourceImageId,
     Optional<Open<Origin>> origin,
     Optional<CopyJobId> jobId,
-    Optional<List<ImageHold>> holds) {
+    Optional<List<ImageHold>> holds)
+    implements ImageJsonBuilder.With {
 
   /** Empty if the image has failed. */
   public Optional<Build> build() {

@@ -1,5 +1,7 @@
 package io.sealift.api;
 
+import io.sealift.copy.AccountId;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,6 +29,19 @@ public record ImageName(
                     parts.group(2),
                     Optional.ofNullable(parts.group(3)),
                     Optional.ofNullable(parts.group(4))));
+  }
+
+  /**
+   * Whether the names of an access key's scope include a name. A name without an account matches
+   * only the holder's own images.
+   *
+   * @param scope empty for all names
+   */
+  public static boolean isInScope(
+      List<String> scope, AccountId holder, AccountId owner, String name) {
+    return scope.isEmpty()
+        || scope.contains(owner + "/" + name)
+        || (owner.equals(holder) && scope.contains(name));
   }
 
   /** Whether the text names one version, and not all versions of a name. */

@@ -14,6 +14,8 @@ public final class RegionApi {
       ApiRoute.get("/v1/agents", AgentsJson.class);
   public static final ApiRoute<ListFilter, LinksJson> LIST_LINKS =
       ApiRoute.get("/v1/links", LinksJson.class);
+  public static final ApiRoute<Empty, SitesJson> LIST_SITES =
+      ApiRoute.get("/v1/sites", SitesJson.class);
   public static final ApiRoute<Empty, ProblemsJson> LIST_PROBLEMS =
       ApiRoute.get("/v1/problems", ProblemsJson.class);
   public static final ApiRoute<NewRegion, AddedRegion> ADD_REGION =

@@ -69,7 +69,12 @@ final class AccessRules {
   // registrations of all regions without knowing the regions, so this rule uses a prefix. The first
   // member of a share group sets the group's start and lock time.
   private void agent(RegionId region, String agent) {
-    topics(agent, AclOperation.READ, Topics.copyTasks(region), Topics.DIRECTIVES);
+    topics(
+        agent,
+        AclOperation.READ,
+        Topics.copyTasks(region),
+        Topics.views(region),
+        Topics.DIRECTIVES);
     allow(
         agent,
         new ResourcePattern(ResourceType.TOPIC, Topics.ALL_ADDRESSES, PatternType.PREFIXED),
@@ -117,7 +122,7 @@ final class AccessRules {
     }
     for (RegionId region : regions) {
       topics(coordinator, AclOperation.READ, Topics.reports(region), Topics.agents(region));
-      topics(coordinator, AclOperation.WRITE, Topics.copyTasks(region));
+      topics(coordinator, AclOperation.WRITE, Topics.copyTasks(region), Topics.views(region));
       topics(coordinator, AclOperation.DESCRIBE, Topics.addresses(region));
       allow(coordinator, ResourceType.GROUP, Topics.agentGroup(region), AclOperation.DESCRIBE);
     }

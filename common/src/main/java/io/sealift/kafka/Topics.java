@@ -60,6 +60,11 @@ public final class Topics {
     return "sealift.copy-tasks." + region;
   }
 
+  /** The view of one region, compacted. Only its agents may read it. */
+  public static String views(RegionId region) {
+    return "sealift.views." + region;
+  }
+
   /** Reports from the agents of one region. Only these agents may write them. */
   public static String reports(RegionId region) {
     return ALL_REPORTS + region;

@@ -125,6 +125,35 @@ public sealed interface AgentMessage extends RegionMessage {
   }
 
   /**
+   * How hosts find and trust the agent, and which view it serves. Sent after each change, and then
+   * every minute. The record stays when the agent stops.
+   *
+   * @param publicKey Ed25519; it lasts across restarts
+   * @param viewId empty before the first view
+   * @param usedAccessKeys up to 100 keys that hosts have used since the last message
+   */
+  record ViewApplied(
+      AgentId agentId,
+      RegionId region,
+      Endpoint controlEndpoint,
+      String publicKey,
+      Optional<String> viewId,
+      List<String> usedAccessKeys)
+      implements AgentMessage {
+    public static final int MAX_ACCESS_KEYS = 100;
+    private static final int MAX_CHARACTERS = 128;
+
+    public ViewApplied {
+      if (usedAccessKeys.size() > MAX_ACCESS_KEYS
+          || Stream.concat(Stream.of(publicKey, viewId.orElse("")), usedAccessKeys.stream())
+              .anyMatch(text -> text.length() > MAX_CHARACTERS || !ForeignText.isPrintable(text))) {
+        throw new IllegalArgumentException(
+            "a report about a view has at most 100 access keys, and 128 characters in each text");
+      }
+    }
+  }
+
+  /**
    * The links to all regions that the agent's region fetches from. One agent of each region sends
    * it.
    */

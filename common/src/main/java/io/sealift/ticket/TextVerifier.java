@@ -12,6 +12,20 @@ public record TextVerifier(List<PublicKey> keys) {
   }
 
   /**
+   * Reads the result of {@link #encoded}.
+   *
+   * @throws IllegalArgumentException if a text is not an Ed25519 public key
+   */
+  public static TextVerifier of(List<String> encoded) {
+    return new TextVerifier(encoded.stream().map(Ed25519::decode).toList());
+  }
+
+  /** Returns the keys as text, the newest first. */
+  public List<String> encoded() {
+    return keys.stream().map(Ed25519::encode).toList();
+  }
+
+  /**
    * Whether one of the keys has signed the text for this purpose. False for a malformed signature.
    */
   public boolean verifies(String purpose, String text, String signature) {

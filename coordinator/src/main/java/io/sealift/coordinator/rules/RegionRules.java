@@ -36,7 +36,8 @@ public final class RegionRules {
                 .via()
                 .filter(name -> !name.equals(NONE))
                 .map(name -> FieldRules.region("via", name, state.regions()));
-    return new RegionSettings(region, via, calendar(old.calendar(), change));
+    return new RegionSettings(
+        region, via, calendar(old.calendar(), change), old.maxOfflineSeconds());
   }
 
   private static BandwidthCalendar calendar(BandwidthCalendar old, RegionChange change) {

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.state;
 
 import io.sealift.api.AccessScopeJson;
+import io.sealift.api.ImageName;
 import io.sealift.api.KeyPermission;
 import io.sealift.api.Open;
 import io.sealift.copy.AccountId;
@@ -27,11 +28,8 @@ public record AccessScope(KeyPermission allow, List<RegionId> regions, List<Stri
     return regions.isEmpty() || regions.contains(region);
   }
 
-  /** A name without an account matches only the key holder's own images. */
   public boolean covers(AccountId holder, FamilyId family) {
-    return images.isEmpty()
-        || images.contains(family.account() + "/" + family.name())
-        || (family.account().equals(holder) && images.contains(family.name()));
+    return ImageName.isInScope(images, holder, family.account(), family.name());
   }
 
   /** Whether an image is in the scope. That does not mean that the account may see it. */

@@ -5,18 +5,26 @@ import io.sealift.copy.RegionId;
 import java.util.Optional;
 
 /**
- * How a region receives from others.
+ * How a region receives from others, and how long it works alone.
  *
  * @param via the hub from which it fetches all images
+ * @param maxOfflineSeconds how long it serves its hosts without a coordinator; empty for no limit
  */
-public record RegionSettings(RegionId region, Optional<RegionId> via, BandwidthCalendar calendar)
+public record RegionSettings(
+    RegionId region,
+    Optional<RegionId> via,
+    BandwidthCalendar calendar,
+    Optional<Long> maxOfflineSeconds)
     implements Entity {
   public static final String KIND = "region-settings/";
 
   public static RegionSettings of(ClusterState state, RegionId region) {
     return state
         .find(RegionSettings.class, KIND + region)
-        .orElseGet(() -> new RegionSettings(region, Optional.empty(), BandwidthCalendar.UNLIMITED));
+        .orElseGet(
+            () ->
+                new RegionSettings(
+                    region, Optional.empty(), BandwidthCalendar.UNLIMITED, Optional.empty()));
   }
 
   @Override
@@ -25,6 +33,6 @@ public record RegionSettings(RegionId region, Optional<RegionId> via, BandwidthC
   }
 
   public RegionSettings direct() {
-    return new RegionSettings(region, Optional.empty(), calendar);
+    return new RegionSettings(region, Optional.empty(), calendar, maxOfflineSeconds);
   }
 }

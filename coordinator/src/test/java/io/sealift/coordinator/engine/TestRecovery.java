@@ -168,7 +168,8 @@ final class TestRecovery {
                 Optional.of(65_536L),
                 List.of(
                     new BandwidthCalendar.RateWindow(WeeklyHours.parse("mon-fri 08:00-18:00"), 0)),
-                "Europe/Berlin")),
+                "Europe/Berlin"),
+            Optional.of(3600L)),
         "join-tokens",
         new JoinTokens(
             south,

@@ -67,7 +67,8 @@ class ArchitectureTest {
     "io.sealift.signature..",
     "io.sealift.telemetry..",
     "io.sealift.ticket..",
-    "io.sealift.tls.."
+    "io.sealift.tls..",
+    "io.sealift.view.."
   };
 
   private static final String[] TALK_TO_KAFKA = {

@@ -1,0 +1,26 @@
+package io.sealift.view;
+
+
+import io.sealift.protocol.StrictJson;
+import io.sealift.ticket.TextSigner;
+import io.sealift.ticket.TextVerifier;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * A {@link SiteImage} with a coordinator's signature. An agent passes it on to hosts. It can
+ * withhold one or keep an old one, but cannot change one.
+ *
+ * @param text JSON, kept as it was signed
+ */
+public record SignedImage(String text, String signature) {
+  private static final String PURPOSE = "sealift/1/site-image";
+
+  public static SignedImage of(SiteImage image, TextSigner signer) {
+    String text = new String(StrictJson.bytes(image), StandardCharsets.UTF_8);
+    return new SignedImage(text, signer.sign(PURPOSE, text));
+  }
+
+  public boolean isSignedBy(TextVerifier coordinators) {
+    return coordinators.verifies(PURPOSE, text, signature);
+  }
+}

@@ -1,0 +1,37 @@
+package io.sealift.view;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.api.ImageJson;
+import io.sealift.api.Open;
+import io.sealift.api.Refusal;
+import io.sealift.api.VersionJson;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.SnapshotGeometry;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A finished image of a site, as an account sees it. A site has one for each of its versions.
+ *
+ * @param image without holds
+ * @param geometries one for each disk
+ * @param latest whether the bare name means this image in its region
+ * @param notice for those who give the bare name: that the region is behind, or that a newer
+ *     version is on its way
+ * @param replaces the failed or lost copies that linked disks may still name
+ * @param refusal why nobody may read the image now
+ */
+@JsonInclude(JsonInclude.Include.NON_ABSENT)
+public record SiteImage(
+    ImageJson image,
+    List<SnapshotGeometry> geometries,
+    Open<VersionJson.VersionState> state,
+    boolean latest,
+    Optional<String> notice,
+    List<ImageId> replaces,
+    Optional<Refusal> refusal) {
+  /** Whether a reader who names this id gets this image. */
+  public boolean hasId(ImageId id) {
+    return image.imageId().equals(id) || replaces.contains(id);
+  }
+}

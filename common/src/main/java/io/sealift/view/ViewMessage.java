@@ -1,0 +1,67 @@
+package io.sealift.view;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.sealift.api.KeyJson;
+import io.sealift.copy.AccountId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A part of a region's view, on the compacted topic {@code sealift.views.<region>}. The view is
+ * split into pages, so that a change sends little over a slow link. A head names the pages of one
+ * view, and follows them. No record is ever removed, so a site that was away for months misses no
+ * deletion.
+ */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+public sealed interface ViewMessage {
+  /** The number of pages. With 50,000 images in a region, a page has about 400 KiB. */
+  int PAGES = 256;
+
+  String key();
+
+  /**
+   * The entries whose ids fall on one page.
+   *
+   * @param number from 0 to 255
+   * @param id changes with the content
+   * @param keys the region's keys that are not destroyed
+   */
+  record ViewPage(
+      int number, String id, List<HostKey> accessKeys, List<KeyJson> keys, List<SharedText> images)
+      implements ViewMessage {
+    @Override
+    public String key() {
+      return "page/" + number;
+    }
+  }
+
+  /** An image as some accounts see it. Its owner sees more than the accounts that share it. */
+  record SharedText(List<AccountId> readers, SignedImage image) {}
+
+  /**
+   * Makes a view of the pages with these ids. All other pages are empty.
+   *
+   * @param journal changes when a journal is restored, rebuilt or started anew
+   * @param revision grows within one journal
+   * @param id changes with the pages and the settings, but not with the revision
+   * @param maxOfflineSeconds how long the site serves without a coordinator; absent for no limit
+   */
+  record ViewHead(
+      String journal,
+      long revision,
+      String id,
+      Map<Integer, String> pages,
+      Optional<Long> maxOfflineSeconds)
+      implements ViewMessage {
+    @Override
+    public String key() {
+      return "head";
+    }
+
+    /** Whether this head would take a site back, for example if a replaced coordinator sent it. */
+    public boolean isOlderThan(ViewHead other) {
+      return journal.equals(other.journal) && revision < other.revision;
+    }
+  }
+}
