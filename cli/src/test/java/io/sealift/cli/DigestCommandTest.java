@@ -83,7 +83,17 @@ class DigestCommandTest extends WithTransfers {
     assertThat(proxy.seen)
         .filteredOn(request -> request.method().equals("POST"))
         .extracting(ApiProxy.Request::target)
-        .containsExactly("/v1/imports/check");
+        .containsOnly("/v1/imports/check");
+  }
+
+  @Test
+  void aBadNameIsRefusedBeforeTheFileIsRead() throws IOException {
+    CliRun refused = run("image import --region a --name acs:x " + disk("system.raw", 1 << 20, 0));
+
+    assertEnded(refused, 4, "must not start with 'acs:'");
+    assertThat(proxy.bodies("POST /v1/imports/check"))
+        .singleElement()
+        .satisfies(request -> assertThat(request.get("disks")).isEmpty());
   }
 
   @Test

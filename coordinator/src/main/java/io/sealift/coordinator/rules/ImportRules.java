@@ -38,7 +38,7 @@ public final class ImportRules {
 
   public static ImportPlan upload(
       ClusterState state, CatalogPolicy policy, AccountId account, ImportRequest request) {
-    RegionId region = FieldRules.region("region", request.region(), state.regions());
+    RegionId region = requireWellFormed(state, request);
     AccountResources own = new AccountResources(state, account);
     Image.Attributes attributes =
         new Image.Attributes(
@@ -46,12 +46,9 @@ public final class ImportRules {
             request.description(),
             request.resourceGroup(),
             request.tags().orElse(Map.of()));
-    FieldRules.name("name", request.name());
-    ImageReference.requireNewName("name", request.name());
-    request.label().ifPresent(FieldRules::versionLabel);
-    request.importedFrom().ifPresent(ImportRules::requireValid);
     requireNotWithdrawn(state, new FamilyId(account, request.name()), "name", request.build());
-    requireAdmitted(own, policy, region, attributes);
+    own.requireGroup("resourceGroup", request.resourceGroup());
+    own.requireRoom("region", region, policy.maxImages());
     QuotaRules.requireNotUsedUp(state, account, region);
     Transfer transfer =
         policy.transfer(
@@ -82,12 +79,13 @@ public final class ImportRules {
 
   /**
    * Returns the newest finished version, if the import would only repeat it and a copy is usable. A
-   * reported copy does not count, so that an import can replace a forged one. Refuses a withdrawn
-   * build, as the import would.
+   * reported copy does not count, so that an import can replace a forged one. Refuses malformed
+   * fields and a withdrawn build, as the import would. A request without disks equals no version,
+   * so a client can check its fields before it reads the disks.
    */
   public static Optional<VersionId> upToDate(
       ClusterState state, AccountId account, ImportRequest request) {
-    FieldRules.name("name", request.name());
+    var unused = requireWellFormed(state, request);
     FamilyVersions family = new FamilyVersions(state, new FamilyId(account, request.name()));
     Build wanted = request.build();
     requireNotWithdrawn(state, family.id(), "name", wanted);
@@ -155,12 +153,17 @@ public final class ImportRules {
     return Numbering.next(state, id);
   }
 
-  private static void requireAdmitted(
-      AccountResources own, CatalogPolicy policy, RegionId region, Image.Attributes attributes) {
-    FieldRules.description("description", attributes.description());
-    FieldRules.newTags("tags", attributes.tags());
-    own.requireGroup("resourceGroup", attributes.resourceGroup());
-    own.requireRoom("region", region, policy.maxImages());
+  /** Checks the fields that need no disks, and returns the region. */
+  private static RegionId requireWellFormed(ClusterState state, ImportRequest request) {
+    RegionId region = FieldRules.region("region", request.region(), state.regions());
+    FieldRules.name("name", request.name());
+    ImageReference.requireNewName("name", request.name());
+    request.label().ifPresent(FieldRules::versionLabel);
+    request.importedFrom().ifPresent(ImportRules::requireValid);
+    FieldRules.description("description", request.description());
+    FieldRules.newTags("tags", request.tags().orElse(Map.of()));
+    var unused = traits(request);
+    return region;
   }
 
   private static KeyReference key(AccountResources own, RegionId region, ImportRequest request) {

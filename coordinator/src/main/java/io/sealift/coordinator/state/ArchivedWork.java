@@ -2,8 +2,10 @@ package io.sealift.coordinator.state;
 
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
+import io.sealift.digest.ImageDigest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A job with its targets, or an operation, that ended long ago. It is a record of the archive, and
@@ -11,8 +13,10 @@ import java.util.List;
  *
  * @param entities as the journal had them; the job or the operation is the first
  * @param images the images of the job, as they were when it was archived
+ * @param digest that of the job's image. Its snapshots are not archived, because they hold keys
  */
-public record ArchivedWork(List<Entity> entities, List<Image> images) {
+public record ArchivedWork(
+    List<Entity> entities, List<Image> images, Optional<ImageDigest> digest) {
   public ArchivedWork {
     entities = List.copyOf(entities);
     images = List.copyOf(images);
@@ -27,11 +31,11 @@ public record ArchivedWork(List<Entity> entities, List<Image> images) {
       entities.add(TargetHistory.of(state, target.id()));
       target.imageId().flatMap(state::image).ifPresent(images::add);
     }
-    return new ArchivedWork(entities, images);
+    return new ArchivedWork(entities, images, job.digest(state));
   }
 
   public static ArchivedWork of(Operation operation) {
-    return new ArchivedWork(List.of(operation), List.of());
+    return new ArchivedWork(List.of(operation), List.of(), Optional.empty());
   }
 
   public String key() {

@@ -3,7 +3,6 @@ package io.sealift.coordinator.view;
 import io.sealift.api.JobJson;
 import io.sealift.api.TimelineJson;
 import io.sealift.coordinator.state.ArchivedWork;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
@@ -20,18 +19,16 @@ public record JobLookup(ClusterView view, Archive archive, JobReader jobs, Insta
     return view.read(state -> jobs.job(state, account, id, now))
         .or(
             () ->
-                archived(account, id)
-                    .flatMap(state -> jobs.job(state, account, id, now))
-                    .map(JobLookup::archived));
+                archive.find(CopyJob.KIND, account, id).flatMap(work -> json(work, account, now)));
   }
 
   public Optional<TimelineJson> timeline(AccountId account, CopyJobId id) {
     return view.read(state -> jobs.timeline(state, account, id))
-        .or(() -> archived(account, id).flatMap(state -> jobs.timeline(state, account, id)));
-  }
-
-  private Optional<ClusterState> archived(AccountId account, CopyJobId id) {
-    return archive.find(CopyJob.KIND, account, id).map(ArchivedWork::shown);
+        .or(
+            () ->
+                archive
+                    .find(CopyJob.KIND, account, id)
+                    .flatMap(work -> jobs.timeline(work.shown(), account, id)));
   }
 
   /**
@@ -45,15 +42,13 @@ public record JobLookup(ClusterView view, Archive archive, JobReader jobs, Insta
     }
     ListPage.Part<ArchivedWork> found = archive.jobs(account, query.page());
     return new ListPage.Part<>(
-        found.shown().stream()
-            .map(ArchivedWork::shown)
-            .flatMap(state -> jobs.jobs(state, account, JobQuery.ALL, now).shown().stream())
-            .map(JobLookup::archived)
-            .toList(),
+        found.shown().stream().flatMap(work -> json(work, account, now).stream()).toList(),
         found.total());
   }
 
-  private static JobJson archived(JobJson job) {
-    return job.withArchived(Optional.of(true));
+  private Optional<JobJson> json(ArchivedWork work, AccountId account, Instant now) {
+    return jobs.jobs(work.shown(), account, JobQuery.ALL, now).shown().stream()
+        .findFirst()
+        .map(job -> job.withArchived(Optional.of(true)).withDigest(work.digest()));
   }
 }

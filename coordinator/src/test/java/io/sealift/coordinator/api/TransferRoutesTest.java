@@ -50,6 +50,18 @@ final class TransferRoutesTest extends WithApi {
   }
 
   @Test
+  void aCheckWithoutDisksRefusesMalformedFields() throws Exception {
+    String request = "{\"requestToken\":\"\",\"region\":\"%s\",\"name\":\"%s\",\"disks\":[]}";
+
+    assertThat(api.post("/v1/imports/check", request.formatted("east", "web")).text())
+        .isEqualTo("{}");
+    assertThat(api.post("/v1/imports/check", request.formatted("east", "acs:x")).message())
+        .contains("acs:");
+    assertThat(api.post("/v1/imports/check", request.formatted("moon", "web")).message())
+        .contains("moon");
+  }
+
+  @Test
   void anImportIsAcceptedUploadedAndCompleted() throws Exception {
     api.agents.heard(TestCluster.agent("east-1", EAST, 2), NOW);
     api.engine.decides(

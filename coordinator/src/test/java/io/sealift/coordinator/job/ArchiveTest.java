@@ -67,6 +67,9 @@ class ArchiveTest {
             .orElseThrow();
     assertThat(archived.shown().target(target.id())).contains(target);
     assertThat(archived.images()).contains(cluster.image(target));
+    assertThat(archived.digest())
+        .isPresent()
+        .isEqualTo(cluster.image(target).digest(cluster.state));
   }
 
   @Test

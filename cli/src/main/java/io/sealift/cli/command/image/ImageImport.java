@@ -113,7 +113,7 @@ public final class ImageImport extends FollowingCommand {
             .typed(client, given)
             .withImportedFrom(origin.describe(files.format(), files.dataDisks()));
     if (origin.address().isPresent() && files.dataDisks().isEmpty() && requestToken == null) {
-      ImportRequest request = options.resolved(client, typed, false, this::note);
+      ImportRequest request = checked(client, typed);
       Optional<NewestVersion.IsSame> same = NewestVersion.withSameFile(client, request, origin);
       if (same.isPresent()) {
         ImportResult result = upToDate(client, printout, request, same.get());
@@ -121,8 +121,7 @@ public final class ImageImport extends FollowingCommand {
         return finish(client, printout, result);
       }
     } else if (!ImportState.exists(file, typed)) {
-      // First, because it may refuse, and the disks may be large.
-      options.resolved(client, typed, requestToken != null, this::note);
+      checked(client, typed);
     }
     try (ProgressDisplay display = progress()) {
       origin.fetch(display);
@@ -143,6 +142,14 @@ public final class ImageImport extends FollowingCommand {
       origin.rememberEqual(typed, result);
       return finish(client, printout, result);
     }
+  }
+
+  /** Refuses bad options before the disks are read, which may take long. */
+  private ImportRequest checked(ApiClient client, ImportRequest typed)
+      throws IOException, InterruptedException, CommandFailure {
+    ImportRequest request = options.resolved(client, typed, requestToken != null, this::note);
+    client.call(TransferApi.CHECK_IMPORT, request);
+    return request;
   }
 
   private ExitCode finish(ApiClient client, Printout printout, ImportResult result)

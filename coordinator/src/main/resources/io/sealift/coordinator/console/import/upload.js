@@ -176,6 +176,8 @@ async function finished(jobId, signal) {
 }
 
 async function uploadAlone(name, disk, wish, onProgress, signal) {
+  // The coordinator refuses bad fields here, before the long reading.
+  await api.post('/v1/imports/check', { requestToken: token(), ...wish, disks: [] });
   const { diskDigest, imageDigest, segments } = await hashDisk(disk, (done) => onProgress({ step: 'hashing', done, total: disk.sizeBytes }), signal);
   const request = { requestToken: token(), ...wish, disks: [{ sizeBytes: disk.sizeBytes, digest: diskDigest }] };
   // The coordinator refuses a withdrawn build here.

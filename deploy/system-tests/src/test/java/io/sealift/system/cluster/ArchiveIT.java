@@ -63,6 +63,7 @@ class ArchiveIT {
       JsonNode archived = client.get("/v1/jobs", Map.of("state", "ARCHIVED"));
       assertThat(archived.path("total").asInt()).isEqualTo(2);
       assertThat(archived.path("jobs").findValuesAsText("jobId")).startsWith(copy);
+      assertThat(archived.at("/jobs/0/digest")).isEqualTo(before.get("digest"));
       assertThat(client.get("/v1/images/" + copied).path("origin").asText()).isEqualTo("COPY");
       assertThat(client.get("/v1/images/" + image).path("origin").asText()).isEqualTo("IMPORT");
 
