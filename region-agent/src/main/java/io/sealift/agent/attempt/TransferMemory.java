@@ -74,9 +74,12 @@ public record TransferMemory(long heapBytes, int wantedSlots) {
     return (int) Math.max(1, Math.min(MAX_USER_TRANSFERS, heapBytes / 16 / ATTEMPT_BYTES));
   }
 
-  /** The wanted slots, or fewer if the heap is too small for them. */
+  /**
+   * The wanted slots, or fewer if the heap is too small for them. The documented heap sizes must
+   * suffice also with the serial collector, which reports a thirtieth less than {@code -Xmx}.
+   */
   public int slots() {
-    long attempts = copies() * 7 / 8 / (ATTEMPT_BYTES + FORMS * BLOCK_BYTES);
+    long attempts = copies() * 15 / 16 / (ATTEMPT_BYTES + FORMS * BLOCK_BYTES);
     return (int) Math.max(1, Math.min(wantedSlots, attempts - BESIDE_SLOTS));
   }
 

@@ -16,7 +16,7 @@ class TransferMemoryTest {
     "192, 16, 2, 3, 512, 4",
     "256, 2, 2, 11, 512, 5",
     "512, 2, 2, 32, 1450, 10",
-    "512, 16, 12, 8, 512, 10",
+    "512, 16, 13, 4, 533, 10",
     "1024, 16, 16, 32, 1177, 21",
     "4096, 64, 64, 32, 2334, 48",
   })
@@ -40,5 +40,14 @@ class TransferMemoryTest {
                 + indexes
                 + (long) memory.reads() * TransferMemory.ATTEMPT_BYTES)
         .isLessThanOrEqualTo(heap * MIB * 15 / 16);
+  }
+
+  /** See {@code docs/deploy/cluster.md}. The agents of {@code compose.yaml} have the first size. */
+  @ParameterizedTest
+  @CsvSource({"192, 2", "224, 3", "256, 4", "640, 16"})
+  void theDocumentedHeapSufficesWithTheSerialCollector(long xmx, int slots) {
+    long withoutSurvivorSpace = xmx * MIB * 29 / 30;
+
+    assertThat(new TransferMemory(withoutSurvivorSpace, slots).slots()).isEqualTo(slots);
   }
 }

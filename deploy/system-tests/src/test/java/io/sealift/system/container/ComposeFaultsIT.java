@@ -66,6 +66,8 @@ class ComposeFaultsIT {
         "an agent that works",
         () -> {
           for (JsonNode agent : user.client().get("/v1/agents").path("agents")) {
+            // A limited copy never takes an agent's last free slot, so with one it would not show.
+            assertThat(agent.path("slots").asInt()).as("slots with this heap").isGreaterThan(1);
             if (agent.path("region").asText().equals("south")
                 && agent.path("alive").asBoolean()
                 && agent.path("freeSlots").asInt() < agent.path("slots").asInt()) {
