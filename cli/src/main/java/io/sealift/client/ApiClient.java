@@ -140,6 +140,10 @@ public final class ApiClient {
     return settings.endpoint();
   }
 
+  public AccessKey accessKey() {
+    return settings.accessKey();
+  }
+
   /** Calls a route that needs no request. */
   public <A> A call(ApiRoute<?, A> route) throws IOException, InterruptedException {
     return send(route, Map.of());

@@ -1,0 +1,171 @@
+package io.sealift.client.site;
+
+import io.sealift.api.AccountApi.SessionJson;
+import io.sealift.api.RegionApi;
+import io.sealift.api.SitesJson;
+import io.sealift.api.SitesJson.SiteAgentJson;
+import io.sealift.api.SitesJson.SiteJson;
+import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.SavedContexts;
+import io.sealift.copy.RegionId;
+import io.sealift.file.AtomicFile;
+import io.sealift.file.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What a host knows of the sites that one access key may use. It is in a private file below the
+ * user's configuration directory, and has no secret. If that file cannot be written, the knowledge
+ * ends with the process. Safe for use by many threads.
+ */
+public final class SavedSites {
+  private static final Duration STALE = Duration.ofDays(1);
+
+  private final ApiClient client;
+  private final Optional<Path> file;
+  private volatile Optional<Known> known;
+  private volatile boolean isWritten;
+
+  /**
+   * The content of the file.
+   *
+   * @param session the caller
+   */
+  public record Known(SessionJson session, List<SavedSite> sites) {
+    Optional<SavedSite> site(String region) {
+      return sites.stream().filter(site -> site.region().value().equals(region)).findFirst();
+    }
+  }
+
+  /**
+   * One region.
+   *
+   * @param signingKeys the coordinators' keys that may have signed the site's images
+   * @param isListed false once coordinators no longer name the region
+   */
+  public record SavedSite(
+      RegionId region, List<SiteAgentJson> agents, List<String> signingKeys, boolean isListed) {}
+
+  /** Reads the file of the client's address and access key. A damaged file counts as none. */
+  public SavedSites(ApiClient client, Map<String, String> environment) {
+    this.client = client;
+    file = file(environment, client.endpoint().toString(), client.accessKey().id());
+    known = file.flatMap(SavedSites::read);
+  }
+
+  private static Optional<Path> file(
+      Map<String, String> environment, String endpoint, String accessKeyId) {
+    String name = (endpoint + accessKeyId).replaceAll("[^A-Za-z0-9.-]+", "_") + ".json";
+    return SavedContexts.directory(environment).map(own -> own.resolve("sites").resolve(name));
+  }
+
+  private static Optional<Known> read(Path file) {
+    try {
+      return Optional.of(ApiJson.decode(Files.readAllBytes(file), Known.class));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Deletes the file of a context with these variables. */
+  public static void delete(Map<String, String> environment, Map<String, String> context)
+      throws IOException {
+    Optional<Path> file =
+        file(
+            environment,
+            context.getOrDefault(ClientSettings.ENDPOINT, ""),
+            context.getOrDefault(ClientSettings.ACCESS_KEY_ID, ""));
+    if (file.isPresent()) {
+      Files.deleteIfExists(file.get());
+    }
+  }
+
+  public Optional<Known> known() {
+    return known;
+  }
+
+  /**
+   * Asks a coordinator, saves the answer, and returns it. The coordinator first waits some seconds
+   * until the sites that it hears have applied all changes.
+   */
+  public SitesJson refresh() throws IOException, InterruptedException {
+    SitesJson answer = client.call(RegionApi.LIST_SITES);
+    save(answer);
+    return answer;
+  }
+
+  private synchronized void save(SitesJson answer) {
+    // Another process may have learnt of further agents.
+    Known merged = merge(file.flatMap(SavedSites::read).or(() -> known), answer);
+    known = Optional.of(merged);
+    try {
+      if (file.isPresent()) {
+        Directories.createPrivate(Directories.of(file.get()));
+        AtomicFile.writePrivate(file.get(), ApiJson.pretty(merged));
+        isWritten = true;
+      }
+    } catch (IOException e) {
+      isWritten = false;
+    }
+  }
+
+  /** Whether the last refresh has reached the file. */
+  public boolean isWritten() {
+    return isWritten;
+  }
+
+  /** Returns true about once a day among all processes. A wrong clock costs only one refresh. */
+  boolean claimRefresh() {
+    try {
+      Instant now = Instant.now();
+      if (file.isEmpty()
+          || Duration.between(Files.getLastModifiedTime(file.get()).toInstant(), now)
+                  .abs()
+                  .compareTo(STALE)
+              < 0) {
+        return false;
+      }
+      Files.setLastModifiedTime(file.get(), FileTime.from(now));
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Keeps the agents of a region for which the coordinator names none, because the VMs of a removed
+   * or forgotten region must still start. A site that is behind may still need the older keys.
+   */
+  static Known merge(Optional<Known> old, SitesJson answer) {
+    Map<RegionId, SavedSite> sites = new LinkedHashMap<>();
+    for (SavedSite site : old.map(Known::sites).orElse(List.of())) {
+      if (!site.agents().isEmpty()) {
+        sites.put(
+            site.region(), new SavedSite(site.region(), site.agents(), site.signingKeys(), false));
+      }
+    }
+    for (SiteJson site : answer.sites()) {
+      SavedSite before = sites.get(site.region());
+      Set<String> keys = new LinkedHashSet<>(answer.signingKeys());
+      if (before != null && (site.agents().isEmpty() || site.behind().isPresent())) {
+        keys.addAll(before.signingKeys());
+      }
+      List<SiteAgentJson> agents =
+          before != null && site.agents().isEmpty() ? before.agents() : site.agents();
+      sites.put(site.region(), new SavedSite(site.region(), agents, List.copyOf(keys), true));
+    }
+    return new Known(answer.session(), List.copyOf(sites.values()));
+  }
+}
