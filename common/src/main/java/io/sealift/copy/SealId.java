@@ -4,8 +4,9 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * Names one sealed content. The id is part of the authenticated data of every block. Each snapshot
- * has its own. Form: {@code c-} and up to 32 lower-case letters or digits.
+ * Names the data key of a snapshot, so that two attempts to prepare one snapshot can be told apart.
+ * The id is part of the authenticated data of every block. Form: {@code c-} and up to 32 lower-case
+ * letters or digits.
  */
 public record SealId(@JsonValue String value) implements ComparableId<SealId> {
   public static final String PREFIX = "c-";

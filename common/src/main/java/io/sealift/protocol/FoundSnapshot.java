@@ -2,7 +2,9 @@ package io.sealift.protocol;
 
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyReference;
+import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
+import io.sealift.digest.DiskDigest;
 import java.util.Optional;
 
 /**
@@ -14,7 +16,8 @@ import java.util.Optional;
  * @param damage one line for users, if a file is missing or has another length
  */
 public record FoundSnapshot(
-    SnapshotPlan plan,
+    SnapshotGeometry geometry,
+    DiskDigest digest,
     PreparedSnapshot prepared,
     KeyReference key,
     Optional<AccountId> keyOwner,
@@ -22,17 +25,16 @@ public record FoundSnapshot(
     CatalogText catalog,
     Optional<String> damage) {
   public FoundSnapshot {
-    if (!prepared.snapshotId().equals(plan.snapshotId())
-        || !committed.snapshotId().equals(plan.snapshotId())) {
+    if (!prepared.snapshotId().equals(committed.snapshotId())) {
       throw new IllegalArgumentException("a manifest must describe one snapshot");
     }
-    if (!committed.fits(plan.geometry())) {
+    if (!committed.fits(geometry)) {
       throw new IllegalArgumentException("the manifest names more data than the disk can hold");
     }
     damage = damage.map(ForeignText::of);
   }
 
   public SnapshotId snapshotId() {
-    return plan.snapshotId();
+    return committed.snapshotId();
   }
 }

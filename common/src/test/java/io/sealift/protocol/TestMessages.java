@@ -141,7 +141,8 @@ final class TestMessages {
             List.of(DESCRIBED),
             List.of(
                 new FoundSnapshot(
-                    PLAN,
+                    PLAN.geometry(),
+                    PLAN.digest(),
                     PREPARED,
                     KeyReference.of(KEY),
                     Optional.of(ACCOUNT),

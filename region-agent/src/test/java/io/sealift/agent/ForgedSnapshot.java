@@ -70,15 +70,7 @@ record ForgedSnapshot(TestRegion region, SnapshotId id) {
     byte[] file =
         ManifestCodec.encode(
             new Manifest(
-                old.region(),
-                id,
-                old.context(),
-                old.wrappedKey(),
-                old.compressed(),
-                receipts,
-                hashes,
-                old.lineage(),
-                old.catalog()),
+                old.region(), id, old.context(), old.wrappedKey(), receipts, hashes, old.catalog()),
             opened.dataKey());
     Files.write(TestCluster.manifest(region, id), file);
   }

@@ -167,7 +167,9 @@ class ReadManifestsTest {
     FoundSnapshot imported = parts(cluster.north).get(0);
     FoundSnapshot copied = parts(cluster.south).get(0);
 
-    assertThat(imported.plan()).isEqualTo(new TestDisk(GEOMETRY, disk).plan(source.snapshotId()));
+    assertThat(imported.snapshotId()).isEqualTo(source.snapshotId());
+    assertThat(imported.geometry()).isEqualTo(GEOMETRY);
+    assertThat(imported.digest()).isEqualTo(new TestDisk(GEOMETRY, disk).hashes().digest());
     assertThat(imported.prepared().sealId()).isEqualTo(source.sealId());
     assertThat(imported.key()).isEqualTo(KeyReference.DEFAULT);
     assertThat(imported.keyOwner()).isEmpty();
@@ -179,7 +181,8 @@ class ReadManifestsTest {
     assertThat(imported.committed())
         .isEqualTo(committed(cluster.north, source.snapshotId()))
         .matches(committed -> committed.segments().cardinality() == 3);
-    assertThat(copied.plan()).isEqualTo(copy);
+    assertThat(copied.snapshotId()).isEqualTo(copy.snapshotId());
+    assertThat(copied.digest()).isEqualTo(imported.digest());
     assertThat(copied.key()).isEqualTo(KeyReference.of(KEY));
     assertThat(copied.keyOwner()).contains(TestCluster.ACCOUNT);
 

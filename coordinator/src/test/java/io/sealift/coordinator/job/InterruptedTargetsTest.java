@@ -21,7 +21,6 @@ import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.FoundSnapshot;
 import io.sealift.protocol.ManifestProblem;
-import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.TaskMessage;
 import java.util.Objects;
 import java.util.Optional;
@@ -113,12 +112,11 @@ class InterruptedTargetsTest {
     Image copy = copiedAfterBackup(1);
     SnapshotId id = copy.snapshots().get(0);
     FoundSnapshot found = Objects.requireNonNull(stores.manifests.get(id));
-    SnapshotPlan plan = found.plan();
     stores.manifests.put(
         id,
         new FoundSnapshot(
-            new SnapshotPlan(
-                id, SnapshotGeometry.ofSize(1L << 30), plan.digest(), true, plan.source()),
+            SnapshotGeometry.ofSize(1L << 30),
+            found.digest(),
             found.prepared(),
             found.key(),
             found.keyOwner(),

@@ -87,16 +87,14 @@ class RebuildTest {
   private void report(
       SnapshotId id, Optional<AccountId> keyOwner, String catalog, Optional<String> damage) {
     FoundSnapshot found = manifest(id);
-    stores.manifests.put(
-        id,
-        new FoundSnapshot(
-            found.plan(),
+    stores.manifests.put( id, new FoundSnapshot(
+            found.geometry(),
+            found.digest(),
             found.prepared(),
             found.key(),
             keyOwner,
             found.committed(),
-            new CatalogText(catalog),
-            damage));
+            new CatalogText(catalog), damage));
   }
 
   private FoundSnapshot manifest(SnapshotId id) {

@@ -29,9 +29,9 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.CatalogText;
 import io.sealift.protocol.FoundSnapshot;
-import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.TaskMessage;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +89,7 @@ class SignedEntriesTest {
       FoundSnapshot found = manifest(id);
       String forged = change.apply(found.catalog().value());
       assertThat(forged).isNotEqualTo(found.catalog().value());
-      store(found, found.plan(), new CatalogText(forged));
+      store(found, found.digest(), new CatalogText(forged));
     }
   }
 
@@ -97,11 +97,12 @@ class SignedEntriesTest {
     return Objects.requireNonNull(stores.manifests.get(id));
   }
 
-  private void store(FoundSnapshot old, SnapshotPlan plan, CatalogText catalog) {
+  private void store(FoundSnapshot old, DiskDigest digest, CatalogText catalog) {
     stores.manifests.put(
         old.snapshotId(),
         new FoundSnapshot(
-            plan,
+            old.geometry(),
+            digest,
             old.prepared(),
             old.key(),
             old.keyOwner(),
@@ -112,12 +113,7 @@ class SignedEntriesTest {
 
   private void changeDigest(SnapshotId id) {
     FoundSnapshot found = manifest(id);
-    SnapshotPlan plan = found.plan();
-    store(
-        found,
-        new SnapshotPlan(
-            id, plan.geometry(), TestDigests.of("backdoor"), plan.compressed(), plan.source()),
-        found.catalog());
+    store(found, TestDigests.of("backdoor"), found.catalog());
   }
 
   private Operation rebuild(RegionId region, String... adopt) {
@@ -177,7 +173,7 @@ class SignedEntriesTest {
   @Test
   void aSignedEntryFitsNoOtherSnapshotAndNoOtherBytes() {
     FoundSnapshot second = manifest(copy.snapshots().get(1));
-    store(second, second.plan(), manifest(copy.snapshots().get(0)).catalog());
+    store(second, second.digest(), manifest(copy.snapshots().get(0)).catalog());
     changeDigest(copy.snapshots().get(0));
     loseJournal();
 

@@ -82,7 +82,8 @@ final class TestStores {
     manifests.putIfAbsent(
         snapshot.snapshotId(),
         new FoundSnapshot(
-            commit.plan(),
+            commit.plan().geometry(),
+            commit.plan().digest(),
             commit.prepared(),
             key,
             Optional.of(snapshot.account()).filter(owner -> key.isCustomerKey()),

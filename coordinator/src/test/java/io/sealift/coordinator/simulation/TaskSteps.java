@@ -233,7 +233,8 @@ final class TaskSteps {
       directory.found =
           Optional.of(
               new FoundSnapshot(
-                  commit.plan(),
+                  commit.plan().geometry(),
+                  commit.plan().digest(),
                   commit.prepared(),
                   agent.region.keys.referenceTo(key),
                   Optional.empty(),

@@ -21,10 +21,8 @@ import java.util.Optional;
  * Describes one sealed snapshot in one region: the file of each segment, and the wrapped data key.
  * Segments without data have no file and are not listed.
  *
- * @param compressed whether blocks were compressed where that made them shorter
  * @param segments in ascending order, each once
  * @param hashes the {@link DiskHashes}
- * @param lineage empty for an imported snapshot
  * @param catalog the owner and the image, for a rebuild
  */
 public record Manifest(
@@ -32,10 +30,8 @@ public record Manifest(
     SnapshotId snapshotId,
     SealContext context,
     WrappedKey wrappedKey,
-    boolean compressed,
     List<SegmentReceipt> segments,
     SealedField hashes,
-    Optional<Lineage> lineage,
     SealedField catalog) {
   public Manifest {
     segments = List.copyOf(segments);

@@ -18,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Reads and writes manifest files, version 2. A file is one JSON object with two fields, {@code
@@ -129,10 +128,8 @@ public final class ManifestCodec {
       SealId sealId,
       SnapshotGeometry geometry,
       WrappedKey wrappedKey,
-      boolean compressed,
       List<SegmentReceipt> segments,
       SealedField hashes,
-      Optional<Lineage> lineage,
       SealedField catalog) {
     static Body of(Manifest manifest) {
       return new Body(
@@ -143,10 +140,8 @@ public final class ManifestCodec {
           manifest.sealId(),
           manifest.geometry(),
           manifest.wrappedKey(),
-          manifest.compressed(),
           manifest.segments(),
           manifest.hashes(),
-          manifest.lineage(),
           manifest.catalog());
     }
 
@@ -156,16 +151,7 @@ public final class ManifestCodec {
       }
       try {
         SealContext context = new SealContext(sealId, geometry);
-        return new Manifest(
-            region,
-            snapshotId,
-            context,
-            wrappedKey,
-            compressed,
-            segments,
-            hashes,
-            lineage,
-            catalog);
+        return new Manifest(region, snapshotId, context, wrappedKey, segments, hashes, catalog);
       } catch (IllegalArgumentException e) {
         throw new EnvelopeException("segments: " + e.getMessage(), e);
       }

@@ -3,7 +3,6 @@ package io.sealift.agent.task;
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.EnvelopeException;
-import io.sealift.agent.envelope.Lineage;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.agent.envelope.Salts;
@@ -26,7 +25,6 @@ import io.sealift.protocol.TaskMessage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -66,18 +64,14 @@ public record CommitTarget(UnfinishedSnapshots unfinished)
       // Only this proves an import, and that the source of a copy has left out no segment.
       DiskHashes hashes = new DiskHashes(commit.plan().geometry(), segments);
       hashes.require(commit.plan().digest());
-      Optional<Lineage> lineage =
-          commit.plan().source().map(source -> new Lineage(source, context.head().jobId()));
       return ManifestCodec.encode(
           new Manifest(
               unfinished.region(),
               snapshot,
               opened.content(),
               commit.prepared().wrappedKey(),
-              commit.plan().compressed(),
               receipts,
               SealedField.of(hashes, dataKey, snapshot, Salts.draw()),
-              lineage,
               SealedField.of(commit.catalog(), dataKey, snapshot, Salts.draw())),
           dataKey);
     }

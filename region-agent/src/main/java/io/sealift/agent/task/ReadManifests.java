@@ -2,7 +2,6 @@ package io.sealift.agent.task;
 
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.attempt.ReportFailedException;
-import io.sealift.agent.envelope.Lineage;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.kms.KeyCatalog;
 import io.sealift.agent.kms.KmsException;
@@ -21,7 +20,6 @@ import io.sealift.protocol.ManifestProblem;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage.ManifestsRead;
 import io.sealift.protocol.SegmentReceipt;
-import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.WrappedKey;
 import java.util.HashMap;
@@ -96,12 +94,8 @@ public record ReadManifests(SegmentStore store, KeyCatalog catalog, CommittedSna
             "key %s is new".formatted(manifest.wrappedKey().keyId()));
       }
       return new FoundSnapshot(
-          new SnapshotPlan(
-              snapshot,
-              manifest.geometry(),
-              opened.hashes().digest(),
-              manifest.compressed(),
-              manifest.lineage().map(Lineage::source)),
+          manifest.geometry(),
+          opened.hashes().digest(),
           new PreparedSnapshot(snapshot, manifest.sealId(), manifest.wrappedKey()),
           referenceTo(key),
           key.owner(),

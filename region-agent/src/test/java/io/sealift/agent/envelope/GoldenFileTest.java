@@ -27,7 +27,6 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -144,10 +143,8 @@ class GoldenFileTest {
         new SnapshotId("s-golden"),
         GOLDEN,
         new WrappedKey(new KeyId("key-golden"), 1, "AAAA"),
-        true,
         List.of(head.receipt(new AttemptId("a-golden"))),
         SealedField.of(disk.hashes(), key, new SnapshotId("s-golden"), counting(96, 32)),
-        Optional.empty(),
         SealedField.of(new CatalogText("{}"), key, new SnapshotId("s-golden"), counting(64, 32)));
   }
 

@@ -7,23 +7,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.copy.AttemptId;
-import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
-import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.disk.BlockHashes;
 import io.sealift.disk.Blocks;
 import io.sealift.disk.DiskHashes;
 import io.sealift.protocol.SegmentReceipt;
-import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.WrappedKey;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,16 +38,10 @@ class ManifestTest {
         new SnapshotId("s-1"),
         CONTEXT,
         new WrappedKey(new KeyId("key-1"), 1, "AAAA"),
-        true,
         List.of(
             SealedSegments.seal(key, CONTEXT, 0, salt(1), blocks(0, 3)).receipt(),
             SealedSegments.seal(key, CONTEXT, 1, salt(2), blocks(2)).receipt()),
         FIELD,
-        Optional.of(
-            new Lineage(
-                new SourceSnapshot(
-                    new RegionId("region-b"), new SnapshotId("s-0"), new SealId("c-0")),
-                new CopyJobId(CopyJobId.PREFIX + "1"))),
         FIELD);
   }
 
@@ -61,27 +51,6 @@ class ManifestTest {
 
     assertThat(ManifestCodec.parse(ManifestCodec.encode(manifest, key)).verify(key))
         .isEqualTo(manifest);
-  }
-
-  @Test
-  void anImportedSnapshotHasNoLineage() throws EnvelopeException {
-    Manifest copied = manifest();
-    Manifest imported =
-        new Manifest(
-            copied.region(),
-            copied.snapshotId(),
-            CONTEXT,
-            copied.wrappedKey(),
-            true,
-            List.of(),
-            FIELD,
-            Optional.empty(),
-            FIELD);
-
-    byte[] file = ManifestCodec.encode(imported, key);
-
-    assertThat(new String(file, StandardCharsets.UTF_8)).contains("\"lineage\":null");
-    assertThat(ManifestCodec.parse(file).verify(key)).isEqualTo(imported);
   }
 
   @Test
@@ -167,10 +136,8 @@ class ManifestTest {
             new SnapshotId("s-1"),
             new SealContext(CONTEXT.sealId(), geometry),
             new WrappedKey(new KeyId("key-1"), 1, "AAAA"),
-            true,
             receipts,
             SealedField.of(new DiskHashes(geometry, hashes), key, new SnapshotId("s-1"), salt(1)),
-            Optional.empty(),
             FIELD);
 
     byte[] file = ManifestCodec.encode(manifest, key);

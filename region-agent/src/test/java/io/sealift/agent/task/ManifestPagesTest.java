@@ -29,7 +29,6 @@ import io.sealift.protocol.ManifestProblem;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.ReportMessage.ManifestPage;
-import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.TaskHead;
 import io.sealift.protocol.WrappedKey;
 import io.sealift.telemetry.Traces;
@@ -89,12 +88,8 @@ class ManifestPagesTest {
     SnapshotId id = new SnapshotId(name);
     int segments = ManifestCodec.MAX_SEGMENTS;
     return new FoundSnapshot(
-        new SnapshotPlan(
-            id,
-            new SnapshotGeometry(segments * 4096L, 4096, 4096),
-            DiskDigest.of(new byte[32]),
-            true,
-            Optional.empty()),
+        new SnapshotGeometry(segments * 4096L, 4096, 4096),
+        DiskDigest.of(new byte[32]),
         new PreparedSnapshot(id, new SealId("c-1"), new WrappedKey(KEY, 1, "x".repeat(4096))),
         KeyReference.DEFAULT,
         Optional.empty(),

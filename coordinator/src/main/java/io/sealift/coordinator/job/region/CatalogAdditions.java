@@ -63,8 +63,8 @@ record CatalogAdditions(
     }
     SnapshotPlan plan = entry.plan();
     if (!plan.snapshotId().equals(found.snapshotId())
-        || !plan.digest().equals(found.plan().digest())
-        || !plan.geometry().equals(found.plan().geometry())
+        || !plan.digest().equals(found.digest())
+        || !plan.geometry().equals(found.geometry())
         || !entry.key().equals(found.key())) {
       return Optional.of("its catalogue entry describes another snapshot than its manifest");
     }

@@ -172,7 +172,7 @@ final class StoreComparison implements Decider {
       if (refusal.isEmpty() && ((Operation.Rebuild) operation.kind()).automatic()) {
         holdFamiliesOf(id);
       }
-    } else if (!known.get().digest().equals(found.plan().digest())) {
+    } else if (!known.get().digest().equals(found.digest())) {
       String reason = "its manifest has another digest than the catalogue";
       problem(
           new ManifestProblem(

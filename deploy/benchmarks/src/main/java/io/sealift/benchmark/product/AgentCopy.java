@@ -66,7 +66,7 @@ public record AgentCopy(SourceImage source, TaskTopic topic) implements Case {
             new SnapshotId(SnapshotId.PREFIX + topic.newId()),
             manifest.geometry(),
             source.digest(),
-            manifest.compressed(),
+            true,
             Optional.of(from));
     CopyJobId job = topic.newJob();
     Tickets tickets = tickets(job, from);

@@ -85,10 +85,8 @@ enum Forgery {
             genuine.snapshotId(),
             genuine.context(),
             genuine.wrappedKey(),
-            genuine.compressed(),
             receipts,
             hashes,
-            genuine.lineage(),
             genuine.catalog());
     byte[] encoded = ManifestCodec.encode(manifest, key);
     Files.write(files.directory().resolve("manifest.json"), encoded);

@@ -115,10 +115,8 @@ final class HostileAgent {
               id,
               genuine.context(),
               keys.wrap(KeyReference.DEFAULT, new AccountId("administrator"), context, key),
-              genuine.compressed(),
               genuine.segments(),
               SealedField.of(genuine.openHashes(key), key, id, Salts.draw()),
-              Optional.empty(),
               SealedField.of(new CatalogText(entry), key, id, Salts.draw()));
       Files.write(directory.resolve("manifest.json"), ManifestCodec.encode(manifest, key));
     }

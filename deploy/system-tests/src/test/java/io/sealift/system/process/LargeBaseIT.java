@@ -147,11 +147,9 @@ class LargeBaseIT {
               small.snapshotId(),
               large,
               small.wrappedKey(),
-              false,
               receipts,
               SealedField.of(
                   new DiskHashes(large.geometry(), hashes), key, small.snapshotId(), new byte[32]),
-              small.lineage(),
               small.catalog());
       Files.write(file, ManifestCodec.encode(manifest, key));
     }
