@@ -124,6 +124,7 @@ public record Operation(
    * @param newer the snapshots that were finished while it runs. The agent's list may lack them
    * @param automatic whether it began because a key became usable that an earlier one needed
    * @param adopt the unsigned entries that the administrator adopts, and that were not found yet
+   * @param foundUnsigned whether it has skipped an entry that an administrator could adopt
    */
   @RecordBuilder
   public record Rebuild(
@@ -131,7 +132,8 @@ public record Operation(
       RebuildTally tally,
       List<SnapshotId> newer,
       boolean automatic,
-      List<String> adopt)
+      List<String> adopt,
+      boolean foundUnsigned)
       implements Kind, OperationRebuildBuilder.With {
     public Rebuild {
       newer = List.copyOf(newer);

@@ -66,7 +66,7 @@ final class RebuildRouteTest {
                 new CopyJobId("j-rebuild"),
                 new AccountId("admin"),
                 new RegionId("east"),
-                new Operation.Rebuild(Effect.TELL, tally, List.of(), false, List.of()),
+                new Operation.Rebuild(Effect.TELL, tally, List.of(), false, List.of(), false),
                 NOW)
             .succeeded("would add 1", NOW));
 

@@ -64,7 +64,8 @@ final class TestRecovery {
               4),
           SOME,
           false,
-          List.of());
+          List.of(),
+          true);
 
   private TestRecovery() {}
 

@@ -1,5 +1,7 @@
 package io.sealift.coordinator.job;
 
+import java.util.Collections;
+
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static io.sealift.coordinator.job.TestCluster.SOUTH;
@@ -248,6 +250,24 @@ class SignedEntriesTest {
 
     rebuild(NORTH, "all");
     assertThat(Numbering.next(cluster.state, WEB).number()).isEqualTo(2);
+  }
+
+  @Test
+  void aStoreStaysUnknownIfTheReportHasNoRoomForItsUnsignedEntries() {
+    loseServer();
+    UnknownStore unknown = new UnknownStore(NORTH);
+    cluster.state.apply(unknown.key(), unknown);
+    CopyJobId id =
+        cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.ADD, List.of()));
+    Operation begun = cluster.operation(id);
+    Operation.Rebuild rebuild = (Operation.Rebuild) begun.kind();
+    List<String> full = Collections.nCopies(1_000, "another snapshot was skipped");
+    cluster.state.apply(begun.key(), begun.withKind(rebuild.withTally(rebuild.tally().withLines(full))));
+
+    stores.perform(cluster.take(TaskMessage.ReadManifests.class));
+
+    assertThat(lines(cluster.operation(id))).isEqualTo(full);
+    assertThat(UnknownStore.isIn(cluster.state, NORTH)).isTrue();
   }
 
   @ParameterizedTest

@@ -94,7 +94,7 @@ class WaitingOperationTest {
         operation.key(),
         operation.withKind(
             new Operation.Rebuild(
-                Operation.Effect.ADD, RebuildTally.NONE, List.of(), true, List.of())));
+                Operation.Effect.ADD, RebuildTally.NONE, List.of(), true, List.of(), false)));
     assertThat(cluster.refusal(ACME, cancel)).contains("recovery needs");
   }
 

@@ -46,7 +46,7 @@ public record Rebuilding(DecisionContext context) implements Decider {
   }
 
   public static Operation.Rebuild begun(Operation.Effect effect) {
-    return new Operation.Rebuild(effect, RebuildTally.NONE, List.of(), false, List.of());
+    return new Operation.Rebuild(effect, RebuildTally.NONE, List.of(), false, List.of(), false);
   }
 
   /** Starts a rebuild if a key can be used again that an earlier one needed. */

@@ -6,6 +6,7 @@ import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.state.CatalogEntry;
 import io.sealift.coordinator.state.CatalogEntry.OfImage;
+import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.CatalogText;
@@ -34,10 +35,11 @@ final class EntryTrust implements Decider {
   private final List<String> adopt;
   private boolean foundUnsigned;
 
-  EntryTrust(DecisionContext context, RegionId region, List<String> adopt) {
+  EntryTrust(DecisionContext context, RegionId region, Operation.Rebuild rebuild) {
     this.context = context;
     this.region = region;
-    this.adopt = new ArrayList<>(adopt);
+    this.adopt = new ArrayList<>(rebuild.adopt());
+    this.foundUnsigned = rebuild.foundUnsigned();
   }
 
   @Override
@@ -54,7 +56,7 @@ final class EntryTrust implements Decider {
     return adopt.contains(RecoveryApi.Rebuild.ALL);
   }
 
-  /** Whether an entry was refused that an administrator could adopt. */
+  /** Whether this rebuild has refused an entry that an administrator could adopt. */
   boolean foundUnsigned() {
     return foundUnsigned;
   }

@@ -46,7 +46,7 @@ final class StoreComparison implements Decider {
     this.operation = operation;
 
     this.trust =
-        new EntryTrust(context, operation.region(), ((Operation.Rebuild) operation.kind()).adopt());
+        new EntryTrust(context, operation.region(), (Operation.Rebuild) operation.kind());
     this.additions =
         new CatalogAdditions(
             context, operation.region(), trust, line -> tally = tally().withNote(line));
@@ -65,7 +65,7 @@ final class StoreComparison implements Decider {
 
   /** Returns the rebuild as far as it has come. */
   Operation.Rebuild progress() {
-    return ((Operation.Rebuild) operation.kind()).withTally(tally).withAdopt(trust.adopt());
+    return ((Operation.Rebuild) operation.kind()).withTally(tally).withAdopt(trust.adopt()).withFoundUnsigned(trust.foundUnsigned());
   }
 
   void page(ManifestPage page) {
@@ -95,7 +95,7 @@ final class StoreComparison implements Decider {
     }
     if (UnknownStore.isIn(state(), operation.region())) {
       // The numbers of entries that an administrator can still adopt must not be given again.
-      if (tally.has(trust.advice())) {
+      if (trust.foundUnsigned()) {
         tally =
             tally.withLine(
                 "the store stays unknown, and rules copy nothing to it: adopt its unsigned"
@@ -164,8 +164,8 @@ final class StoreComparison implements Decider {
       return;
     }
     if (known.isEmpty() || (known.get().isLost() && known.get().committed().isEmpty())) {
-      Optional<String> refusal = additions.add(found);
-      if (trust.foundUnsigned()) {
+      boolean hasAdvised = trust.foundUnsigned();
+Optional<String> refusal = additions.add(found); if (trust.foundUnsigned() && !hasAdvised) {
         tally = tally.withLine(trust.advice());
       }
       tally = refusal.isPresent() ? tally.countLeftAlone(id, refusal.get()) : tally.countAdded();
