@@ -1,7 +1,5 @@
 package io.sealift.coordinator.job;
 
-import java.util.Collections;
-
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static io.sealift.coordinator.job.TestCluster.SOUTH;
@@ -35,6 +33,7 @@ import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.CatalogText;
 import io.sealift.protocol.FoundSnapshot;
 import io.sealift.protocol.TaskMessage;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -262,7 +261,8 @@ class SignedEntriesTest {
     Operation begun = cluster.operation(id);
     Operation.Rebuild rebuild = (Operation.Rebuild) begun.kind();
     List<String> full = Collections.nCopies(1_000, "another snapshot was skipped");
-    cluster.state.apply(begun.key(), begun.withKind(rebuild.withTally(rebuild.tally().withLines(full))));
+    cluster.state.apply(
+        begun.key(), begun.withKind(rebuild.withTally(rebuild.tally().withLines(full))));
 
     stores.perform(cluster.take(TaskMessage.ReadManifests.class));
 
@@ -297,7 +297,11 @@ class SignedEntriesTest {
   @ParameterizedTest
   @CsvSource(
       quoteCharacter = '`',
-      value = {"``,1,RELEASED", "\"bootMode\":\"UEFI\",3,WITHDRAWN"})
+      value = {
+        "``,1,RELEASED",
+        "\"bootMode\":\"BIOS\",1,RELEASED",
+        "\"bootMode\":\"UEFI\",3,WITHDRAWN"
+      })
   void anImageWhoseNumberIsTakenJoinsAnEqualBuildOrIsWithdrawn(
       String traits, int number, Version.Status status) {
     forge(

@@ -278,7 +278,7 @@ record CatalogAdditions(
         : family
             .newestFirst()
             .map(Version::id)
-            .filter(id -> family.builds(id).anyMatch(build::equals))
+            .filter(id -> family.builds(id).anyMatch(build::isSameAs))
             .findFirst()
             .orElseGet(() -> Numbering.next(state(), family.id()));
   }
