@@ -1,13 +1,13 @@
 package io.sealift.cli.command.image;
 
 import io.sealift.api.FamilyJson;
+import io.sealift.api.ImageJson;
 import io.sealift.api.ImageStatus;
 import io.sealift.api.ImportRequest;
 import io.sealift.api.JobJson;
 import io.sealift.api.TransferApi;
 import io.sealift.api.TransferApi.ImportAccepted;
 import io.sealift.api.VersionJson;
-import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.command.FollowingCommand;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.Printout;
@@ -301,7 +301,7 @@ public final class ImageImport extends FollowingCommand {
             false,
             cluster.endpoint(),
             cluster.accountId());
-    requireNotWithdrawn(client, result);
+    requireNotWithdrawn(client, result.imageId());
     printId(printout, result.imageId());
     long sizeBytes = disks.stream().mapToLong(disk -> disk.description().sizeBytes()).sum();
     note(
@@ -318,16 +318,15 @@ public final class ImageImport extends FollowingCommand {
   }
 
   /** A user may have withdrawn the version while its import ran, or stood still. */
-  private void requireNotWithdrawn(ApiClient client, ImportResult result)
+  private void requireNotWithdrawn(ApiClient client, ImageId id)
       throws IOException, InterruptedException, CommandFailure {
-    String name = result.family() + ":" + result.version();
-    for (VersionJson version : NewestVersion.versions(client, result.family())) {
-      if (version.version() == result.version() && version.state().is(VersionState.WITHDRAWN)) {
-        throw new CommandFailure(
-            ExitCode.REFUSED,
-            "%s is imported, but was withdrawn meanwhile; to allow it again: %s"
-                .formatted(name, program().command("image release", name)));
-      }
+    Optional<ImageJson> image = NewestVersion.image(client, id);
+    if (image.flatMap(ImageJson::withdrawn).orElse(false)) {
+      String name = ImageNames.version(image.orElseThrow());
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "%s is imported, but was withdrawn meanwhile; to allow it again: %s"
+              .formatted(name, program().command("image release", name)));
     }
   }
 

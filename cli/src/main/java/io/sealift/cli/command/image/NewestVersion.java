@@ -1,5 +1,7 @@
 package io.sealift.cli.command.image;
 
+import io.sealift.copy.ImageId;
+
 import io.sealift.api.FamilyJson;
 import io.sealift.api.ImageApi;
 import io.sealift.api.ImageJson;
@@ -196,14 +198,16 @@ record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> n
     return Optional.empty();
   }
 
-  /** Returns empty if the image was deleted meanwhile, or is outside the access key's scope. */
   private static Optional<ImageJson> image(ApiClient client, VersionCopy copy)
       throws IOException, InterruptedException {
-    if (copy.imageId().isEmpty()) {
-      return Optional.empty();
-    }
+    return copy.imageId().isEmpty() ? Optional.empty() : image(client, copy.imageId().get());
+  }
+
+  /** Returns empty if the image was deleted meanwhile, or is outside the access key's scope. */
+  static Optional<ImageJson> image(ApiClient client, ImageId id)
+      throws IOException, InterruptedException {
     try {
-      return Optional.of(client.call(ImageApi.GET_IMAGE.of(copy.imageId().get())));
+      return Optional.of(client.call(ImageApi.GET_IMAGE.of(id)));
     } catch (RestFailure e) {
       if (e.isAboutContent()) {
         return Optional.empty();
