@@ -33,7 +33,8 @@ public final class Blocks {
   /** Reads the next bytes as the result of {@link #encode}, which must name at least one block. */
   static Blocks decode(SnapshotGeometry geometry, int segment, ByteBuffer bytes)
       throws MessageFormatException {
-    byte[] bitmap = new byte[Math.min(bytes.remaining(), (geometry.blocksIn(segment) + 7) / 8)];
+    byte[] bitmap =
+        new byte[Math.min(bytes.remaining(), BlockBitmap.bytesFor(geometry.blocksIn(segment)))];
     bytes.get(bitmap);
     return parse(geometry, segment, HexFormat.of().formatHex(bitmap));
   }

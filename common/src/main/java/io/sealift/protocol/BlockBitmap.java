@@ -44,7 +44,7 @@ public final class BlockBitmap {
     return bits;
   }
 
-  static int bytesFor(int blockCount) {
+  public static int bytesFor(int blockCount) {
     return (blockCount + 7) / 8;
   }
 }

@@ -45,6 +45,11 @@ public record Family(
     return new Family(id, deletedUpTo, other, withdrawn);
   }
 
+  /** Under a rule, a new version waits. Otherwise it is released at once. */
+  public Version.Status firstStatus() {
+    return rule.isPresent() ? Version.Status.WAITING : Version.Status.RELEASED;
+  }
+
   public boolean hasWithdrawn(int number) {
     return withdrawn.stream().anyMatch(entry -> entry.number() == number);
   }

@@ -10,6 +10,7 @@ import io.sealift.copy.SnapshotId;
 import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.PreparedSnapshot;
+import io.sealift.protocol.SnapshotCheck;
 import io.sealift.protocol.SnapshotPlan;
 import io.sealift.protocol.SourceSnapshot;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -63,6 +64,11 @@ public record Snapshot(
   /** Returns the part of the snapshot that agents need for their work. */
   public SnapshotPlan plan() {
     return new SnapshotPlan(snapshotId, geometry, digest, compressed, source);
+  }
+
+  /** Returns the check of all its files. Empty until it is committed. */
+  public Optional<SnapshotCheck> wholeCheck() {
+    return committed.map(data -> SnapshotCheck.of(data, digest));
   }
 
   /** Returns the part that the agents of a copy need. The snapshot must be prepared. */

@@ -47,7 +47,7 @@ class RebuildTest {
 
   @BeforeEach
   void start() {
-    Entity root = TestAccounts.account(ROOT, AccountRole.ADMINISTRATOR);
+    var root = TestAccounts.account(ROOT, AccountRole.ADMINISTRATOR);
     cluster.state.apply(root.key(), root);
     List.of(NORTH, SOUTH, WEST).forEach(region -> cluster.agents(region, 4, 4));
   }
@@ -87,14 +87,17 @@ class RebuildTest {
   private void report(
       SnapshotId id, Optional<AccountId> keyOwner, String catalog, Optional<String> damage) {
     FoundSnapshot found = manifest(id);
-    stores.manifests.put( id, new FoundSnapshot(
+    stores.manifests.put(
+        id,
+        new FoundSnapshot(
             found.geometry(),
             found.digest(),
             found.prepared(),
             found.key(),
             keyOwner,
             found.committed(),
-            new CatalogText(catalog), damage));
+            new CatalogText(catalog),
+            damage));
   }
 
   private FoundSnapshot manifest(SnapshotId id) {

@@ -62,7 +62,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
    * when its user completes it.
    */
   public void commitIfComplete(TargetCopy target) {
-    boolean copying = target.state() instanceof TargetState.Creating && isCopy(target);
+    boolean copying = target.state() instanceof TargetState.Creating && !target.imported();
     boolean idle = state().work().tasksOf(target.id()).isEmpty();
     if (copying && idle && state().work().pending(target.id()).isEmpty()) {
       commit(target);
@@ -328,10 +328,6 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     return target.snapshots().stream()
         .map(state()::snapshot)
         .allMatch(found -> found.flatMap(Snapshot::prepared).isPresent());
-  }
-
-  private static boolean isCopy(TargetCopy target) {
-    return !target.imported();
   }
 
   /** Ends the job when all its targets have ended, and reopens it when one of them is retried. */

@@ -22,9 +22,9 @@ public record VersionLedger(DecisionContext context) implements Decider {
     VersionId id = image.version();
     if (state().families().images(id).size() == 1) {
       Family family = Family.of(state(), id.family());
-      Status usual = family.rule().isPresent() ? Status.WAITING : Status.RELEASED;
+
       // A rebuild can find a withdrawn version again after its deletion.
-      Status status = family.hasWithdrawn(id.number()) ? Status.WITHDRAWN : usual;
+      Status status = family.hasWithdrawn(id.number()) ? Status.WITHDRAWN : family.firstStatus();
       if (status != Status.RELEASED || label.isPresent() || importedFrom.isPresent()) {
         changes()
             .put(new Version(id, status, label, importedFrom, false, Optional.empty(), List.of()));

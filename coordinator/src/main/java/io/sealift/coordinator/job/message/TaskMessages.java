@@ -87,9 +87,7 @@ public record TaskMessages(ClusterState state, TaskTickets tickets, TextSigner e
     List<SnapshotCheck> checks =
         verification.snapshots().stream()
             .flatMap(id -> state.snapshot(id).stream())
-            .flatMap(
-                disk ->
-                    disk.committed().map(data -> SnapshotCheck.of(data, disk.digest())).stream())
+            .flatMap(disk -> disk.wholeCheck().stream())
             .toList();
     return new TaskMessage.VerifySnapshots(task.head(), checks, Optional.empty());
   }

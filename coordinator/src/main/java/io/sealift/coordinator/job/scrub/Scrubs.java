@@ -112,7 +112,7 @@ public record Scrubs(DecisionContext context) implements Decider {
       } else if (snapshot.damage().isPresent()) {
         // A damaged snapshot is checked in one step, because only a check of all its files can
         // clear the damage.
-        checks.add(SnapshotCheck.of(snapshot.committed().orElseThrow(), snapshot.digest()));
+        checks.add(snapshot.wholeCheck().orElseThrow());
         bytes += snapshot.committed().orElseThrow().plainBytes();
       } else {
         CommittedSnapshot committed = snapshot.committed().orElseThrow();

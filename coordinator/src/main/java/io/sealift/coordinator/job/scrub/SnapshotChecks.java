@@ -139,7 +139,7 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
 
   private boolean isWhole(SnapshotCheck part) {
     return finished(part.snapshotId())
-        .flatMap(found -> found.committed().map(data -> SnapshotCheck.of(data, found.digest())))
+        .flatMap(Snapshot::wholeCheck)
         .filter(part::equals)
         .isPresent();
   }

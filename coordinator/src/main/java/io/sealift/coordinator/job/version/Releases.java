@@ -137,12 +137,12 @@ public record Releases(DecisionContext context, FamilyVersions family) implement
         record.withdrawn().stream()
             .filter(entry -> entry.number() == number)
             .flatMap(entry -> record.withdrawnAs(entry.build()));
-    Status usual = family.rule().isPresent() ? Status.WAITING : Status.RELEASED;
+    
     for (int each : Stream.concat(Stream.of(number), equal).distinct().toList()) {
       family
           .find(each)
           .filter(version -> version.has(Status.WITHDRAWN))
-          .ifPresent(version -> bringBack(version, usual));
+          .ifPresent(version -> bringBack(version, record.firstStatus()));
       ledger().noteWithdrawal(family.id().version(each));
     }
   }
