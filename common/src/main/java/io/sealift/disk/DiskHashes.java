@@ -21,8 +21,8 @@ import java.util.Optional;
 
 /**
  * The segments of a disk that hold data, with their blocks and their hashes. The disk's digest is
- * the hash of this list. So whoever has checked the list knows where the disk has zeros, and can
- * check the {@link BlockHashes} of any segment. Immutable.
+ * the hash of this list. So a reader that has checked the list knows where the disk has zeros, and
+ * can check the {@link BlockHashes} of any segment. Immutable.
  */
 public final class DiskHashes {
   /** The longest result of {@link #encode} for the geometries of imports: 32 TiB, all with data. */
@@ -133,7 +133,7 @@ public final class DiskHashes {
 
   /**
    * Whether this disk has these blocks in their segment. False for a segment without data, and for
-   * the list of a disk of another size, whose segment may have more blocks or fewer.
+   * the list of a disk of another size, because its segment may have another number of blocks.
    */
   public boolean contains(BlockHashes hashes) {
     return find(hashes.blocks().segment())

@@ -13,7 +13,7 @@ import java.util.List;
 public final class TextSigner {
   private final List<KeyPair> keys;
 
-  /** The first secret signs. The others are older ones, whose signatures stay valid. */
+  /** The first secret signs. The others are older, and their signatures stay valid. */
   public TextSigner(List<byte[]> secrets) {
     this.keys =
         secrets.stream()

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Uploads the disks of an image to an agent of its region. Segments that the image already has are
- * not sent again. They cannot be from another file, because the job has the digests of the disks.
+ * not sent again. They cannot be from another file, because the job fixes the digests of the disks.
  */
 public final class ImageUpload {
   private final List<HashedDisk> disks;

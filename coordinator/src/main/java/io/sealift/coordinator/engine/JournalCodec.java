@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes and decodes journal records. The record's key is the entity's key. The value is the
  * entity as JSON, or null for a tombstone. The header {@code generation} holds the {@link
- * DataFormat} and the writer's generation, as in {@code 2:17}, also for tombstones. So any record
- * tells the format, whatever compaction has removed.
+ * DataFormat} and the writer's generation, as in {@code 2:17}, also for tombstones. So each record
+ * that compaction keeps tells the format.
  *
  * <p>The owner of the engine must understand every record, because it writes entities back. A
  * coordinator that only shows entities may be one release older than the owner.

@@ -306,7 +306,7 @@ record ReportDecider(DecisionContext context) implements Decider {
     }
     TargetCopy counted = target.get().withFailedAttempt();
     changes().put(counted);
-    // A source that sends garbage can blame the network for ever. Without another one, the copy
+    // A source that sends garbage can blame the network forever. Without another one, the copy
     // waits.
     if (code == FailureCode.TRANSFER_CORRUPT
         && task.dispatch() >= CORRUPT_TRIES

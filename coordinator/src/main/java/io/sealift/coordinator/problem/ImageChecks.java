@@ -114,7 +114,7 @@ record ImageChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, 
               "--region",
               region));
     }
-    // Confirmed damage is a problem of its own. Another account must not be able to raise an alarm.
+    // Confirmed damage is a separate problem. Another account must not be able to raise an alarm.
     boolean needsPerson =
         disks.stream().anyMatch(disk -> disk.status() == Snapshot.Status.AVAILABLE)
             && reports.stream().anyMatch(report -> report.reporter().account().equals(owner));

@@ -52,7 +52,7 @@ public final class Numbering {
                 : FinishedRestore.highestVersion(state) + VersionNumbers.RESTORE_GAP);
   }
 
-  /** A journal that was never lost or restored knows all numbers, whatever a region reports. */
+  /** A journal that was never lost or restored knows all numbers, so reports do not count. */
   private static boolean hasUnreadAfterRestore(ClusterState state) {
     return state.find(FinishedRestore.KEY).isPresent()
         && !state.byPrefix(UnreadSnapshots.KIND).isEmpty();

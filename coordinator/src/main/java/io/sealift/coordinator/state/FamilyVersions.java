@@ -184,7 +184,7 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
         .filter(version -> builds(version.id()).map(Build::digest).anyMatch(digest::equals));
   }
 
-  /** Whether the version has the bytes of this image, for the same machine. */
+  /** Whether the version's build equals that of this image. */
   public boolean hasBuildOf(VersionId version, Image image) {
     return image
         .build(state)

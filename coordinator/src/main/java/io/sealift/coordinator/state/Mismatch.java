@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A report that a snapshot's region has sent wrong bytes. Nobody can prove it, because either side
+ * A report that a snapshot's region has sent wrong bytes. It cannot be proven, because either side
  * may lie. So it changes only where this reporter reads, and never the status of the snapshot.
  */
 public record Mismatch(SnapshotId snapshotId, Reporter reporter, Instant since) implements Entity {

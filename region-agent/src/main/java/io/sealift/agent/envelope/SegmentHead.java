@@ -16,7 +16,7 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The decrypted block table of a segment file. It is authentic, but whoever has the data key can
+ * The decrypted block table of a segment file. It is authentic, but any holder of the data key can
  * write one. Only the digest proves its hashes.
  *
  * <p>Immutable; safe for use by many threads. {@code block} is an index within the segment.

@@ -71,7 +71,7 @@ final class SegmentKey implements AutoCloseable {
     return cipher;
   }
 
-  /** Returns bytes that nobody without the key can tell from frames. Allowed once for each key. */
+  /** Returns bytes that look like frames without the key. Allowed once for each key. */
   byte[] padding(int length) {
     byte[] padding = new byte[length];
     noncePlace.putInt(0, PADDING_MESSAGE).putLong(Integer.BYTES, 0);

@@ -37,7 +37,7 @@ public interface StoreLocation extends AutoCloseable {
   /** What an operator should do if the region's store is not here. */
   String advice();
 
-  /** Reads the start of a file. {@link StoreLayout} has the names. */
+  /** Reads the start of a file. {@link StoreLayout} defines the names. */
   Optional<byte[]> read(String name, int maxBytes) throws StoreException;
 
   /** Returns the names that the snapshots' manifests have, or will have. Creates nothing. */

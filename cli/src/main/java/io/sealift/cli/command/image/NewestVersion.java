@@ -1,7 +1,5 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.copy.ImageId;
-
 import io.sealift.api.FamilyJson;
 import io.sealift.api.ImageApi;
 import io.sealift.api.ImageJson;
@@ -23,6 +21,7 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
 import io.sealift.copy.CopyJobId;
+import io.sealift.copy.ImageId;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.time.Duration;
@@ -54,7 +53,7 @@ record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> n
   /** This image holds the same bytes. */
   record IsSame(ImageJson image) implements Verdict {}
 
-  /** This unfinished import has the same digest. */
+  /** An unfinished import with the same digest. */
   record Continues(ImageJson image) implements Verdict {
     /** What its own client was answered, as far as the image says it. */
     ImportAccepted accepted() {
@@ -119,7 +118,7 @@ record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> n
 
   /**
    * Checks a file by its checksum, if the newest version or a withdrawn one came from it. Reads no
-   * disk, because that version has the digests.
+   * disk, because it takes the digests from that version.
    */
   static Optional<IsSame> withSameFile(ApiClient client, ImportRequest request, ImportInput origin)
       throws IOException, InterruptedException {

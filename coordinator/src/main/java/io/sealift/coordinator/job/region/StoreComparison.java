@@ -45,8 +45,7 @@ final class StoreComparison implements Decider {
     this.context = context;
     this.operation = operation;
 
-    this.trust =
-        new EntryTrust(context, operation.region(), (Operation.Rebuild) operation.kind());
+    this.trust = new EntryTrust(context, operation.region(), (Operation.Rebuild) operation.kind());
     this.additions =
         new CatalogAdditions(
             context, operation.region(), trust, line -> tally = tally().withNote(line));
@@ -65,11 +64,14 @@ final class StoreComparison implements Decider {
 
   /** Returns the rebuild as far as it has come. */
   Operation.Rebuild progress() {
-    return ((Operation.Rebuild) operation.kind()).withTally(tally).withAdopt(trust.adopt()).withFoundUnsigned(trust.foundUnsigned());
+    return ((Operation.Rebuild) operation.kind())
+        .withTally(tally)
+        .withAdopt(trust.adopt())
+        .withFoundUnsigned(trust.foundUnsigned());
   }
 
   void page(ManifestPage page) {
-    // Nobody signs keys, so only the keys of a trusted region create their owners.
+    // Keys are unsigned, so only the keys of a trusted region create their owners.
     page.keys().stream()
         .filter(key -> trust.adoptsAll() && key.region().equals(operation.region()))
         .flatMap(key -> key.owner().stream())
@@ -165,7 +167,8 @@ final class StoreComparison implements Decider {
     }
     if (known.isEmpty() || (known.get().isLost() && known.get().committed().isEmpty())) {
       boolean hasAdvised = trust.foundUnsigned();
-Optional<String> refusal = additions.add(found); if (trust.foundUnsigned() && !hasAdvised) {
+      Optional<String> refusal = additions.add(found);
+      if (trust.foundUnsigned() && !hasAdvised) {
         tally = tally.withLine(trust.advice());
       }
       tally = refusal.isPresent() ? tally.countLeftAlone(id, refusal.get()) : tally.countAdded();

@@ -137,7 +137,7 @@ public record Releases(DecisionContext context, FamilyVersions family) implement
         record.withdrawn().stream()
             .filter(entry -> entry.number() == number)
             .flatMap(entry -> record.withdrawnAs(entry.build()));
-    
+
     for (int each : Stream.concat(Stream.of(number), equal).distinct().toList()) {
       family
           .find(each)
@@ -194,8 +194,7 @@ public record Releases(DecisionContext context, FamilyVersions family) implement
 
   /**
    * Returns all versions of the build. The oldest is first, so that the latest cannot step back to
-   * one of them. Whoever may import can claim any digest, so a claim takes no finished version
-   * along.
+   * one of them. An importer can claim any digest, so a claim takes no finished version along.
    */
   private List<Version> withdrawnWith(Version version) {
     List<Version> equal = family.equalTo(version);

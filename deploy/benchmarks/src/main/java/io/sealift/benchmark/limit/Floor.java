@@ -48,7 +48,7 @@ public enum Floor {
    * Returns the cases of all parts.
    *
    * @param image must have no holes
-   * @param content the image whose transfer is compared with the floor
+   * @param content the image that is transferred
    */
   public static List<Case> parts(TestImage image, TestImage content, Path directory) {
     return Stream.of(READ, TCP, SENDFILE, SEAL, OPEN, HASH, COMPRESS, DECOMPRESS, WRITE)
