@@ -15,6 +15,7 @@ import io.sealift.agent.kms.local.KeyRingPlace;
 import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.agent.link.LinkProbes;
+import io.sealift.agent.site.HostService;
 import io.sealift.agent.store.StoreException;
 import io.sealift.audit.AuditTrail;
 import io.sealift.copy.AgentName;
@@ -74,6 +75,7 @@ public final class RegionAgent implements AutoCloseable {
   private final RegionKeyRing keyRing;
   private final KeyRingWatch keyRingWatch;
   private final KafkaReporter reporter;
+  private final HostService hosts;
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private final List<TopicReader> readers = new ArrayList<>();
   private final TaskConsumer tasks;
@@ -123,6 +125,7 @@ public final class RegionAgent implements AutoCloseable {
             new SecureRandom());
     this.keyRingWatch =
         new KeyRingWatch(settings, keyRing, knownKeys, reporter::hint, entry::isEmpty);
+    this.hosts = new HostService();
     this.services = servicesOrClose(settings, telemetry, reports.apply(reporter));
     if (services.slots() < settings.limits().slots()) {
       LOGGER
@@ -236,6 +239,7 @@ public final class RegionAgent implements AutoCloseable {
   }
 
   private void join(RegionAgentSettings settings) throws StoreException, KmsException {
+    resumeHosts();
     new ShareGroup(settings.region()).configure(settings.kafka());
     TopicReader control =
         reading(
@@ -274,6 +278,10 @@ public final class RegionAgent implements AutoCloseable {
               tasks.recreated(topic);
             });
     awaitStoreAndKeyRing();
+    hosts.joined();
+    reading(
+        TopicReader.fromBeginning(
+            settings.kafka(), List.of(Topics.views(region)), health, hosts.listener()));
     heartbeat.start();
     probes.start(reporter::report);
     renewal.ifPresent(CertificateRenewal::start);
@@ -289,6 +297,15 @@ public final class RegionAgent implements AutoCloseable {
         .addKeyValue("region", settings.region())
         .addKeyValue("management", services.managementEndpoint())
         .log("region agent ready");
+  }
+
+  private void resumeHosts() {
+    try {
+      hosts.resume();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("cannot start the agent: interrupted", e);
+    }
   }
 
   private void stop(String reason) {
@@ -384,6 +401,7 @@ public final class RegionAgent implements AutoCloseable {
     services.drain(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
     readers.forEach(TopicReader::close);
     renewal.ifPresent(CertificateRenewal::close);
+    hosts.close();
     services.close();
     entry.close();
     reporter.close();

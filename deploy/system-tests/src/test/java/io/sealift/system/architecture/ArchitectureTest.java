@@ -79,6 +79,7 @@ class ArchitectureTest {
     "io.sealift.coordinator.region..",
     "io.sealift.coordinator.request..",
     "io.sealift.agent.intake..",
+    "io.sealift.agent.site..",
     "io.sealift.site.broker.."
   };
 
