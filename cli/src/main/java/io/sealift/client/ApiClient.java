@@ -4,7 +4,6 @@ import io.sealift.api.ApiRoute;
 import io.sealift.api.ErrorJson;
 import io.sealift.api.ListFilter;
 import io.sealift.api.Remedy;
-import io.sealift.client.report.Advised;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.signature.AccessKey;
@@ -17,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,8 +70,8 @@ public final class ApiClient {
   }
 
   /**
-   * Creates a client for people who wait. If the first connection fails, the call fails at once:
-   * probably no cluster runs there.
+   * Creates a client for people who wait. Until a coordinator has answered once, a call ends within
+   * 4 seconds with {@link NoCoordinatorException}.
    *
    * @param notes receives a line when the coordinator goes away, and one when it is back
    */
@@ -194,14 +194,17 @@ public final class ApiClient {
         outage.ended(settings.endpoint());
         return answer;
       } catch (IOException e) {
+        // A coordinator that refuses for lack of Kafka may be just starting.
         boolean away =
-            e instanceof RestFailure refusal ? passing(refusal, attempt) : outage.isReached();
+            e instanceof RestFailure refusal
+                ? passing(refusal, attempt)
+                : outage.isReached() || (e.getCause() instanceof RestFailure && outage.isEarly());
         if (!away || retries.isOver()) {
           throw e;
         }
-        if (!(e instanceof RestFailure)) {
+        if (!(e instanceof RestFailure || e.getCause() instanceof RestFailure)) {
           outage.began(String.valueOf(e.getMessage()));
-        } else if (attempt == NOTED_ATTEMPT) {
+        } else if (attempt == NOTED_ATTEMPT && outage.isReached()) {
           outage.waits(String.valueOf(e.getMessage()));
         }
         retries.pause();
@@ -240,17 +243,29 @@ public final class ApiClient {
     HttpCall call = new HttpCall(method, uri, headers, trust, proxies, timeout);
     HttpCall.Answer answer;
     try {
-      answer = call.send(body, MAX_ANSWER_BYTES);
+      answer =
+          (outage.isReached() ? call : call.connectingWithin(outage.connectLimit()))
+              .send(body, MAX_ANSWER_BYTES);
     } catch (IOException e) {
-      throw call.isConnected() || e instanceof SSLException
-          ? unreachable(reason(e), e)
-          : unconnected(e);
-    } finally {
       if (call.isConnected()) {
         outage.reached();
       }
+      throw call.isConnected() || e instanceof SSLException
+          ? unreachable(reason(e), e)
+          : unconnected(e);
     }
-    return read(answer.status(), answer.body());
+    if (answer.status() < FIRST_ERROR) {
+      outage.reached();
+      return answer.body();
+    }
+    RestFailure refusal = refusal(answer.status(), answer.body());
+    if (!refusal.isOutage()) {
+      outage.reached();
+      throw refusal;
+    }
+    throw outage.isReached()
+        ? unreachable(String.valueOf(refusal.getMessage()), refusal)
+        : neverReached(String.valueOf(refusal.getMessage()), refusal);
   }
 
   /** The file with the cluster's own authority, if the JDK's do not sign its certificate. */
@@ -265,16 +280,31 @@ public final class ApiClient {
     if (outage.isReached()) {
       return unreachable("no connection", cause);
     }
-    String text = "no cluster answers at " + settings.endpoint();
-    return trust.isPresent() && !isStopped.getAsBoolean()
-        ? new IOException(text + ": start its coordinator, or check the address", cause)
-        : new Advised.IoFailure(text, Remedy.of("check the address, or start it", "up"), cause);
+    boolean isLocal = endpoint().getHost().matches("localhost|127\\.[0-9.]+|\\[::1]");
+    if (isStopped.getAsBoolean() || (isLocal && trust.isEmpty())) {
+      return new NoCoordinatorException(
+          "no cluster answers at " + endpoint(),
+          Optional.of(Remedy.of("check the address, or start it", "up")),
+          cause);
+    }
+    return neverReached(
+        cause instanceof UnknownHostException ? "the name lookup failed" : reason(cause), cause);
+  }
+
+  private IOException neverReached(String reason, IOException cause) {
+    return new NoCoordinatorException(
+        ("no cluster answers at %s (%s): this command needs the head office, unlike reads and disk"
+                + " keys at a site; check the link, the address and the coordinator")
+            .formatted(endpoint(), reason),
+        Optional.empty(),
+        cause);
   }
 
   private IOException unreachable(String reason, IOException cause) throws IOException {
-    return new IOException(
+    return new NoCoordinatorException(
         "cannot reach %s%s: %s"
             .formatted(settings.endpoint(), proxies.route(settings.endpoint()), reason),
+        Optional.empty(),
         cause);
   }
 
@@ -310,21 +340,16 @@ public final class ApiClient {
     return e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
   }
 
-  private static byte[] read(int status, byte[] answer) throws IOException {
-    if (status < FIRST_ERROR) {
-      return answer;
-    }
-    ErrorJson error;
+  private static RestFailure refusal(int status, byte[] answer) {
     try {
-      error = ApiJson.decode(answer, ErrorJson.class);
+      return new RestFailure(status, ApiJson.decode(answer, ErrorJson.class));
     } catch (IOException notFromCoordinator) {
-      throw new RestFailure(
+      return new RestFailure(
           status,
           status == PROXY_UNAUTHORIZED
               ? Proxies.REFUSED
               : "the server answered with status " + status);
     }
-    throw new RestFailure(status, error);
   }
 
   private static String queryText(List<Map.Entry<String, String>> parameters) {

@@ -49,7 +49,8 @@ public final class HttpCall implements AutoCloseable {
             thread.setDaemon(true);
             return thread;
           });
-  private volatile boolean isConnected;
+  private Optional<Duration> connectLimit = Optional.empty();
+  private boolean isConnected;
   private int status;
 
   /** The status and the body of a response. */
@@ -89,10 +90,22 @@ public final class HttpCall implements AutoCloseable {
     static final SSLSocketFactory SOCKETS = (SSLSocketFactory) SSLSocketFactory.getDefault();
   }
 
+  /**
+   * Limits the time for the name lookup, TCP, a proxy's tunnel and TLS together. Socket timeouts
+   * cannot do that: they ignore the lookup, and start again with each step.
+   */
+  public HttpCall connectingWithin(Duration limit) {
+    connectLimit = Optional.of(limit);
+    return this;
+  }
+
   /** Sends the request, and reads the whole answer. Another call can then use the connection. */
   public Answer send(byte[] body, int maxAnswerBytes) throws IOException, InterruptedException {
     connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
+    connection.setDoOutput(body.length > 0);
     try {
+      connect();
+
       status = within(timeout, () -> request(body));
       byte[] answer = within(timeout.multipliedBy(MAX_ROUNDS), () -> readAll(maxAnswerBytes + 1));
       if (answer.length > maxAnswerBytes) {
@@ -154,10 +167,18 @@ public final class HttpCall implements AutoCloseable {
     return ByteBuffer.wrap(piece, 0, within(timeout, () -> fill(piece)));
   }
 
+  /** A step of its own, so that a connection that comes too late sends no request. */
+  private void connect() throws IOException, InterruptedException {
+    isConnected =
+        within(
+            connectLimit.orElse(timeout),
+            () -> {
+              connection.connect();
+              return true;
+            });
+  }
+
   private int request(byte[] body) throws IOException {
-    connection.setDoOutput(body.length > 0);
-    connection.connect();
-    isConnected = true;
     if (body.length > 0) {
       connection.getOutputStream().write(body);
     }
@@ -191,7 +212,10 @@ public final class HttpCall implements AutoCloseable {
     try {
       return worker.submit(step).get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      throw stalled(e);
+      IOException stalled = stalled(e);
+      throw isConnected || connectLimit.isEmpty()
+          ? stalled
+          : new SocketTimeoutException("the connection timed out");
     } catch (ExecutionException e) {
       // The handshake of TLS reads, too. Only its message tells a read from a failed connect.
       if (e.getCause() instanceof SocketTimeoutException late

@@ -1,5 +1,8 @@
 package io.sealift.client;
 
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -7,6 +10,13 @@ import java.util.function.Consumer;
  * Says once that a coordinator went away, and once that it is back. Safe for use by many threads.
  */
 final class Outage {
+  /** With the start of Java, a command ends within 5 seconds if no coordinator answers. */
+  private static final Duration FIRST_CONTACT = Duration.ofSeconds(4);
+
+  /** Enough for three round trips of 600 ms and a lost packet. */
+  private static final Duration SHORTEST_ATTEMPT = Duration.ofSeconds(3);
+
+  private final long createdNanos = System.nanoTime();
   private final Consumer<String> notes;
   private final AtomicBoolean away = new AtomicBoolean();
   private volatile boolean reached;
@@ -24,6 +34,20 @@ final class Outage {
   /** Whether the coordinator is known to run. */
   boolean isReached() {
     return reached;
+  }
+
+  /** How long a connection may take while the coordinator is not known to run. */
+  Duration connectLimit() {
+    return Collections.max(List.of(SHORTEST_ATTEMPT, FIRST_CONTACT.minus(age())));
+  }
+
+  /** Whether a pause and another request still fit into the time for the first contact. */
+  boolean isEarly() {
+    return age().multipliedBy(2).compareTo(FIRST_CONTACT) < 0;
+  }
+
+  private Duration age() {
+    return Duration.ofNanos(System.nanoTime() - createdNanos);
   }
 
   void reached() {

@@ -13,6 +13,7 @@ import java.util.Set;
 public final class RestFailure extends IOException implements Advised {
   private static final int FIRST_SERVER_ERROR = 500;
   private static final int TOO_MANY = 429;
+  private static final Set<Integer> GATEWAY_ERRORS = Set.of(502, 503, 504);
   private static final Set<Integer> RIGHTS_OR_RATE = Set.of(401, 403, TOO_MANY);
 
   private final int status;
@@ -48,6 +49,11 @@ public final class RestFailure extends IOException implements Advised {
   /** Whether the request was decided against, rather than not dealt with. */
   public boolean refused() {
     return status < FIRST_SERVER_ERROR;
+  }
+
+  /** Whether a proxy has found no coordinator, or the coordinator cannot use Kafka. */
+  boolean isOutage() {
+    return GATEWAY_ERRORS.contains(status) && (error.isEmpty() || field().equals("coordinator"));
   }
 
   /** Whether the same request of any user, and at any time, would be refused, too. */

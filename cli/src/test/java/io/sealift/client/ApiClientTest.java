@@ -1,5 +1,6 @@
 package io.sealift.client;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpHandler;
@@ -15,19 +16,23 @@ import io.sealift.tls.TlsCertificate;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls of servers that do not answer as a coordinator does. */
 class ApiClientTest {
@@ -109,6 +114,45 @@ class ApiClientTest {
     assertThatThrownBy(() -> client.call(JobApi.GET_JOB.of("j-1")))
         .isInstanceOf(IOException.class)
         .hasMessageStartingWith("cannot reach " + client.endpoint());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {502, 503, 504})
+  void aProxyWithoutACoordinatorIsNoRefusal(int status) {
+    URI endpoint =
+        clientOf(
+                exchange -> {
+                  exchange.sendResponseHeaders(status, -1);
+                  exchange.close();
+                })
+            .endpoint();
+
+    assertNoCoordinatorAt(endpoint, "the server answered with status " + status);
+  }
+
+  /** The kernel accepts the connection, and nobody answers the handshake. */
+  @Test
+  @Tag("slow")
+  void aStalledHandshakeEndsTheFirstCall() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      assertNoCoordinatorAt(
+          URI.create("https://[::ffff:127.0.0.1]:%d/".formatted(silent.getLocalPort())),
+          "the connection timed out");
+    }
+  }
+
+  private static void assertNoCoordinatorAt(URI endpoint, String reason) {
+    List<String> notes = new ArrayList<>();
+    ApiClient client =
+        new ApiClient(
+            new ClientSettings(endpoint, new AccessKey("id", "secret")),
+            Duration.ofHours(1),
+            notes::add);
+
+    assertThatThrownBy(() -> client.call(ImageApi.LIST_IMAGES))
+        .isInstanceOf(NoCoordinatorException.class)
+        .hasMessageContainingAll(reason, "this command needs the head office");
+    assertThat(notes).isEmpty();
   }
 
   /** Otherwise Ctrl-C would wait for a server that hangs. */
