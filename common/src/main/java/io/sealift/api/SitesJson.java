@@ -26,6 +26,8 @@ public record SitesJson(
   public record SiteJson(RegionId region, List<SiteAgentJson> agents, Optional<String> behind) {}
 
   /**
+   * An agent that answers hosts.
+   *
    * @param endpoint its control port
    * @param publicKey Ed25519; it signs the agent's certificate, and lasts across restarts
    */

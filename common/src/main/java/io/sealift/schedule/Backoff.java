@@ -28,6 +28,8 @@ public enum Backoff {
   /** The engine publishes a task again. */
   TASK(Duration.ofMillis(500), Duration.ofSeconds(16)),
 
+  /** A coordinator sends a site its whole view again. A slow link must not be flooded. */
+  VIEW(Duration.ofSeconds(5), Duration.ofMinutes(10)),
   /** A repair tries the same source again. */
   REPAIR(Duration.ofMinutes(1), Duration.ofDays(1));
 

@@ -38,6 +38,7 @@ import io.sealift.coordinator.progress.ProgressFeed;
 import io.sealift.coordinator.region.KafkaRegionTopics;
 import io.sealift.coordinator.region.RemovedRegions;
 import io.sealift.coordinator.request.KafkaNonceLog;
+import io.sealift.coordinator.site.KafkaViews;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
@@ -57,8 +58,7 @@ import io.sealift.kafka.Principals;
 import io.sealift.kafka.TopicMonitor;
 import io.sealift.kafka.TopicReader;
 import io.sealift.kafka.Topics;
-import io.sealift.schedule.Backoff;
-import io.sealift.schedule.Retries;
+import io.sealift.protocol.AgentMessage;
 import io.sealift.schedule.Schedule;
 import io.sealift.signature.AccessKey;
 import io.sealift.telemetry.CertificateGauges;
@@ -74,6 +74,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -81,7 +82,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -95,8 +95,6 @@ import org.slf4j.LoggerFactory;
 public final class Coordinator implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(Coordinator.class);
   private static final Duration JOURNAL_TIMEOUT = Duration.ofMinutes(5);
-  private static final Duration ACCOUNT_TIMEOUT = Duration.ofMinutes(1);
-  private static final long ENGINE_CHECK_MILLIS = 100;
 
   private final Deque<AutoCloseable> closers = new ArrayDeque<>();
   private final Clock clock = Clock.systemUTC();
@@ -168,7 +166,8 @@ public final class Coordinator implements AutoCloseable {
     JournalFollower followed = new JournalFollower(view, entity -> seen(entity, sender));
     TopicReader journal = opened(TopicReader.ofJournal(kafka, health, followed, clock));
     journal.awaitCaughtUp(JOURNAL_TIMEOUT);
-    new StartChecks(settings, view, mark, sealer).run();
+    StartChecks checks = new StartChecks(settings, view, mark, sealer);
+    checks.run();
     Supplier<Set<RegionId>> regions = () -> followed.regionsWith(policy.knownRegions());
     regionTopics.prepare(regions.get());
     // The engine and the API sign tickets, so agents need the ticket key before they start.
@@ -183,12 +182,7 @@ public final class Coordinator implements AutoCloseable {
             kafka,
             () -> regions.get().stream().map(Topics::agents).toList(),
             health,
-            new AgentListener(agents, clock, clock)
-                .observedBy(
-                    (message, at) -> {
-                      certificates.heard(message);
-                      agents.links().heard(message, at);
-                    })));
+            new AgentListener(agents, clock, clock).observedBy(this::heard)));
     opened(new ProgressFeed(progress, view::visit, clock).start(kafka, regions, health));
     KafkaArchive archive = opened(KafkaArchive.start(kafka, health));
     KafkaNonceLog nonceLog = opened(KafkaNonceLog.start(kafka, nonces, health, ids, clock));
@@ -214,9 +208,11 @@ public final class Coordinator implements AutoCloseable {
                 .or(engine::failure)
                 .or(engine::standstill)
                 .or(health::problem);
-    awaitAccounts(engine, regions.get());
+    checks.awaitAccounts(accounts, engine, regions.get());
     regionTopics.start();
     certificates.start(announcer::publish);
+    opened(new KafkaViews(kafka, followed, engine))
+        .start(policy.catalog(), sealer, agents.views(), clock);
     opened(new Schedule("last-uses"))
         .repeat(LastUses.INTERVAL, LastUses.INTERVAL, () -> lastUses.record(view, sender));
     startApi(sender, archive, nonceLog, tickets, whyNotReady);
@@ -262,24 +258,11 @@ public final class Coordinator implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits until the administrator's account exists. In a new cluster, the owner of the engine
-   * creates it. Until then, the API would refuse the administrator's signature.
-   */
-  private void awaitAccounts(JobEngine engine, Set<RegionId> regions) throws InterruptedException {
-    long deadline = System.nanoTime() + ACCOUNT_TIMEOUT.toNanos();
-    while (!accounts.await(ENGINE_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
-      if (engine.failure().isPresent() || System.nanoTime() - deadline > 0) {
-        LOGGER.atWarn().log("serving a cluster without accounts: the engine has no owner");
-        return;
-      }
-    }
-    // Waits only for a limited time, because a region that is new in the settings is added by the
-    // next owner, and this coordinator may stay a standby.
-    var retries = new Retries(Backoff.NEARBY, CoordinatorSettings.SESSION_TIMEOUT.multipliedBy(2));
-    while (!view.regions().containsAll(regions) && !retries.isOver()) {
-      retries.pause();
-    }
+  private void heard(AgentMessage message, Instant at) {
+    certificates.heard(message);
+    agents.links().heard(message, at);
+    agents.views().heard(message);
+    lastUses.heard(view, message, at);
   }
 
   private void seen(Entity entity, KafkaCommandSender sender) {

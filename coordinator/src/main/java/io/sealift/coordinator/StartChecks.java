@@ -2,18 +2,32 @@ package io.sealift.coordinator;
 
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.account.SecretSealer;
+import io.sealift.coordinator.engine.JobEngine;
 import io.sealift.coordinator.engine.JournalMark;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.Generation;
+import io.sealift.copy.RegionId;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Refuses to start a coordinator if its files or settings do not fit the journal. */
 record StartChecks(
     CoordinatorSettings settings, ClusterView view, JournalMark mark, SecretSealer sealer) {
+  private static final Logger LOGGER = LoggerFactory.getLogger(StartChecks.class);
+  private static final Duration ACCOUNT_TIMEOUT = Duration.ofMinutes(1);
+  private static final long ENGINE_CHECK_MILLIS = 100;
+
   void run() throws IOException {
     requireWholeJournal();
     requireOwnCluster();
@@ -21,6 +35,27 @@ record StartChecks(
         settings.unknownRegion(region -> view.read(state -> Region.of(state, region).isPresent()));
     if (unknown.isPresent()) {
       throw new IOException(unknown.get());
+    }
+  }
+
+  /**
+   * Waits until the administrator's account exists. In a new cluster, the owner of the engine
+   * creates it. Until then, the API would refuse the administrator's signature.
+   */
+  void awaitAccounts(CountDownLatch accounts, JobEngine engine, Set<RegionId> regions)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + ACCOUNT_TIMEOUT.toNanos();
+    while (!accounts.await(ENGINE_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
+      if (engine.failure().isPresent() || System.nanoTime() - deadline > 0) {
+        LOGGER.atWarn().log("serving a cluster without accounts: the engine has no owner");
+        return;
+      }
+    }
+    // Waits only for a limited time, because a region that is new in the settings is added by the
+    // next owner, and this coordinator may stay a standby.
+    var retries = new Retries(Backoff.NEARBY, CoordinatorSettings.SESSION_TIMEOUT.multipliedBy(2));
+    while (!view.regions().containsAll(regions) && !retries.isOver()) {
+      retries.pause();
     }
   }
 

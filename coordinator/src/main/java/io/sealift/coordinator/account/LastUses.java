@@ -6,6 +6,7 @@ import io.sealift.coordinator.state.AccessKeyUse;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.view.ClusterView;
+import io.sealift.protocol.AgentMessage;
 import io.sealift.telemetry.Traces;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,8 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Collects when access keys were used at this coordinator, and passes that on to the journal. Safe
- * for use by many threads.
+ * Collects when access keys were used at this coordinator or at a site, and passes that on to the
+ * journal. Safe for use by many threads.
  */
 public final class LastUses {
   /** How often {@link #record} should be called. A crash loses the uses of this time. */
@@ -29,6 +30,15 @@ public final class LastUses {
 
   void used(Identity caller, Instant now) {
     unrecorded.put(caller.accessKeyId(), now.truncatedTo(ChronoUnit.SECONDS));
+  }
+
+  /** Takes every message of an agent, and notes the keys that hosts have used at its site. */
+  public void heard(ClusterView view, AgentMessage message, Instant at) {
+    if (message instanceof AgentMessage.ViewApplied report) {
+      report.usedAccessKeys().stream()
+          .filter(id -> view.read(state -> state.accessKeys().ownerOf(id)).isPresent())
+          .forEach(id -> unrecorded.put(id, at.truncatedTo(ChronoUnit.SECONDS)));
+    }
   }
 
   /** Returns the last use of a key, within {@link AccessKeyUse#PRECISION}. */

@@ -40,6 +40,7 @@ public final class Permissions {
           AccountApi.CREATE_TOKEN.toString(),
           AccountApi.CREATE_SIGN_IN_LINK.toString(),
           RegionApi.LIST_REGIONS.toString(),
+          RegionApi.LIST_SITES.toString(),
           RegionApi.LIST_PROBLEMS.toString(),
           VersionApi.LIST_FAMILIES.toString(),
           VersionApi.LOOK_UP_IMAGE.toString(),

@@ -41,6 +41,7 @@ import io.sealift.coordinator.api.rest.ResourceGroupsResource;
 import io.sealift.coordinator.api.rest.RestoreResource;
 import io.sealift.coordinator.api.rest.SessionsResource;
 import io.sealift.coordinator.api.rest.SharesResource;
+import io.sealift.coordinator.api.rest.SitesResource;
 import io.sealift.coordinator.api.rest.SnapshotsResource;
 import io.sealift.coordinator.api.rest.TokensResource;
 import io.sealift.coordinator.api.rest.TransferOffers;
@@ -261,6 +262,8 @@ public final class ApiServer implements AutoCloseable {
     ClusterView view = services.view();
     RegionReader regions = new RegionReader(services.agents(), services.progress());
     new RegionsResource(view, regions, services.maxTargets(), services.clock()).addTo(routes);
+    List<String> signingKeys = services.accessKeys().sealer().signer().verifier().encoded();
+    new SitesResource(view, services.agents().views(), signingKeys, services.clock()).addTo(routes);
     new RegionChangesResource(view, services.regionTopics(), commands).addTo(routes);
     new CertificatesResource(view, services.certificates(), commands, services.clock())
         .addTo(routes);

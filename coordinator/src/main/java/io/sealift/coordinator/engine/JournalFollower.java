@@ -1,8 +1,12 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.SealedSegment;
+import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.Generation;
 import io.sealift.copy.RegionId;
@@ -22,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -42,6 +47,10 @@ public final class JournalFollower implements RecordHandler {
   // If the reader is further behind, it decodes the engine's own records, too.
   private static final int MOST_KEPT = 100_000;
 
+  /** The kinds of records that change with each step of a copy, and concern no site's view. */
+  private static final List<String> WORK =
+      List.of(SealedSegment.KIND, CopyTask.KIND, TargetCopy.KIND, CopyJob.KIND);
+
   private final ClusterView view;
   private final Consumer<Entity> seen;
 
@@ -55,6 +64,7 @@ public final class JournalFollower implements RecordHandler {
   private volatile long end;
 
   private final AtomicLong regionChanges = new AtomicLong();
+  private final AtomicLong catalogChanges = new AtomicLong();
 
   /** The engine's own records from the last appends, by offset. The reader removes them. */
   private final Map<Long, Change> appended = new ConcurrentHashMap<>();
@@ -91,6 +101,24 @@ public final class JournalFollower implements RecordHandler {
   /** Grows when a region is added or removed. Takes no lock. */
   long regionChanges() {
     return regionChanges.get();
+  }
+
+  /** Grows with each record, except those about the steps of copies. Takes no lock. */
+  public long catalogChanges() {
+    return catalogChanges.get();
+  }
+
+  /**
+   * Computes a result from the state and its offset. At the engine's owner, the state has only
+   * whole transactions, unlike the view. The engine waits meanwhile.
+   */
+  public <T> T read(BiFunction<ClusterState, Long, T> question) {
+    lock.lock();
+    try {
+      return question.apply(state, end);
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** The regions of the journal so far, and the configured ones that the next owner will add. */
@@ -207,6 +235,9 @@ public final class JournalFollower implements RecordHandler {
       }
     }
     if (valid) {
+      if (WORK.stream().noneMatch(change.key()::startsWith)) {
+        catalogChanges.incrementAndGet();
+      }
       view.apply(change.key(), change.value());
       change.entity().ifPresent(seen);
       if (change.key().startsWith(Region.KIND)) {

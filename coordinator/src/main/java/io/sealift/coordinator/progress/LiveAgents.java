@@ -24,7 +24,12 @@ public final class LiveAgents extends AgentRegistry {
 
   private final Map<RegionId, Instant> lastHeard = new HashMap<>();
   private final KnownLinks links = new KnownLinks(this);
+  private final KnownViews views = new KnownViews(this);
   private @Nullable Instant firstHeard;
+
+  public KnownViews views() {
+    return views;
+  }
 
   public KnownLinks links() {
     return links;

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.api.ImageStatus;
+import io.sealift.api.Refusal;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Hold;
@@ -54,12 +55,33 @@ public final class ReadSource {
     if (outage.isPresent()) {
       throw RefusedException.unavailable(FIELD, outage.get().reason());
     }
+    requireNoWaitForRepair(state, image, source);
+    UsableImages.requireReadable(state, source);
+    return source;
+  }
+
+  /**
+   * Returns why a site must not serve a finished image. Faults of its store and its key ring do not
+   * count, because the site knows better than the journal when they end.
+   */
+  public static Optional<Refusal> refusalAtSite(ClusterState state, Image image) {
+    try {
+      requireEnabledKey(state, image);
+      requireNoWaitForRepair(state, image, image);
+      if (image.status() == ImageStatus.LOST) {
+        UsableImages.require(state, image);
+      }
+      return Optional.empty();
+    } catch (RefusedException e) {
+      return Optional.of(e.refusal());
+    }
+  }
+
+  private static void requireNoWaitForRepair(ClusterState state, Image image, Image source) {
     if (source.status() == ImageStatus.LOST && !Hold.on(state, image.imageId()).isEmpty()) {
       throw RefusedException.unavailable(
           FIELD, "the region has lost the image; repair it, or copy it again");
     }
-    UsableImages.requireReadable(state, source);
-    return source;
   }
 
   /**

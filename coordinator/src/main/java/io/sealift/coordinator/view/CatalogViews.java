@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 public final class CatalogViews {
   private CatalogViews() {}
 
-  static KeyJson key(ClusterState state, RegionKey known) {
+  public static KeyJson key(ClusterState state, RegionKey known) {
     KeyDescription key = known.description();
     // The description of a region's own key is its reference.
     KeyReference reference =

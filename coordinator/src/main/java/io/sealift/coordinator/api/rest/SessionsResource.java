@@ -59,7 +59,7 @@ public record SessionsResource(
     return Response.ok(json(call, Optional.empty()));
   }
 
-  private static SessionJson json(Call call, Optional<String> pageSecret) {
+  static SessionJson json(Call call, Optional<String> pageSecret) {
     Identity identity = call.identity();
     return new SessionJson(
         identity.account(),

@@ -78,6 +78,7 @@ class ArchitectureTest {
     "io.sealift.coordinator.progress..",
     "io.sealift.coordinator.region..",
     "io.sealift.coordinator.request..",
+    "io.sealift.coordinator.site..",
     "io.sealift.agent.intake..",
     "io.sealift.agent.site..",
     "io.sealift.site.broker.."

@@ -1,0 +1,114 @@
+package io.sealift.coordinator.site;
+
+import io.sealift.coordinator.account.SecretSealer;
+import io.sealift.coordinator.engine.JobEngine;
+import io.sealift.coordinator.engine.JournalFollower;
+import io.sealift.coordinator.progress.KnownViews;
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.copy.RegionId;
+import io.sealift.kafka.KafkaSettings;
+import io.sealift.kafka.SteadyClient;
+import io.sealift.kafka.Topics;
+import io.sealift.protocol.JsonMessageCodec;
+import io.sealift.schedule.Schedule;
+import io.sealift.view.ViewMessage;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import org.apache.kafka.clients.producer.Callback;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the {@link ViewPublisher} on its own thread, and writes its messages to Kafka. */
+public final class KafkaViews implements ViewPublisher.Journal, AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(KafkaViews.class);
+  private static final Duration STEP = Duration.ofMillis(50);
+
+  /** With many images, a step is followed by a longer pause, so that the engine stays fast. */
+  private static final int PAUSE_FACTOR = 4;
+
+  /** A withdrawn right must still reach the sites within seconds. */
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
+
+  private final JsonMessageCodec<ViewMessage> codec = JsonMessageCodec.of(ViewMessage.class);
+  private final Schedule thread = new Schedule("site-views");
+  private final SteadyClient<KafkaProducer<String, byte[]>> producer;
+  private final JournalFollower followed;
+  private final JobEngine engine;
+
+  public KafkaViews(KafkaSettings kafka, JournalFollower followed, JobEngine engine) {
+    Map<String, Object> properties = kafka.producer();
+    properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 2_000);
+    properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "gzip");
+    this.producer = SteadyClient.producer(properties);
+    this.followed = followed;
+    this.engine = engine;
+  }
+
+  public void start(CatalogPolicy policy, SecretSealer sealer, KnownViews known, Clock clock) {
+    ViewPublisher publisher =
+        new ViewPublisher(
+            this, new ViewProjection(policy, sealer), sealer.signer(), this::send, known);
+    known.followed();
+    thread.repeat(
+        Duration.ZERO,
+        STEP,
+        () -> {
+          long began = System.nanoTime();
+          publisher.step(clock.instant());
+          TimeUnit.NANOSECONDS.sleep(
+              Math.min(LONGEST_PAUSE.toNanos(), PAUSE_FACTOR * (System.nanoTime() - began)));
+        });
+  }
+
+  @Override
+  public long changes() {
+    return followed.catalogChanges();
+  }
+
+  @Override
+  public boolean isOwner() {
+    return engine.isOwner();
+  }
+
+  @Override
+  public <T> T read(BiFunction<ClusterState, Long, T> question) {
+    return followed.read(question);
+  }
+
+  private boolean send(RegionId region, ViewMessage message) {
+    AtomicBoolean failed = new AtomicBoolean();
+    Callback noted =
+        (written, problem) -> {
+          if (problem != null) {
+            failed.set(true);
+            LOGGER
+                .atWarn()
+                .addKeyValue("region", region)
+                .addKeyValue("reason", problem.toString())
+                .log("site view not sent");
+          }
+        };
+    var record = new ProducerRecord<>(Topics.views(region), message.key(), codec.encode(message));
+    try {
+      var unused = producer.get().send(record, noted);
+    } catch (KafkaException | IllegalStateException e) {
+      noted.onCompletion(null, e);
+    }
+    return !failed.get();
+  }
+
+  @Override
+  public void close() {
+    thread.close();
+    producer.close(Duration.ofSeconds(1));
+  }
+}

@@ -1,0 +1,83 @@
+package io.sealift.coordinator.site;
+
+import io.sealift.api.KeyJson;
+import io.sealift.copy.AccountId;
+import io.sealift.protocol.StrictJson;
+import io.sealift.signature.Hashes;
+import io.sealift.ticket.TextSigner;
+import io.sealift.view.HostKey;
+import io.sealift.view.SignedImage;
+import io.sealift.view.SiteImage;
+import io.sealift.view.ViewMessage;
+import io.sealift.view.ViewMessage.SharedText;
+import io.sealift.view.ViewMessage.ViewHead;
+import io.sealift.view.ViewMessage.ViewPage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** A region's view, split into pages. Only the pages that are sent get signatures. */
+final class ViewDraft {
+  private static final int ID_DIGITS = 32;
+
+  private record Seen(SiteImage image, List<AccountId> readers) {}
+
+  private record Page(List<HostKey> accessKeys, List<KeyJson> keys, List<Seen> images) {}
+
+  private final String journal;
+  private final long revision;
+  private final Optional<Long> maxOfflineSeconds;
+  private final Map<Integer, Page> pages = new TreeMap<>();
+
+  ViewDraft(String journal, long revision, Optional<Long> maxOfflineSeconds) {
+    this.journal = journal;
+    this.revision = revision;
+    this.maxOfflineSeconds = maxOfflineSeconds;
+  }
+
+  void add(HostKey key) {
+    pageOf(key.accessKeyId()).accessKeys().add(key);
+  }
+
+  void add(KeyJson key) {
+    pageOf(key.keyId().value()).keys().add(key);
+  }
+
+  void add(SiteImage image, List<AccountId> readers) {
+    pageOf(image.image().imageId().value()).images().add(new Seen(image, readers));
+  }
+
+  private Page pageOf(String id) {
+    return pages.computeIfAbsent(
+        Math.floorMod(id.hashCode(), ViewMessage.PAGES),
+        number -> new Page(new ArrayList<>(), new ArrayList<>(), new ArrayList<>()));
+  }
+
+  /** The ids also depend on the signing key, so that a new key signs all pages again. */
+  ViewHead head(TextSigner signer) {
+    String signingKey = signer.verifier().encoded().get(0);
+    Map<Integer, String> ids = new TreeMap<>();
+    pages.forEach((number, page) -> ids.put(number, idOf(signingKey, page)));
+    return new ViewHead(journal, revision, idOf(ids, maxOfflineSeconds), ids, maxOfflineSeconds);
+  }
+
+  private static String idOf(Object... content) {
+    return Hashes.sha256Hex(StrictJson.bytes(content)).substring(0, ID_DIGITS);
+  }
+
+  /** Returns a page that the head names. */
+  ViewPage page(int number, String id, TextSigner signer) {
+    Page page = Objects.requireNonNull(pages.get(number));
+    return new ViewPage(
+        number,
+        id,
+        page.accessKeys(),
+        page.keys(),
+        page.images().stream()
+            .map(seen -> new SharedText(seen.readers(), SignedImage.of(seen.image(), signer)))
+            .toList());
+  }
+}

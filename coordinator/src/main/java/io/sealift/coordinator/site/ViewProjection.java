@@ -1,0 +1,177 @@
+package io.sealift.coordinator.site;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.sealift.api.ImageJson;
+import io.sealift.api.KeyJson;
+import io.sealift.api.Open;
+import io.sealift.api.VersionJson.VersionState;
+import io.sealift.coordinator.account.SecretSealer;
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.progress.ProgressAggregator;
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.ImageReference;
+import io.sealift.coordinator.rules.ReadSource;
+import io.sealift.coordinator.state.AccessScope;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Account.StoredAccessKey;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.FinishedRestore;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.UnknownStore;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.view.CatalogReader;
+import io.sealift.coordinator.view.CatalogViews;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
+import io.sealift.view.HostKey;
+import io.sealift.view.HostProof;
+import io.sealift.view.SiteImage;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Computes what a site must know, from the journal alone. The view carries the results of the
+ * cluster's rules, so agents and hosts need no rules of their own. Confined to one thread.
+ */
+final class ViewProjection {
+  // Without progress and agents, an image's description depends only on the journal.
+  private final CatalogReader catalog =
+      new CatalogReader(new ProgressAggregator(), new LiveAgents());
+  private final CatalogPolicy policy;
+  private final SecretSealer sealer;
+
+  /** By sealed secret. Deriving a key takes longer than describing an image. */
+  private final Cache<String, Optional<String>> publicKeys =
+      Caffeine.newBuilder().executor(Runnable::run).maximumSize(100_000).build();
+
+  ViewProjection(CatalogPolicy policy, SecretSealer sealer) {
+    this.policy = policy;
+    this.sealer = sealer;
+  }
+
+  /**
+   * Returns why the journal may know less than the site, which then keeps its last view. Otherwise
+   * a restore of the head office would take images and access keys from working sites.
+   */
+  static Optional<String> whyKept(ClusterState state, RegionId region) {
+    if (Restore.isUnconfirmed(state)) {
+      return Optional.of("the restore is not confirmed");
+    }
+    if (Restore.holds(state, region)) {
+      return Optional.of("its store is not yet compared with the restored journal");
+    }
+    return UnknownStore.isIn(state, region)
+        ? Optional.of("its store waits for a rebuild")
+        : Optional.empty();
+  }
+
+  /**
+   * Returns a region's view. Empty while the site keeps its last one, and until the journal has
+   * heard of its key ring: only that report shows whether the store has unknown images.
+   */
+  Optional<ViewDraft> of(ClusterState state, RegionId region, long revision) {
+    if (!state.regions().contains(region)
+        || whyKept(state, region).isPresent()
+        || KeyRingRecord.of(state, region).ringId().isEmpty()) {
+      return Optional.empty();
+    }
+    ViewDraft view =
+        new ViewDraft(
+            journalOf(state), revision, RegionSettings.of(state, region).maxOfflineSeconds());
+    for (Account account : state.all(Account.class, Account.KIND)) {
+      account.accessKeys().stream()
+          .filter(key -> key.enabled() && key.scope().map(s -> s.covers(region)).orElse(true))
+          .flatMap(key -> hostKey(account.accountId(), key, region).stream())
+          .forEach(view::add);
+    }
+    state.references().keysIn(region).stream()
+        .filter(key -> !key.isDestroyed())
+        .map(key -> CatalogViews.key(state, key))
+        .sorted(Comparator.comparing(KeyJson::keyId))
+        .forEach(view::add);
+    state.images().in(region).stream()
+        .filter(Image::isFinished)
+        .forEach(image -> addImage(state, image, view));
+    return Optional.of(view);
+  }
+
+  /** Offsets begin again in a restored or a new journal, so revisions need its name. */
+  private static String journalOf(ClusterState state) {
+    return Restore.of(state)
+        .map(Restore::at)
+        .or(() -> state.find(FinishedRestore.class, FinishedRestore.KEY).map(FinishedRestore::at))
+        .or(() -> state.account(Account.FIRST_ADMINISTRATOR).map(Account::createdAt))
+        .map(Instant::toString)
+        .orElse("");
+  }
+
+  private Optional<HostKey> hostKey(AccountId account, StoredAccessKey key, RegionId region) {
+    return publicKeys
+        .get(
+            key.sealedSecret(),
+            secret -> sealer.unseal(key.id(), secret).map(HostProof::publicKeyOf))
+        .map(
+            publicKey ->
+                new HostKey(
+                    key.id(),
+                    account,
+                    publicKey,
+                    key.scope().map(AccessScope::images).orElse(List.of()),
+                    key.expiresAt(),
+                    policy.transfer(account, region, region).word()));
+  }
+
+  private void addImage(ClusterState state, Image image, ViewDraft view) {
+    FamilyVersions family = new FamilyVersions(state, image.version().family());
+    if (!family.in(image.version(), image.region()).equals(Optional.of(image))) {
+      return;
+    }
+    Stream.concat(
+            Stream.of(image.account()),
+            state.shares().of(image).stream().map(ImageProfile.Share::account))
+        .distinct()
+        .collect(
+            Collectors.groupingBy(
+                reader -> seenBy(new FamilyVersions(state, family.id(), reader), image),
+                LinkedHashMap::new,
+                Collectors.toList()))
+        .forEach(view::add);
+  }
+
+  private SiteImage seenBy(FamilyVersions family, Image image) {
+    ClusterState state = family.state();
+    ImageJson json =
+        catalog.image(state, family.viewer(), image.imageId(), Instant.EPOCH).orElseThrow();
+    boolean isLatest = family.latestIn(image.region()).equals(Optional.of(image));
+    return new SiteImage(
+        // Any host can add holds, which must not make a page too large to send. Sorted tags give
+        // each coordinator the same text.
+        json.with().holds(Optional.empty()).tags(new TreeMap<>(json.tags())).build(),
+        image.disks(state).map(Snapshot::geometry).toList(),
+        Open.of(VersionState.valueOf(Version.of(state, image.version()).status().name())),
+        isLatest,
+        isLatest
+            ? new ImageReference(family, Optional.empty(), Optional.empty()).notice(image)
+            : Optional.empty(),
+        family
+            .images(image.version())
+            .filter(other -> family.replacement(other).equals(Optional.of(image)))
+            .map(Image::imageId)
+            .sorted()
+            .toList(),
+        ReadSource.refusalAtSite(state, image));
+  }
+}

@@ -1,0 +1,139 @@
+package io.sealift.coordinator.site;
+
+import io.sealift.coordinator.progress.KnownViews;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.copy.RegionId;
+import io.sealift.schedule.Backoff;
+import io.sealift.ticket.TextSigner;
+import io.sealift.view.ViewMessage;
+import io.sealift.view.ViewMessage.ViewHead;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes all views after each change, and sends the pages that differ. Every coordinator computes
+ * them, to tell users which sites are behind. Only the owner of the engine sends: a standby's state
+ * may be in the middle of a transaction.
+ *
+ * <p>It does not wait for Kafka's answers. Whatever is lost, a site then reports another view, and
+ * gets all pages again. Confined to one thread.
+ */
+final class ViewPublisher {
+
+  /** The journal as the engine sees it, between two transactions. */
+  interface Journal {
+    /** Grows with each change that may concern a view. */
+    long changes();
+
+    boolean isOwner();
+
+    /** The function gets the state and its offset. */
+    <T> T read(BiFunction<ClusterState, Long, T> question);
+  }
+
+  /** Sends a message in order, and returns false if the following ones would fail, too. */
+  interface Sender {
+    boolean send(RegionId region, ViewMessage message);
+  }
+
+  /** A site whose running agent has had another view than the wanted one since this time. */
+  private record Lag(Instant since, int resends) {}
+
+  private final Journal journal;
+  private final ViewProjection projection;
+  private final TextSigner signer;
+  private final Sender sender;
+  private final KnownViews known;
+  private final Map<RegionId, ViewHead> sent = new HashMap<>();
+  private final Map<RegionId, Lag> lags = new HashMap<>();
+  private long changes = -1;
+  private boolean wasOwner;
+
+  ViewPublisher(
+      Journal journal,
+      ViewProjection projection,
+      TextSigner signer,
+      Sender sender,
+      KnownViews known) {
+    this.journal = journal;
+    this.projection = projection;
+    this.signer = signer;
+    this.sender = sender;
+    this.known = known;
+  }
+
+  /** Does what is due. It costs almost nothing while nothing changes. */
+  void step(Instant now) {
+    long asked = known.questions();
+    long newest = journal.changes();
+    boolean isOwner = journal.isOwner();
+    if (isOwner != wasOwner) {
+      sent.clear();
+    }
+    boolean resends = forgetLagging(now);
+    if (resends || newest != changes || isOwner != wasOwner) {
+      Set<RegionId> regions = journal.read((state, offset) -> Set.copyOf(state.regions()));
+      // One region at a time, because the engine waits meanwhile.
+      regions.forEach(region -> update(region, isOwner, now));
+      sent.keySet().retainAll(regions);
+      lags.keySet().retainAll(regions);
+    }
+    changes = newest;
+    wasOwner = isOwner;
+    known.answer(asked, now);
+  }
+
+  private boolean forgetLagging(Instant now) {
+    boolean found = false;
+    for (RegionId region : List.copyOf(sent.keySet())) {
+      if (!known.isAwaited(region, now)) {
+        lags.remove(region);
+        continue;
+      }
+      Lag lag = lags.computeIfAbsent(region, any -> new Lag(now, 0));
+      if (Duration.between(lag.since(), now).abs().compareTo(Backoff.VIEW.after(lag.resends() + 1))
+          > 0) {
+        lags.put(region, new Lag(now, lag.resends() + 1));
+        sent.remove(region);
+        found = true;
+      }
+    }
+    return found;
+  }
+
+  private void update(RegionId region, boolean isOwner, Instant now) {
+    Optional<ViewDraft> draft =
+        journal.read((state, offset) -> projection.of(state, region, offset));
+    if (draft.isEmpty()) {
+      known.keeps(
+          region, journal.read((state, offset) -> ViewProjection.whyKept(state, region)), now);
+      return;
+    }
+    ViewHead head = draft.get().head(signer);
+    known.wants(region, head.id(), now);
+    if (isOwner && journal.isOwner()) {
+      send(region, draft.get(), head);
+    }
+  }
+
+  private void send(RegionId region, ViewDraft draft, ViewHead head) {
+    @Nullable ViewHead before = sent.put(region, head);
+    if (before != null && before.id().equals(head.id())) {
+      return;
+    }
+    for (Map.Entry<Integer, String> page : head.pages().entrySet()) {
+      boolean isKnown = before != null && page.getValue().equals(before.pages().get(page.getKey()));
+      if (!isKnown && !sender.send(region, draft.page(page.getKey(), page.getValue(), signer))) {
+        return;
+      }
+    }
+    boolean unused = sender.send(region, head);
+  }
+}
