@@ -10,6 +10,7 @@ import io.sealift.file.Owners;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,42 +49,67 @@ public record SystemServices(MachineLayout layout) {
             ShellWord.quoted(settings.path().toString()));
   }
 
+  /** Starts a role now and at every boot, and does not wait for it. */
+  public void restartInBackground(SettingsFile settings)
+      throws IOException, InterruptedException, CommandFailure {
+    require("--no-block", "restart", enable(settings));
+  }
+
   /**
-   * Starts a role now and at every boot, and returns when it works.
+   * Starts a role now and at every boot, and returns when its unit is ready.
    *
    * @param verb {@code start}, or {@code restart} for changed settings
    */
+  public void run(String verb, SettingsFile settings)
+      throws IOException, InterruptedException, CommandFailure {
+    run(verb, settings, () -> true);
+  }
+
+  /** The same with a further condition, because an agent can be ready before it has joined. */
   public void run(String verb, SettingsFile settings, Readiness readiness)
       throws IOException, InterruptedException, CommandFailure {
-    String service = settings.role().service();
-    allowDirectories(settings);
-    require("daemon-reload");
-    require("enable", service);
-    require(verb, service);
+    String service = enable(settings);
     Retries retries = new Retries(Backoff.REQUEST, TIMEOUT);
-    String reason = "";
+    // It also fails when only its own wait is over, so the unit's state decides.
+    boolean unused = systemctl(verb, service);
     while (true) {
+      String state = property(service, "SubState");
+      String reason = property(service, "StatusText");
       try {
-        if (readiness.isReady()) {
+        if (state.equals("running") && readiness.isReady()) {
           return;
         }
-        reason = "";
       } catch (IOException e) {
-        reason = " (%s)".formatted(e.getMessage());
+        reason = String.valueOf(e.getMessage());
       }
-      boolean isActive = systemctl("is-active", service);
-      if (!isActive || retries.isOver()) {
+      boolean isAlive = state.equals("running") || state.equals("start");
+      if (!isAlive || retries.isOver()) {
         throw new CommandFailure(
             ExitCode.FAILED,
             "%1$s %2$s; see why with 'journalctl -u %1$s', then repeat this command"
                 .formatted(
                     service,
-                    isActive
-                        ? "is not ready after %d minutes%s".formatted(TIMEOUT.toMinutes(), reason)
+                    isAlive
+                        ? "is not ready after %d minutes (%s)"
+                            .formatted(TIMEOUT.toMinutes(), reason)
                         : "has stopped"));
       }
       retries.pause();
     }
+  }
+
+  private String enable(SettingsFile settings)
+      throws IOException, InterruptedException, CommandFailure {
+    String service = settings.role().service();
+    allowDirectories(settings);
+    require("daemon-reload");
+    require("enable", service);
+    return service;
+  }
+
+  private static String property(String service, String name) throws IOException {
+    Process show = new ProcessBuilder("systemctl", "show", "--value", "-p", name, service).start();
+    return new String(show.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
   }
 
   /** Lets the services write the directories of restored settings, once they are enabled. */

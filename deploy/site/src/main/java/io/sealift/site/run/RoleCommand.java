@@ -1,6 +1,7 @@
 package io.sealift.site.run;
 
 import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.Systemd;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.config.ConfigException;
@@ -67,6 +68,7 @@ abstract class RoleCommand implements Callable<Integer> {
     Started started = start(values);
     printout.result(Map.of("ready", true), new TreeMap<>(started.result()));
     printout.line(started.line());
+    Systemd.ready(started.line());
     Foreground.run(started.role(), started.failure(), spec.commandLine().getErr());
     return ExitCode.DONE.value();
   }

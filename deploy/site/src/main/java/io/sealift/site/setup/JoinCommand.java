@@ -219,8 +219,11 @@ public final class JoinCommand implements Callable<Integer> {
     Optional<List<String>> start = Optional.empty();
     if (services.canStart()) {
       printout.line("Starting the agent ...");
-      services.run(
-          "restart", agent, () -> !runs || JoinClient.runs(client.status().agents(), agentId));
+      if (runs) {
+        services.run("restart", agent, () -> JoinClient.runs(client.status().agents(), agentId));
+      } else {
+        services.restartInBackground(agent);
+      }
     }
     printout.line(
         "This machine has joined region %s, as agent %s at %s."

@@ -2,7 +2,6 @@ package io.sealift.site.setup;
 
 import io.sealift.api.AgentJson;
 import io.sealift.api.RegionApi;
-import io.sealift.api.SiteApi;
 import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
@@ -15,7 +14,6 @@ import io.sealift.coordinator.account.AccessKeyFile;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.file.Owners;
-import io.sealift.kafka.KafkaRoute;
 import io.sealift.site.broker.BrokerConfig;
 import io.sealift.site.layout.MachineLayout;
 import io.sealift.site.layout.SettingsFile;
@@ -189,12 +187,11 @@ public final class ServerInit implements Callable<Integer> {
   private void start(SystemServices services, ServerSetup server, ApiClient client, ApiClient first)
       throws IOException, InterruptedException, CommandFailure {
     String verb = options.given().values().isEmpty() && !newAuthority ? "start" : "restart";
-    String broker = server.brokerAddress();
     String agentId = server.agent().get(SettingsFile.AGENT_ID);
     printout.line("Starting Kafka ...");
-    services.run(verb, server.kafka(), () -> !KafkaRoute.ownAddress(broker).isEmpty());
+    services.run(verb, server.kafka());
     printout.line("Starting the coordinator ...");
-    services.run(verb, server.coordinator(), () -> !client.call(SiteApi.READY).status().isEmpty());
+    services.run(verb, server.coordinator());
     printout.line("Starting the agent ...");
     services.run(verb, server.agent(), () -> JoinClient.runs(agents(client, first), agentId));
   }

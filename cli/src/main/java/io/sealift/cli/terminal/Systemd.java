@@ -1,0 +1,39 @@
+package io.sealift.cli.terminal;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Reports the state of a service to systemd, and does nothing in other processes. Runs {@code
+ * systemd-notify}, because Java 17 has no Unix datagram sockets. So units need {@code
+ * NotifyAccess=all}.
+ */
+public final class Systemd {
+  private Systemd() {}
+
+  /** Sets the line that {@code systemctl status} shows. Call it only when the line changes. */
+  public static void status(String line) {
+    send(line, List.of());
+  }
+
+  /** The same, and lets the units start that wait for this one. */
+  public static void ready(String line) {
+    send(line, List.of("--ready"));
+  }
+
+  private static synchronized void send(String line, List<String> options) {
+    if (System.getenv("NOTIFY_SOCKET") == null) {
+      return;
+    }
+    // A line break would start another command to systemd, and the line may quote a server.
+    List<String> command =
+        new ArrayList<>(List.of("systemd-notify", "--status=" + line.replaceAll("\\p{Cc}", " ")));
+    command.addAll(options);
+    try {
+      new ProcessBuilder(command).inheritIO().start().onExit().join();
+    } catch (IOException e) {
+      throw new IllegalStateException("cannot report to systemd: " + e.getMessage(), e);
+    }
+  }
+}
