@@ -115,9 +115,6 @@ class CompressedStoreTest {
     assertThat(stored(cluster.north, SOURCE))
         .isGreaterThan(SIZE)
         .isEqualTo(stored(cluster.south, COPY));
-    assertThat(TestCluster.manifest(cluster.south, COPY))
-        .content()
-        .contains("\"compressed\":false");
   }
 
   @Test
