@@ -98,14 +98,7 @@ class ConsolePagesIT {
   }
 
   @Test
-  void nothingRunsOutOfItsPlaceOnAnyPage() throws Exception {
-    ConsoleUser user = user();
-
-    PAGES.forEach((name, view) -> see(user, view).measure(name));
-  }
-
-  @Test
-  void everyPageIsAccessibleInLightAndDark() throws Exception {
+  void everyPageKeepsItsLayoutAndIsAccessibleInLightAndDark() throws Exception {
     ConsoleUser user = user();
 
     PAGES.forEach((name, view) -> see(user, view).examine(name));

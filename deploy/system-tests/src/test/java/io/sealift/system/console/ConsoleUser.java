@@ -164,7 +164,8 @@ final class ConsoleUser {
 
   /**
    * Checks the layout of the page or dialog on a phone, a tablet and a wide screen, its colours in
-   * light and dark, and its accessibility. Saves pictures under this name.
+   * light and dark, and its accessibility. Saves a picture of a wrong layout under this name, and
+   * with {@code -Dsealift.pictures=true} all pictures.
    */
   void examine(String name) {
     show(name, TABLET, ColorScheme.LIGHT);
@@ -187,7 +188,9 @@ final class ConsoleUser {
     page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(colours));
     List<String> problems = PageLayout.problems(page);
     String file = "%s-%d-%s.png".formatted(name, width, colours).toLowerCase(Locale.ROOT);
-    page.screenshot(new Page.ScreenshotOptions().setPath(PICTURES.resolve(file)));
+    if (!problems.isEmpty() || Boolean.getBoolean("sealift.pictures")) {
+      page.screenshot(new Page.ScreenshotOptions().setPath(PICTURES.resolve(file)));
+    }
     assertThat(problems).as(file).isEmpty();
   }
 

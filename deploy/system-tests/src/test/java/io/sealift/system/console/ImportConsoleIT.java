@@ -46,6 +46,10 @@ class ImportConsoleIT {
 
   private final Path work;
   private final Path raw;
+
+  /** Its holes and data still cross the blocks and the tables of every format. */
+  private final Path small;
+
   private final TestCluster cluster;
 
   @RegisterExtension final ConsoleUsers users;
@@ -55,6 +59,7 @@ class ImportConsoleIT {
     this.cluster = TestCluster.startWithOlderVersions(work.resolve("cluster"));
     this.users = new ConsoleUsers(cluster::endpoint);
     this.raw = DISK.write(work.resolve("web server.raw"));
+    this.small = new TestDisk(35, 2, 5).write(work.resolve("small.raw"));
   }
 
   @AfterAll
@@ -251,12 +256,12 @@ class ImportConsoleIT {
   void everyFormatIsReadAsItsDisk(String format) throws Exception {
     assumeTrue(InstalledProgram.find("qemu-img").isPresent(), "qemu-img is not installed");
     Path file = work.resolve("disk." + format.replaceAll("[^a-z0-9]", ""));
-    convert(raw, format, file);
+    convert(small, format, file);
 
     assertThat(read(file))
         .isEqualTo(
             HexFormat.of()
-                .formatHex(MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(raw))));
+                .formatHex(MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(small))));
   }
 
   @ParameterizedTest
@@ -272,7 +277,7 @@ class ImportConsoleIT {
   void aFileThatWasCutOffIsNotReadAsZeros(String format) throws Exception {
     assumeTrue(InstalledProgram.find("qemu-img").isPresent(), "qemu-img is not installed");
     Path file =
-        cutOff(raw, format, work.resolve("cut." + (format.startsWith("vpc") ? "vhd" : "disk")));
+        cutOff(small, format, work.resolve("cut." + (format.startsWith("vpc") ? "vhd" : "disk")));
 
     assertThatThrownBy(() -> read(file)).hasMessageContaining("import.damaged");
   }
@@ -282,7 +287,7 @@ class ImportConsoleIT {
   void aDiskInAnotherFormatIsNotReadAsARawDisk(String format) throws Exception {
     assumeTrue(InstalledProgram.find("qemu-img").isPresent(), "qemu-img is not installed");
     Path file = work.resolve("other." + format);
-    convert(raw, format, file);
+    convert(small, format, file);
 
     assertThatThrownBy(() -> read(file)).hasMessageContaining("import.other");
   }
@@ -291,7 +296,7 @@ class ImportConsoleIT {
   void aRawDiskIsNotReadAsTheFormatThatItsGuestWrote() throws Exception {
     assumeTrue(InstalledProgram.find("qemu-img").isPresent(), "qemu-img is not installed");
     Path file = work.resolve("guest.raw");
-    convert(raw, "qcow2", file);
+    convert(small, "qcow2", file);
 
     assertThatThrownBy(() -> read(file)).hasMessageContaining("import.named");
   }
@@ -372,7 +377,7 @@ class ImportConsoleIT {
   void aBadNameIsRefusedAtOnceAndACutFileLeavesNoJob() throws Exception {
     assumeTrue(InstalledProgram.find("qemu-img").isPresent(), "qemu-img is not installed");
     ConsoleUser user = users.come().open("#/images").signedIn(cluster.administratorKey());
-    chosen(user, cutOff(raw, "qcow2", work.resolve("100.qcow2")));
+    chosen(user, cutOff(small, "qcow2", work.resolve("100.qcow2")));
     Locator name = user.page().locator("#import-name");
     assertThat(name).hasValue("image-100");
     name.fill("my disk");

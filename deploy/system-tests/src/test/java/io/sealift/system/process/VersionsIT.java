@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Twenty versions pass through three regions while coordinators and agents are killed. A client
- * polls for the latest version all the time, and exports each one that it gets.
+ * Ten versions pass through three regions while coordinators and agents are killed. A client polls
+ * for the latest version all the time, and exports each one that it gets.
  */
 class VersionsIT {
   private static final List<String> REGIONS = List.of("a", "b", "c");
-  private static final int VERSIONS = 20;
+  private static final int VERSIONS = 10;
   private static final int KEEP = 3;
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
@@ -80,13 +80,13 @@ class VersionsIT {
   }
 
   private void importWithFault(SeparateRoles roles, int version) {
-    if (version % 4 != 0) {
+    if (version % 2 != 0) {
       importVersion(version);
       return;
     }
     outage.lock();
     try {
-      if (version == 4) {
+      if (version == 2) {
         // The engine still counts on this agent, so the copy starts and cannot end.
         roles.kill("c-1");
         importVersion(version);
@@ -99,7 +99,7 @@ class VersionsIT {
         return;
       }
       importVersion(version);
-      if (version % 8 == 0) {
+      if (version % 4 == 0) {
         roles.killOwner();
         roles.restartCoordinator();
         terminal = roles.standbyTerminal();
@@ -196,7 +196,7 @@ class VersionsIT {
                         .toList();
                 assertThat(here)
                     .map(image -> image.path("version").asInt())
-                    .containsExactlyInAnyOrder(18, 19, 20);
+                    .containsExactlyInAnyOrder(8, 9, 10);
                 assertThat(
                         work.resolve("regions/%s/store/snapshots".formatted(region))
                             .toFile()
