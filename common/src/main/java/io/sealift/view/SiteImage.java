@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param notice for those who give the bare name: that the region is behind, or that a newer
  *     version is on its way
  * @param replaces the failed or lost copies that linked disks may still name
- * @param refusal why nobody may read the image now
+ * @param refusal why the image must not be read now
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record SiteImage(

@@ -21,7 +21,7 @@ public sealed interface ViewMessage {
   String key();
 
   /**
-   * The entries whose ids fall on one page.
+   * A part of the entries. The id of an entry decides its page.
    *
    * @param number from 0 to 255
    * @param id changes with the content
@@ -42,7 +42,7 @@ public sealed interface ViewMessage {
   /**
    * Makes a view of the pages with these ids. All other pages are empty.
    *
-   * @param journal changes when a journal is restored, rebuilt or started anew
+   * @param journal changes with each restore, rebuild and new journal
    * @param revision grows within one journal
    * @param id changes with the pages and the settings, but not with the revision
    * @param maxOfflineSeconds how long the site serves without a coordinator; absent for no limit

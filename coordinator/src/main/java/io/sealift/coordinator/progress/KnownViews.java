@@ -154,7 +154,7 @@ public final class KnownViews {
     return answer.completeOnTimeout(null, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Must be called before the first {@link #answer}. Until then, nobody waits for sites. */
+  /** Must be called before the first {@link #answer}. Until then, no caller waits. */
   public synchronized void followed() {
     isFollowed = true;
   }

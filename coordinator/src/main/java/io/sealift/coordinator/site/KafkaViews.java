@@ -54,10 +54,7 @@ public final class KafkaViews implements ViewPublisher.Journal, AutoCloseable {
   }
 
   public void start(CatalogPolicy policy, SecretSealer sealer, KnownViews known, Clock clock) {
-    ViewPublisher publisher =
-        new ViewPublisher(
-            this, new ViewProjection(policy, sealer), sealer.signer(), this::send, known);
-    known.followed();
+    ViewPublisher publisher = new ViewPublisher(this, policy, sealer, this::send, known);
     thread.repeat(
         Duration.ZERO,
         STEP,

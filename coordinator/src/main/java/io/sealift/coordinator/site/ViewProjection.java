@@ -44,7 +44,7 @@ import java.util.stream.Stream;
 
 /**
  * Computes what a site must know, from the journal alone. The view carries the results of the
- * cluster's rules, so agents and hosts need no rules of their own. Confined to one thread.
+ * cluster's rules, so agents and hosts need not repeat them. Confined to one thread.
  */
 final class ViewProjection {
   // Without progress and agents, an image's description depends only on the journal.

@@ -1,6 +1,8 @@
 package io.sealift.coordinator.site;
 
+import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.progress.KnownViews;
+import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.copy.RegionId;
 import io.sealift.schedule.Backoff;
@@ -22,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  * them, to tell users which sites are behind. Only the owner of the engine sends: a standby's state
  * may be in the middle of a transaction.
  *
- * <p>It does not wait for Kafka's answers. Whatever is lost, a site then reports another view, and
+ * <p>It does not wait for Kafka's answers. If a message is lost, the site reports another view, and
  * gets all pages again. Confined to one thread.
  */
-final class ViewPublisher {
+public final class ViewPublisher {
 
   /** The journal as the engine sees it, between two transactions. */
-  interface Journal {
+  public interface Journal {
     /** Grows with each change that may concern a view. */
     long changes();
 
@@ -39,11 +41,11 @@ final class ViewPublisher {
   }
 
   /** Sends a message in order, and returns false if the following ones would fail, too. */
-  interface Sender {
+  public interface Sender {
     boolean send(RegionId region, ViewMessage message);
   }
 
-  /** A site whose running agent has had another view than the wanted one since this time. */
+  /** Since this time, a running agent has had another view than the wanted one. */
   private record Lag(Instant since, int resends) {}
 
   private final Journal journal;
@@ -56,21 +58,20 @@ final class ViewPublisher {
   private long changes = -1;
   private boolean wasOwner;
 
-  ViewPublisher(
-      Journal journal,
-      ViewProjection projection,
-      TextSigner signer,
-      Sender sender,
-      KnownViews known) {
+  public ViewPublisher(
+      Journal journal, CatalogPolicy policy, SecretSealer sealer, Sender sender, KnownViews known) {
     this.journal = journal;
-    this.projection = projection;
-    this.signer = signer;
+    this.projection = new ViewProjection(policy, sealer);
+    this.signer = sealer.signer();
     this.sender = sender;
     this.known = known;
+    known.followed();
   }
 
-  /** Does what is due. It costs almost nothing while nothing changes. */
-  void step(Instant now) {
+  /**
+   * Sends the changes, and answers waiting callers. It costs almost nothing while nothing changes.
+   */
+  public void step(Instant now) {
     long asked = known.questions();
     long newest = journal.changes();
     boolean isOwner = journal.isOwner();
