@@ -2,6 +2,9 @@
   <!-- A single role writes to standard output, which the service manager collects. -->
   <include resource="logback-role-${sealift.log.format:-json}.xml"/>
   <logger name="org.apache.kafka" level="WARN"/>
+  <!-- They log each attempt to connect, for days during an outage. Sealift logs each cause once. -->
+  <logger name="org.apache.kafka.clients.NetworkClient" level="OFF"/>
+  <logger name="org.apache.kafka.clients.admin.internals.AdminMetadataManager" level="OFF"/>
   <logger name="io.netty" level="WARN"/>
   <logger name="io.vertx" level="WARN"/>
   <!-- Logs an error for each client that disconnects early. Other loggers report the real problems. -->

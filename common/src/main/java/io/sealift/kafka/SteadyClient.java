@@ -28,7 +28,6 @@ public final class SteadyClient<C> {
     this.maker = maker;
     this.closer = closer;
     this.wall = wall;
-    this.client = maker.get();
     wall.tell(alarm);
   }
 
@@ -43,7 +42,11 @@ public final class SteadyClient<C> {
     return new SteadyClient<>(() -> Admin.create(properties), Admin::close, WallClock.SYSTEM);
   }
 
-  /** Returns the current client. Call this again before each use. */
+  /**
+   * Returns the current client. Call this again before each use.
+   *
+   * @throws KafkaException if a client must be created, and no broker's name is known
+   */
   public synchronized C get() {
     C current = client;
     if (current == null) {

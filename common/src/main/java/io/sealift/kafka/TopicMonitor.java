@@ -77,9 +77,15 @@ public final class TopicMonitor implements AutoCloseable {
     topics = wanted.get();
     ids.keySet().retainAll(topics.keySet());
     underreplicated.keySet().retainAll(topics.keySet());
+    Admin client;
+    try {
+      client = admin.get();
+    } catch (KafkaException e) {
+      health.unreachable();
+      return;
+    }
     var answers =
-        admin
-            .get()
+        client
             .describeTopics(
                 topics.keySet(), new DescribeTopicsOptions().includeAuthorizedOperations(true))
             .topicNameValues();

@@ -12,6 +12,9 @@ import java.util.List;
 
 /** The PEM files of a certificate and its key. They may be replaced at any time. */
 public record CertificateFiles(Path certificate, Path key) {
+  /** No certificate has expired at this time. For agents, which start with any clock. */
+  public static final Instant IGNORE_EXPIRY = Instant.MIN;
+
   /**
    * Reads both files.
    *

@@ -20,6 +20,11 @@ public record CertificateSettings(ConfigKey<Path> certificate, ConfigKey<Path> k
 
   @Override
   public List<String> problems(ConfigValues values) {
+    return problems(values, Instant.now());
+  }
+
+  /** The same, but the certificate must be valid only at this time. */
+  public List<String> problems(ConfigValues values, Instant now) {
     boolean hasCertificate = values.find(certificate).isPresent();
     if (hasCertificate != values.find(key).isPresent()) {
       ConfigKey<Path> given = hasCertificate ? certificate : key;
@@ -29,7 +34,7 @@ public record CertificateSettings(ConfigKey<Path> certificate, ConfigKey<Path> k
     try {
       Optional<CertificateFiles> files = read(values);
       if (files.isPresent()) {
-        TlsCertificate unused = files.get().load(Instant.now());
+        TlsCertificate unused = files.get().load(now);
       }
       return List.of();
     } catch (IOException e) {

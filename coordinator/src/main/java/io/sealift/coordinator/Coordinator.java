@@ -50,10 +50,12 @@ import io.sealift.copy.IdSource;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.file.Directories;
+import io.sealift.kafka.AdminAnswers;
 import io.sealift.kafka.AgentListener;
 import io.sealift.kafka.BrokerDisks;
 import io.sealift.kafka.KafkaHealth;
 import io.sealift.kafka.KafkaSettings;
+import io.sealift.kafka.KafkaWait;
 import io.sealift.kafka.Principals;
 import io.sealift.kafka.TopicMonitor;
 import io.sealift.kafka.TopicReader;
@@ -156,10 +158,12 @@ public final class Coordinator implements AutoCloseable {
     this.certificates = opened(new ClusterCertificates(settings.authority(), servers, view, clock));
   }
 
-  private void open() throws IOException, InterruptedException, TimeoutException {
+  private void open(Consumer<String> waits)
+      throws IOException, InterruptedException, TimeoutException {
     KafkaSettings kafka = settings.kafka();
     KafkaHealth health = new KafkaHealth(telemetry.registry());
     certificates.watchKafka(kafka, telemetry.registry());
+    new KafkaWait(kafka, waits).until(admin -> AdminAnswers.value(admin.describeCluster().nodes()));
     regionTopics.prepare(List.of());
     KafkaCommandSender sender = opened(new KafkaCommandSender(kafka, ids));
     TicketSigner tickets = new TicketSigner(coordinatorId);
@@ -238,17 +242,24 @@ public final class Coordinator implements AutoCloseable {
   }
 
   /**
-   * Starts a coordinator. Returns when it serves its API.
+   * Starts a coordinator. Returns when it serves its API, and waits for Kafka without a limit.
    *
    * @throws IOException if its files or its port cannot be used
    * @throws TimeoutException if Kafka delivers nothing of the journal for five minutes
    */
   public static Coordinator start(CoordinatorSettings settings, Telemetry telemetry)
       throws IOException, InterruptedException, TimeoutException {
+    return start(settings, telemetry, reason -> {});
+  }
+
+  /** The same, and {@code waits} receives each new reason why it waits for Kafka. */
+  public static Coordinator start(
+      CoordinatorSettings settings, Telemetry telemetry, Consumer<String> waits)
+      throws IOException, InterruptedException, TimeoutException {
     Coordinator coordinator = new Coordinator(settings, telemetry);
     boolean serves = false;
     try {
-      coordinator.open();
+      coordinator.open(waits);
       serves = true;
       return coordinator;
     } finally {

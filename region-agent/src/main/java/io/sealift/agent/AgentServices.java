@@ -258,8 +258,14 @@ final class AgentServices implements AutoCloseable {
    * @param storeLost called when the directory no longer holds the store that was opened
    */
   void startHousekeeping(Runnable storeLost) {
-    housekeeping.start(settings.limits().sweepPeriod(), this::expire, this::sweep);
+    housekeeping.sweep(settings.limits().sweepPeriod(), this::sweep);
     housekeeping.watch(store, admission, storeLost);
+  }
+
+  /** Starts the timers that an agent also needs without the cluster. */
+  void startTimers() {
+    housekeeping.repeat(settings.limits().sweepPeriod(), this::expire);
+    housekeeping.watchStalls(() -> watch(settings.limits().stallTimeout()));
   }
 
   private void expire() {

@@ -1,5 +1,6 @@
 package io.sealift.agent;
 
+import io.sealift.agent.attempt.RunningAttempts;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreAdmission;
 import io.sealift.agent.store.StoreException;
@@ -19,14 +20,18 @@ final class Housekeeping implements AutoCloseable {
   private final Schedule timer = new Schedule("housekeeping");
   private final Schedule checks = new Schedule("store");
   private final Schedule sweeps = new Schedule("sweep");
+  private final Schedule stalls = new Schedule("stalls");
 
-  /**
-   * Starts work that repeats with this period.
-   *
-   * @param quick must not read the store
-   */
-  void start(Duration period, Schedule.Work quick, Schedule.Work sweep) {
+  /** Repeats work that does not read the store. */
+  void repeat(Duration period, Schedule.Work quick) {
     timer.repeat(period, period, quick);
+  }
+
+  void watchStalls(Schedule.Work watch) {
+    stalls.repeat(RunningAttempts.WATCH_INTERVAL, RunningAttempts.WATCH_INTERVAL, watch);
+  }
+
+  void sweep(Duration period, Schedule.Work sweep) {
     sweeps.repeat(period, period, sweep);
   }
 
@@ -52,5 +57,6 @@ final class Housekeeping implements AutoCloseable {
     timer.close();
     checks.close();
     sweeps.close();
+    stalls.close();
   }
 }

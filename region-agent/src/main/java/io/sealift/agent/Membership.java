@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 record Membership(AgentName own, SourceAgents sources, Optional<String> singleAgentReason) {
   private static final Logger LOGGER = LoggerFactory.getLogger(Membership.class);
 
-  /** Refuses to start an agent of a removed region, or a second one where only one is safe. */
+  /** Refuses to start a second agent where only one is safe. */
   void requireRoom() throws StoreException {
     Optional<String> refusal = refusal(other -> true);
     if (refusal.isPresent()) {
@@ -37,12 +37,11 @@ record Membership(AgentName own, SourceAgents sources, Optional<String> singleAg
     return refusal(other -> other.compareTo(own.agentId()) < 0);
   }
 
+  boolean isRemoved() {
+    return sources.agents().isRemoved(own.region());
+  }
+
   private Optional<String> refusal(Predicate<AgentId> wins) {
-    if (sources.agents().isRemoved(own.region())) {
-      return Optional.of(
-          "region %1$s was removed from the cluster; to use it again: sealift region add %1$s"
-              .formatted(own.region()));
-    }
     return singleAgentReason.flatMap(
         reason ->
             sources.live(own.region()).stream()

@@ -37,9 +37,6 @@ final class StoreEntry implements AutoCloseable {
   /** A store that belongs to another cluster is refused after this many offers. */
   private static final int FOREIGN_OFFERS = 20;
 
-  /** How long a starting agent waits for its S3 server. */
-  private static final Duration OUTAGE_TIMEOUT = Duration.ofMinutes(5);
-
   private final RegionAgentSettings settings;
   private final RegionId region;
   private final KafkaReporter reporter;
@@ -63,14 +60,10 @@ final class StoreEntry implements AutoCloseable {
       location.close();
       throw e;
     }
-    if (identity().clusterId().isEmpty()) {
-      // Offered early: the answer arrives while the agent starts.
-      offer(Optional.of(identity()));
-    }
   }
 
   private OpenedStore openWithRetries() throws StoreException {
-    Retries retries = new Retries(Backoff.CONNECTION, OUTAGE_TIMEOUT);
+    Retries retries = new Retries(Backoff.CONNECTION);
     for (boolean isFirst = true; ; isFirst = false) {
       try {
         return OpenedStore.at(location, settings);
@@ -85,10 +78,6 @@ final class StoreEntry implements AutoCloseable {
 
   StoreLocation location() {
     return location;
-  }
-
-  private StoreIdentity identity() {
-    return opened.marker().identity();
   }
 
   OpenedStore opened() {

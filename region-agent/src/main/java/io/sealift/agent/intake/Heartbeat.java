@@ -28,6 +28,7 @@ public final class Heartbeat implements AutoCloseable {
   private final Schedule timer = new Schedule("heartbeat");
   // If one of the topics is missing, the messages to the other one must not wait.
   private final Schedule addresses = new Schedule("addresses");
+  private volatile boolean started;
   private volatile boolean closed;
 
   /** Calls {@code registration} each time, so that its values are current. */
@@ -44,6 +45,7 @@ public final class Heartbeat implements AutoCloseable {
 
   /** Registers at once, and then every two seconds. */
   public void start() {
+    started = true;
     timer.repeat(Duration.ZERO, PERIOD, this::speak);
     addresses.repeat(Duration.ZERO, ADDRESS_PERIOD, () -> send(reporter::announce));
   }
@@ -66,6 +68,9 @@ public final class Heartbeat implements AutoCloseable {
     closed = true;
     timer.close();
     addresses.close();
+    if (!started) {
+      return;
+    }
     try {
       reporter.unregister(agent.agentId());
     } catch (ReportFailedException e) {

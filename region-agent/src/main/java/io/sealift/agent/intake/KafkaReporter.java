@@ -15,7 +15,11 @@ import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.ReportMessage.AttemptReport;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -26,14 +30,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes an agent's reports and registrations to Kafka. */
+/** Writes an agent's reports and registrations to Kafka. Connects with the first one. */
 public final class KafkaReporter implements Reporter, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaReporter.class);
   // Longer than the producer's delivery timeout, so that the producer decides.
   private static final long PUBLISH_SECONDS = 45;
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+  /** Further ones are dropped. The next read or scrub finds that damage again. */
+  private static final int MAX_DAMAGE_REPORTS = 1000;
+
   private final JsonMessageCodec<ReportMessage> reports = JsonMessageCodec.of(ReportMessage.class);
   private final JsonMessageCodec<AgentMessage> agents = JsonMessageCodec.of(AgentMessage.class);
+  private final BlockingQueue<ReportMessage> damage = new LinkedBlockingQueue<>(MAX_DAMAGE_REPORTS);
+  private final Set<String> failingTopics = ConcurrentHashMap.newKeySet();
   private final String reportsTopic;
   private final String agentsTopic;
   private final String addressesTopic;
@@ -53,7 +63,17 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
 
   @Override
   public void hint(ReportMessage message) {
-    sendAndForget(record(message));
+    if (!(message instanceof ReportMessage.DamageSuspected)) {
+      sendAndForget(record(message));
+    } else if (!damage.contains(message)) {
+      // It may come from a host's read, which must not wait for Kafka.
+      boolean unused = damage.offer(message);
+    }
+  }
+
+  /** Waits for the next report of damage, and sends it. */
+  public void sendDamage() throws InterruptedException {
+    sendAndForget(record(damage.take()));
   }
 
   @Override
@@ -129,23 +149,19 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
 
   private void sendAndForget(ProducerRecord<String, byte[]> record) {
     try {
-      var sent =
-          producer
-              .get()
-              .send(
-                  record,
-                  (metadata, problem) -> {
-                    if (problem != null) {
-                      LOGGER
-                          .atWarn()
-                          .addKeyValue("topic", record.topic())
-                          .setCause(problem)
-                          .log("report lost");
-                    }
-                  });
-      LOGGER.atTrace().addKeyValue("done", sent.isDone()).log("report sent");
+      var unused =
+          producer.get().send(record, (metadata, problem) -> sent(record.topic(), problem));
     } catch (KafkaException | IllegalStateException e) {
-      LOGGER.atWarn().addKeyValue("topic", record.topic()).setCause(e).log("report lost");
+      sent(record.topic(), e);
+    }
+  }
+
+  /** Logs only the first loss in a row, because an outage can last for days. */
+  private void sent(String topic, @Nullable Exception problem) {
+    if (problem == null) {
+      failingTopics.remove(topic);
+    } else if (failingTopics.add(topic)) {
+      LOGGER.atWarn().addKeyValue("topic", topic).setCause(problem).log("report lost");
     }
   }
 
@@ -160,6 +176,11 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
       throw new ReportFailedException(
           "cannot report to %s: interrupted".formatted(record.topic()), e);
     }
+  }
+
+  /** Fails all unsent and later reports at once. */
+  public void abort() {
+    producer.close(Duration.ZERO);
   }
 
   @Override

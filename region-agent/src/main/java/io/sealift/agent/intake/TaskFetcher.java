@@ -134,7 +134,7 @@ public final class TaskFetcher implements Runnable {
           mustCommit = false;
         }
       }
-      if (brokers.isLost()) {
+      if (brokers.isLost() || health.isUnreachable()) {
         health.unreachable();
         consumer.close(Duration.ZERO);
       }

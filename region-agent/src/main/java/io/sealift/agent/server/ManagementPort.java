@@ -58,7 +58,7 @@ public final class ManagementPort implements AutoCloseable {
       MeterRegistry meters) {
     this.servers = servers;
     this.wanted = wanted;
-    this.shown = certificate.map(files -> load(files, clock));
+    this.shown = certificate.map(ManagementPort::load);
     this.address = first(wanted);
     this.server = servers.apply(shown);
     this.port = Futures.await(server.listen(address, port), "open the management port");
@@ -69,9 +69,9 @@ public final class ManagementPort implements AutoCloseable {
         each -> CertificateGauges.register(meters, "agent-management", clock, each::expiresAt));
   }
 
-  private static TlsCertificate load(CertificateFiles files, InstantSource clock) {
+  private static TlsCertificate load(CertificateFiles files) {
     try {
-      return files.load(clock.instant());
+      return files.load(CertificateFiles.IGNORE_EXPIRY);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

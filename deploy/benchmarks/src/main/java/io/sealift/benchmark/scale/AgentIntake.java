@@ -68,7 +68,7 @@ final class AgentIntake {
     KafkaSettings kafka = KafkaSettings.of(arguments[0]);
     int agents = Integer.parseInt(arguments[1]);
     ShareGroup group = new ShareGroup(REGION);
-    group.configure(kafka);
+    group.configure(kafka, reason -> {});
     publish(kafka, TASKS_PER_AGENT * agents);
     Waits waits = join(kafka, group, agents);
     // Ends without closing the consumers, because they would need a minute to leave the group one

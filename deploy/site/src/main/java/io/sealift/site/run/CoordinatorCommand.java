@@ -1,5 +1,6 @@
 package io.sealift.site.run;
 
+import io.sealift.cli.terminal.Systemd;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.config.ConfigValues;
 import io.sealift.coordinator.Coordinator;
@@ -26,7 +27,10 @@ public final class CoordinatorCommand extends RoleCommand {
   Started start(ConfigValues values) throws IOException, InterruptedException, CommandFailure {
     CoordinatorSettings settings = CoordinatorSettings.of(values);
     try {
-      Coordinator coordinator = Coordinator.start(settings, new Telemetry());
+      Coordinator coordinator =
+          Coordinator.start(
+              settings, new Telemetry(), reason -> Systemd.status("waiting: " + reason));
+      Systemd.ready("running");
       return new Started(
           coordinator,
           new CompletableFuture<>(),

@@ -1,5 +1,6 @@
 package io.sealift.site.run;
 
+import io.sealift.cli.terminal.Systemd;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.config.ConfigValues;
 import io.sealift.site.broker.BrokerConfig;
@@ -27,6 +28,7 @@ public final class KafkaCommand extends RoleCommand {
   @Override
   Started start(ConfigValues values) throws CommandFailure {
     EmbeddedKafka kafka = startBroker(values);
+    Systemd.ready("running");
     return new Started(
         kafka,
         new CompletableFuture<>(),

@@ -5,6 +5,7 @@ import io.sealift.agent.RegionAgentConfig;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
+import io.sealift.cli.terminal.Systemd;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.config.ConfigValues;
 import io.sealift.site.layout.Role;
@@ -30,7 +31,8 @@ public final class RegionAgentCommand extends RoleCommand {
   Started start(ConfigValues values) throws InterruptedException, CommandFailure {
     RegionAgentSettings settings = RegionAgentConfig.of(values);
     try {
-      RegionAgent agent = RegionAgent.start(settings, new Telemetry());
+      RegionAgent agent =
+          RegionAgent.startAlone(settings, new Telemetry(), Systemd::status, Systemd::ready);
       String management = agent.managementEndpoint().toString();
       return new Started(
           agent,

@@ -1,7 +1,6 @@
 package io.sealift.site.run;
 
 import io.sealift.cli.terminal.Printout;
-import io.sealift.cli.terminal.Systemd;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.config.ConfigException;
@@ -50,7 +49,7 @@ abstract class RoleCommand implements Callable<Integer> {
   record Started(
       AutoCloseable role, CompletionStage<String> failure, Map<String, ?> result, String line) {}
 
-  /** Starts the role. Returns when it is ready. */
+  /** Starts the role, and reports its state to systemd. Returns when it is ready. */
   abstract Started start(ConfigValues values)
       throws IOException, InterruptedException, CommandFailure;
 
@@ -68,7 +67,7 @@ abstract class RoleCommand implements Callable<Integer> {
     Started started = start(values);
     printout.result(Map.of("ready", true), new TreeMap<>(started.result()));
     printout.line(started.line());
-    Systemd.ready(started.line());
+
     Foreground.run(started.role(), started.failure(), spec.commandLine().getErr());
     return ExitCode.DONE.value();
   }

@@ -1,0 +1,73 @@
+package io.sealift.agent;
+
+import io.sealift.kafka.KafkaHealth;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/** How far an agent has come, and what it waits for. Thread-safe. */
+final class AgentStatus {
+  private final KafkaHealth health;
+  private final Consumer<String> waits;
+  private final Consumer<String> serves;
+  private final AtomicBoolean takesTasks = new AtomicBoolean();
+  private final CompletableFuture<Void> joined = new CompletableFuture<>();
+  private final CompletableFuture<Void> servesAlone = new CompletableFuture<>();
+  private final CompletableFuture<String> failure = new CompletableFuture<>();
+  private volatile boolean hasView;
+
+  /** Each consumer receives a line for people: before the agent serves hosts, and from then on. */
+  AgentStatus(KafkaHealth health, Consumer<String> waits, Consumer<String> serves) {
+    this.health = health;
+    this.waits = waits;
+    this.serves = serves;
+  }
+
+  KafkaHealth health() {
+    return health;
+  }
+
+  void resumed() {
+    hasView = true;
+    serves.accept("serves hosts from its saved view; joining the cluster");
+  }
+
+  void waiting(String reason) {
+    if (hasView) {
+      serves.accept("serves hosts from its saved view; waiting: " + reason);
+      servesAlone.complete(null);
+    } else {
+      waits.accept("waiting: " + reason);
+    }
+  }
+
+  void tookTasks() {
+    hasView = true;
+    takesTasks.set(true);
+    serves.accept("running");
+    joined.complete(null);
+  }
+
+  /** Returns true only to the first caller after the agent has joined. */
+  boolean stopTasks() {
+    return takesTasks.getAndSet(false);
+  }
+
+  boolean isReady() {
+    return takesTasks.get() && health.problem().isEmpty();
+  }
+
+  /** Completes when the agent takes tasks. Fails if the cluster refuses the agent. */
+  CompletableFuture<Void> joined() {
+    return joined;
+  }
+
+  /** Completes when the agent serves hosts, and has found that it cannot join now. */
+  CompletableFuture<Void> servesAlone() {
+    return servesAlone;
+  }
+
+  CompletableFuture<String> failure() {
+    return failure;
+  }
+}

@@ -1,0 +1,300 @@
+package io.sealift.agent;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.agent.intake.CertificateRenewal;
+import io.sealift.agent.intake.DirectiveListener;
+import io.sealift.agent.intake.Heartbeat;
+import io.sealift.agent.intake.KafkaReporter;
+import io.sealift.agent.intake.ShareGroup;
+import io.sealift.agent.intake.TaskConsumer;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.local.KnownKeys;
+import io.sealift.agent.link.LinkProbes;
+import io.sealift.agent.site.HostService;
+import io.sealift.agent.store.StoreAdmission;
+import io.sealift.agent.store.StoreException;
+import io.sealift.copy.AgentName;
+import io.sealift.copy.RegionId;
+import io.sealift.kafka.KafkaHealth;
+import io.sealift.kafka.Principals;
+import io.sealift.kafka.TopicMonitor;
+import io.sealift.kafka.TopicReader;
+import io.sealift.kafka.Topics;
+import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.KeyProtection;
+import io.sealift.protocol.SnapshotCheck;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
+import io.sealift.schedule.Schedule;
+import io.sealift.ticket.CoordinatorTime;
+import io.sealift.tls.OwnCertificate;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The parts of an agent that need Kafka. They join the cluster on a thread of their own, without a
+ * time limit, so that the agent can serve its hosts meanwhile. The removal of the region ends the
+ * session, but not the agent. Thread-safe: this object guards the start and the end of the parts.
+ */
+final class ClusterSession {
+  private static final Logger LOGGER = LoggerFactory.getLogger(ClusterSession.class);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration CHECK = Duration.ofSeconds(1);
+
+  private final RegionAgentSettings settings;
+  private final Site site;
+  private final AgentServices services;
+  private final KafkaReporter reporter;
+  private final AgentStatus status;
+  private final KafkaHealth health;
+  private final List<TopicReader> readers = new CopyOnWriteArrayList<>();
+  private final TaskConsumer tasks;
+  private final Heartbeat heartbeat;
+  private final Membership membership;
+  private final LinkProbes probes;
+  private final Optional<CertificateRenewal> renewal;
+  private final Schedule joining = new Schedule("join");
+  private final Schedule checks = new Schedule("membership");
+  private final Schedule damage = new Schedule("damage-reports");
+  private @Nullable TopicMonitor watch;
+  private boolean hasLeft;
+
+  /** The parts that work without Kafka. The agent closes them. */
+  record Site(
+      AgentServices services,
+      StoreEntry entry,
+      KeyRingWatch keyRingWatch,
+      KnownKeys knownKeys,
+      CoordinatorTime time,
+      HostService hosts) {}
+
+  /** Does not use the network yet. */
+  ClusterSession(
+      RegionAgentSettings settings,
+      Site site,
+      KafkaReporter reporter,
+      Optional<OwnCertificate> certificate,
+      AgentStatus status,
+      MeterRegistry meters) {
+    this.settings = settings;
+    this.site = site;
+    this.services = site.services();
+    this.reporter = reporter;
+    this.status = status;
+    this.health = status.health();
+    this.tasks =
+        new TaskConsumer(
+            settings.kafka(),
+            new ShareGroup(settings.region()),
+            services.runner()::run,
+            new TaskConsumer.Capacity(
+                services.slots(),
+                job -> job.equals(SnapshotCheck.SCRUB) || services.directives().isLimited(job),
+                services.runner().running()::hangsAt),
+            health,
+            meters);
+    AgentName name = new AgentName(settings.region(), settings.agentId());
+    this.probes = services.linkProbes(name);
+    this.renewal =
+        certificate.map(own -> new CertificateRenewal(name, own, reporter, Clock.systemUTC()));
+    this.heartbeat = new Heartbeat(name, reporter, services.runner().running(), this::registration);
+    this.membership =
+        new Membership(name, services.sources(), registration().storeStatus().singleAgentReason());
+  }
+
+  private AgentRegistered registration() {
+    KeyProtection keys = site.keyRingWatch().protection();
+    return services.registration(tasks.freeSlots(), site.entry().status(keys), keys);
+  }
+
+  /** Returns at once. The status shows the result. */
+  @SuppressWarnings("checkstyle:IllegalCatch") // A defect must end the agent, not only its join.
+  void start() {
+    joining.once(
+        () -> {
+          try {
+            new ShareGroup(settings.region()).configure(settings.kafka(), status::waiting);
+            join();
+          } catch (StoreException | KmsException | RuntimeException e) {
+            status.joined().completeExceptionally(e);
+            status.failure().complete(String.valueOf(e.getMessage()));
+          }
+        });
+  }
+
+  private synchronized void join() throws StoreException, KmsException, InterruptedException {
+    if (hasLeft) {
+      return;
+    }
+    // Read the directives topic first: a task of a cancelled target must not start, and a ticket is
+    // valid only if its signer's key is known.
+    readDirectivesAndAddresses();
+    awaitRegion();
+    membership.requireRoom();
+    RegionId region = settings.region();
+    watch =
+        TopicMonitor.start(
+            settings.kafka(),
+            health,
+            Principals.agent(region),
+            () -> Set.of(region),
+            topic -> {
+              readers.forEach(reader -> reader.recreated(topic));
+              tasks.recreated(topic);
+            });
+    if (services.admission().verdict() == StoreAdmission.Verdict.UNKNOWN) {
+      status.waiting("no coordinator has accepted the store yet");
+    }
+    site.entry().await(services.admission());
+    site.keyRingWatch().start();
+    site.hosts().joined();
+    readers.add(
+        TopicReader.fromBeginning(
+            settings.kafka(), List.of(Topics.views(region)), health, site.hosts().listener()));
+    heartbeat.start();
+    probes.start(reporter::report);
+    renewal.ifPresent(CertificateRenewal::start);
+    damage.repeat(Duration.ZERO, Duration.ofMillis(1), reporter::sendDamage);
+    checks.repeat(CHECK, CHECK, this::checkMembership);
+    tasks.start();
+    services.startHousekeeping(this::storeLost);
+    LOGGER
+        .atInfo()
+        .addKeyValue("agentId", settings.agentId())
+        .addKeyValue("region", region)
+        .addKeyValue("management", services.managementEndpoint())
+        .log("region agent ready");
+    status.tookTasks();
+  }
+
+  private void readDirectivesAndAddresses() throws InterruptedException {
+    DirectiveListener directives =
+        new DirectiveListener(
+                services.tickets(),
+                services.directives(),
+                services.admission(),
+                site.knownKeys(),
+                site.time(),
+                Clock.systemUTC())
+            .observedBy(message -> renewal.ifPresent(own -> own.heard(message)));
+    readers.add(
+        TopicReader.fromBeginning(
+            settings.kafka(),
+            List.of(Topics.DIRECTIVES),
+            health,
+            services.removalListener(directives)));
+    readers.add(
+        TopicReader.fromBeginningOfAll(
+            settings.kafka(), Topics.ALL_ADDRESSES, health, services.agentListener()));
+    for (TopicReader reader : readers) {
+      while (!hasCaughtUp(reader)) {
+        status.waiting(health.problem().orElse("Kafka does not deliver its topics"));
+      }
+    }
+  }
+
+  private static boolean hasCaughtUp(TopicReader reader) throws InterruptedException {
+    try {
+      reader.awaitCaughtUp(CATCH_UP_TIMEOUT);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    }
+  }
+
+  /** Only a Kafka without access rules lets an agent of a removed region come this far. */
+  private void awaitRegion() throws InterruptedException {
+    if (membership.isRemoved()) {
+      reportRemoval();
+    }
+    for (Retries retries = new Retries(Backoff.REQUEST); membership.isRemoved(); ) {
+      retries.pause();
+    }
+  }
+
+  private void reportRemoval() {
+    String reason =
+        "region %1$s was removed from the cluster; to use it again: sealift region add %1$s, and restart the agent"
+            .formatted(settings.region());
+    LOGGER.atWarn().addKeyValue("reason", reason).log("region agent only serves its hosts");
+    status.waiting(reason);
+  }
+
+  private void checkMembership() {
+    if (!membership.isRemoved()) {
+      membership.reasonToStop().filter(reason -> stopTasks()).ifPresent(status.failure()::complete);
+    } else if (stopTasks()) {
+      reportRemoval();
+      // Kafka refuses this region from now on, so every client would only retry.
+      reporter.abort();
+      leave(Duration.ZERO);
+      disconnect();
+    }
+  }
+
+  /** Returns false if the tasks were stopped before. */
+  private boolean stopTasks() {
+    boolean isFirst = status.stopTasks();
+    if (isFirst) {
+      tasks.stop();
+      services.stop();
+    }
+    return isFirst;
+  }
+
+  /**
+   * An agent without its store must not stay registered: it would report existing images as
+   * missing.
+   */
+  private void storeLost() {
+    // A removal also withdraws the acceptance of the store.
+    if (!membership.isRemoved() && stopTasks()) {
+      heartbeat.close();
+      String reason = site.entry().lost();
+      LOGGER.atError().addKeyValue("reason", reason).log("region agent has lost its store");
+      status.failure().complete(reason);
+    }
+  }
+
+  /** Takes no new tasks, lets running ones end within the grace time, and unregisters. */
+  void leave(Duration grace) {
+    // The interrupt ends a join that holds this object's lock.
+    joining.close();
+    synchronized (this) {
+      if (hasLeft) {
+        return;
+      }
+      hasLeft = true;
+      boolean unused = status.stopTasks();
+      site.keyRingWatch().close();
+      tasks.stop();
+      if (!tasks.awaitEnd(grace)) {
+        services.stop();
+      }
+      tasks.close();
+      probes.close();
+      damage.close();
+      // Not earlier: other agents refuse requests from an agent that is not registered.
+      heartbeat.close();
+      if (watch != null) {
+        watch.close();
+      }
+    }
+  }
+
+  /** Closes the rest. Until then, other agents can finish their transfers. */
+  void disconnect() {
+    readers.forEach(TopicReader::close);
+    renewal.ifPresent(CertificateRenewal::close);
+    reporter.close();
+    checks.close();
+  }
+}
