@@ -83,6 +83,15 @@ groups:
           summary: >-
             Region {{ $labels.region }} has no live agent
           runbook: docs/operations/alerts.md#sealiftregionwithoutagents
+      - alert: SealiftSiteBehind
+        expr: max(sealift_problems{code="SITE_BEHIND"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            A site is behind, so withdrawn rights may still work there
+          runbook: docs/operations/alerts.md#sealiftsitebehind
       # Compares with the last hour, so that an agent that never returns causes only one alert.
       - alert: SealiftAgentSilent
         expr: >-

@@ -758,6 +758,28 @@ tests:
     alert_rule_test:
       - eval_time: 5m
         alertname: SealiftImageDamaged
+  - name: SealiftSiteBehind
+    interval: 1m
+    input_series:
+      - series: 'sealift_problems{code="SITE_BEHIND",severity="WARNING",instance="c:1"}'
+        values: '1x40'
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: SealiftSiteBehind
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+            exp_annotations:
+              summary: "A site is behind, so withdrawn rights may still work there"
+              runbook: "docs/operations/alerts.md#sealiftsitebehind"
+  - name: SealiftSiteBehind is quiet
+    interval: 1m
+    input_series:
+      - series: 'sealift_problems{code="SITE_BEHIND",severity="WARNING"}'
+        values: '1x10 0x30'
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: SealiftSiteBehind
   - name: SealiftSourceFaulty
     interval: 1m
     input_series:

@@ -153,7 +153,7 @@
   const remedy = (purpose, command, ...values) => ({ purpose, command, arguments: values });
   const problem = (code, name, age, message, more) => ({ code, subject: name, region: name, severity: 'NEEDS_PERSON', since: ago(age), message, ...more });
   const problems = [
-    problem('NO_AGENT', ZURICH, 3 * HOUR, `Region ${ZURICH} has no running agent, so its copies wait. Start one, or see why in its log.`),
+    problem('NO_AGENT', ZURICH, 3 * HOUR, `Region ${ZURICH} has no running agent that reaches the head office, so its copies wait. If only the link is down, its hosts still read. Otherwise start an agent, or see its log.`),
     problem('KEY_RING_OUTDATED', OSAKA, 2 * DAY, `The key ring of region ${OSAKA} is outdated and lacks keys. Put the newest one back, and start the region's agents. If it is lost, use 'region accept-key-ring'.`,
       { remedy: remedy("to restore it on the region's machine", 'restore', 'BACKUPS') }),
     problem('IMAGES_LOST', DUBLIN, DAY, `In region ${DUBLIN}, account platform has 1 lost image: build-cache:1 (m-3k9s5w1b7r2y6g4j8p0z).`,

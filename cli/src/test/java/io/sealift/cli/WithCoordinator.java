@@ -97,9 +97,10 @@ public abstract class WithCoordinator {
     return json("image copy %s --to %s".formatted(imported("web"), regions)).get("jobId").asText();
   }
 
-  /** Returns the body of the last request, with single quotes. */
+  /** Returns the body of the last POST, with single quotes. */
   protected String lastBody() {
-    return proxy.seen.get(proxy.seen.size() - 1).body().replace('"', '\'');
+    List<JsonNode> bodies = proxy.bodies("POST .*");
+    return bodies.get(bodies.size() - 1).toString().replace('"', '\'');
   }
 
   protected static void assertEnded(CliRun run, int exitCode, String message) {

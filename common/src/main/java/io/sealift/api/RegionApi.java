@@ -70,6 +70,8 @@ public final class RegionApi {
    * @param jobs the number of running copies and imports that would fail
    * @param rules the names with a replication rule that names the region, as {@code account/name}
    * @param hubOf the regions that fetch through it
+   * @param offlineLimit whether the site has one. Without it, a removed site keeps serving its
+   *     hosts
    */
   public record RegionRemovalJson(
       RegionId region,
@@ -79,7 +81,8 @@ public final class RegionApi {
       long holds,
       long jobs,
       List<String> rules,
-      List<RegionId> hubOf) {}
+      List<RegionId> hubOf,
+      boolean offlineLimit) {}
 
   private RegionApi() {}
 }

@@ -15,6 +15,8 @@ import java.util.Optional;
  * @param zone the time zone of the windows
  * @param scrubEverySeconds 0 to 31622400 seconds between the starts of two checks; 0 turns them off
  * @param scrubBytesPerSecond the limit for reading; at least 1048576
+ * @param maxOfflineSeconds 60 to 31622400 seconds that the site serves its hosts without a
+ *     coordinator; 0 removes the limit
  */
 @RecordBuilder
 public record RegionChange(
@@ -24,4 +26,5 @@ public record RegionChange(
     Optional<List<BandwidthCalendar.RateWindow>> windows,
     Optional<String> zone,
     Optional<Long> scrubEverySeconds,
-    Optional<Long> scrubBytesPerSecond) {}
+    Optional<Long> scrubBytesPerSecond,
+    Optional<Long> maxOfflineSeconds) {}

@@ -29,6 +29,8 @@ import java.util.Optional;
  * @param brokenImages up to 10 of their damaged and lost images
  * @param via the hub from which the region fetches
  * @param limitBytesPerSecond the calendar's rate now: 0 for off, absent for no limit
+ * @param maxOfflineSeconds how long the site serves its hosts without a coordinator; absent for no
+ *     limit
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record RegionJson(
@@ -52,7 +54,8 @@ public record RegionJson(
     ScrubJson scrub,
     Optional<RegionId> via,
     BandwidthCalendar calendar,
-    Optional<Long> limitBytesPerSecond) {
+    Optional<Long> limitBytesPerSecond,
+    Optional<Long> maxOfflineSeconds) {
 
   /** A damaged or lost image. Its name ends with its version, as in {@code web:7}. */
   public record BrokenImage(

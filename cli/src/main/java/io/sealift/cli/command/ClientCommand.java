@@ -5,10 +5,12 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.client.site.SavedSites;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import picocli.CommandLine.Mixin;
 
 /** A command that calls a coordinator. */
@@ -17,6 +19,7 @@ public abstract class ClientCommand extends TerminalCommand {
 
   private String clusterSource = "";
   private URI console = URI.create("");
+  private Optional<ApiClient> api = Optional.empty();
 
   @Mixin private ClientOptions options = new ClientOptions();
   @Mixin private Printout printout = new Printout();
@@ -33,7 +36,13 @@ public abstract class ClientCommand extends TerminalCommand {
         new ApiClient(cluster.settings(), TIMEOUT, this::note)
             .withProxyOf(environment())
             .unless(cluster.isStopped());
+    api = Optional.of(client);
     return run(client, printout);
+  }
+
+  /** A command that changes what sites serve, or to whom, must use this before it ends. */
+  protected final SiteBarrier sites() {
+    return new SiteBarrier(new SavedSites(api.orElseThrow(), environment()), this::note);
   }
 
   @Override

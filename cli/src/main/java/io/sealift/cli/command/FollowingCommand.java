@@ -72,9 +72,12 @@ public abstract class FollowingCommand extends ClientCommand {
         "still running: %s, or %s"
             .formatted(
                 program().command("job watch", jobId), program().command("job cancel", jobId)));
+    JobJson ended;
     try (ProgressDisplay display = progress()) {
-      return new JobWatcher(client, jobId, waits(), program()).untilEnd(display, regions);
+      ended = new JobWatcher(client, jobId, waits(), program()).untilEnd(display, regions);
     }
+    sites().await();
+    return ended;
   }
 
   /** How little was sent, if the regions had older versions of the image. */

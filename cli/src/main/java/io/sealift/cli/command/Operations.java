@@ -11,11 +11,15 @@ import io.sealift.client.report.ExitCode;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 
 /** Waits for operations of agents: key changes, verifications and rebuilds. */
 public final class Operations {
+
+  /** A wait that is shorter than this is no outage. */
+  private static final Duration SHORT_WAIT = Duration.ofSeconds(3);
 
   private Operations() {}
 
@@ -25,6 +29,24 @@ public final class Operations {
       throws IOException, InterruptedException, CommandFailure {
     OperationJson operation = ended(command, client, accepted, printout);
     if (!succeeded(operation)) {
+      throw failure(operation);
+    }
+    return operation;
+  }
+
+  /** Like {@link #await}, but also returns a running operation that waits for its region. */
+  public static OperationJson awaitOrLeave(
+      ClientCommand command, ApiClient client, OperationAccepted accepted)
+      throws IOException, InterruptedException, CommandFailure {
+    Retries retries = new Retries(Backoff.POLL, SHORT_WAIT);
+    OperationJson operation = current(command, client, accepted);
+    while (operation.state().is(OperationState.RUNNING)
+        && !(retries.isOver() && operation.waitingReason().isPresent())) {
+      retries.pause();
+      operation = current(command, client, accepted);
+    }
+    command.notResumable();
+    if (!succeeded(operation) && !operation.state().is(OperationState.RUNNING)) {
       throw failure(operation);
     }
     return operation;

@@ -69,7 +69,7 @@ public final class ProblemList implements AutoCloseable {
     view.visit(
         state -> {
           List<RegionJson> all = regions.withoutTargets(state, now);
-          all.forEach(region -> new RegionChecks(state, region, found).run(regions.agents()));
+          all.forEach(region -> new RegionChecks(state, region, found).run(regions.agents(), now));
           LinkChecks.run(state, regions, now, found);
           ImageChecks images = new ImageChecks(state, regions.agents(), policy, now);
           all.forEach(region -> images.checkRegion(region, found));

@@ -5,14 +5,20 @@ import io.sealift.api.KeyRingCondition;
 import io.sealift.api.RegionJson;
 import io.sealift.api.Remedy;
 import io.sealift.api.StoreJson;
+import io.sealift.coordinator.progress.KnownViews;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.StoreStatus;
+import io.sealift.protocol.TaskMessage.KeyAction;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -27,12 +33,42 @@ record RegionChecks(ClusterState state, RegionJson region, List<Finding> found) 
   /** A trial has no command that starts one agent. */
   private static final String IN_A_TRIAL = " In a trial, restart 'up' for that.";
 
-  void run(LiveAgents agents) {
+  /** A change reaches a connected site sooner, so it causes no problem. */
+  private static final Duration PROPAGATION = Duration.ofSeconds(10);
+
+  void run(LiveAgents agents, Instant now) {
     store();
     keys();
     if (region.agents() == 0) {
       noAgent(agents);
     }
+    // A key changes in the site's ring first, so the view does not show its pending withdrawal.
+    Stream.concat(
+            agents.views().behind(region.region(), now).stream(),
+            state.work().keyChangesIn(region.region()).stream()
+                .filter(RegionChecks::withdrawsKey)
+                .map(
+                    change ->
+                        new KnownViews.Behind("it has not disabled a key yet", change.createdAt())))
+        .min(Comparator.comparing(KnownViews.Behind::since))
+        .filter(behind -> behind.since().plus(PROPAGATION).isBefore(now))
+        .ifPresent(this::behind);
+  }
+
+  private static boolean withdrawsKey(Operation operation) {
+    return operation.kind() instanceof Operation.KeyChange change
+        && (change.action() == KeyAction.DISABLE || change.action() == KeyAction.SCHEDULE_DELETION);
+  }
+
+  private void behind(KnownViews.Behind behind) {
+    add(
+            ProblemCode.SITE_BEHIND,
+            "Site %s is behind%s. Withdrawn rights and versions may still work there, and its hosts"
+                + " get no new releases.",
+            // NO_AGENT gives the reason.
+            region.agents() == 0 ? "" : ", because " + behind.reason())
+        .since(behind.since())
+        .warning();
   }
 
   private void noAgent(LiveAgents agents) {
@@ -49,8 +85,9 @@ record RegionChecks(ClusterState state, RegionJson region, List<Finding> found) 
     Finding finding =
         add(
             ProblemCode.NO_AGENT,
-            "Region %s has no running agent, so its copies wait. Start one, or see why in its"
-                + " log.");
+            "Region %s has no running agent that reaches the head office, so its copies wait. If"
+                + " only the link is down, its hosts still read. Otherwise start an agent, or see"
+                + " its log.");
     agents.lastHeard(id).ifPresent(finding::since);
   }
 

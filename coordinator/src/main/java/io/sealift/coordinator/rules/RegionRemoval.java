@@ -7,6 +7,7 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -74,7 +75,8 @@ public final class RegionRemoval {
         rulesNaming(state, region).stream()
             .map(family -> family.id().account() + "/" + family.id().name())
             .toList(),
-        Hubs.behind(state, region));
+        Hubs.behind(state, region),
+        RegionSettings.of(state, region).maxOfflineSeconds().isPresent());
   }
 
   /** The unfinished targets that write to the region, or read from it. */
@@ -119,10 +121,11 @@ public final class RegionRemoval {
                   cost.onlyCopies().get(0),
                   cost.onlyCopies().size() > 1 ? ", and of others" : ""));
     }
-    if (cost.holds() > 0) {
+    if (cost.offlineLimit()) {
       throw RefusedException.conflict(
-          "region",
-          "linked disks read images of %s; detach them, or add --force".formatted(region));
+              "region",
+              "%s has an offline limit, so its removal would lock its VMs".formatted(region))
+          .remedy("add --force, or first run", "region set", region, "--max-offline", "none");
     }
     if (Restore.holds(state, region) || UnknownStore.isIn(state, region)) {
       throw RefusedException.conflict(

@@ -7,6 +7,7 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.RateLimit;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.copy.RegionId;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,8 @@ import java.util.Set;
 public final class RegionRules {
   private static final String NONE = "none";
   private static final int MAX_WINDOWS = 50;
+  private static final long LEAST_OFFLINE_SECONDS = 60;
+  private static final long MOST_OFFLINE_SECONDS = Duration.ofDays(366).toSeconds();
 
   private RegionRules() {}
 
@@ -37,7 +40,18 @@ public final class RegionRules {
                 .filter(name -> !name.equals(NONE))
                 .map(name -> FieldRules.region("via", name, state.regions()));
     return new RegionSettings(
-        region, via, calendar(old.calendar(), change), old.maxOfflineSeconds());
+        region, via, calendar(old.calendar(), change), maxOfflineSeconds(old, change));
+  }
+
+  private static Optional<Long> maxOfflineSeconds(RegionSettings old, RegionChange change) {
+    Optional<Long> limit =
+        change.maxOfflineSeconds().or(old::maxOfflineSeconds).filter(seconds -> seconds != 0);
+    if (limit.isPresent()
+        && (limit.get() < LEAST_OFFLINE_SECONDS || limit.get() > MOST_OFFLINE_SECONDS)) {
+      throw RefusedException.invalid(
+          "maxOfflineSeconds", "must be 60 seconds to 366 days, or 0 for no limit");
+    }
+    return limit;
   }
 
   private static BandwidthCalendar calendar(BandwidthCalendar old, RegionChange change) {

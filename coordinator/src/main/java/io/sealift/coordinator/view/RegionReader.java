@@ -99,7 +99,8 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
         RegionViews.scrub(state, region),
         settings.via(),
         settings.calendar(),
-        settings.calendar().rateAt(now));
+        settings.calendar().rateAt(now),
+        settings.maxOfflineSeconds());
   }
 
   private static List<RegionJson.BrokenImage> broken(

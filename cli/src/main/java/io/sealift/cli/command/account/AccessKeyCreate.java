@@ -81,6 +81,7 @@ public final class AccessKeyCreate extends ClientCommand {
             expiry.seconds(),
             Optional.ofNullable(description));
     AccountCreate.show(client.call(AccountApi.CREATE_ACCESS_KEY.of(account), request), printout);
+    sites().await();
     return ExitCode.DONE;
   }
 

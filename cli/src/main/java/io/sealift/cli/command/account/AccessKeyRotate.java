@@ -4,6 +4,7 @@ import io.sealift.api.AccessScopeJson;
 import io.sealift.api.AccountApi;
 import io.sealift.api.AccountApi.AccessKeyJson;
 import io.sealift.api.AccountApi.AccessKeyRequest;
+import io.sealift.api.AccountApi.NewAccessKey;
 import io.sealift.api.KeyPermission;
 import io.sealift.api.Open;
 import io.sealift.cli.argument.PathSteps;
@@ -14,6 +15,8 @@ import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -43,9 +46,17 @@ public final class AccessKeyRotate extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     String account = PathSteps.require("ACCOUNT", accountId);
     String old = PathSteps.require("KEY", accessKeyId);
-    AccountCreate.show(
-        client.call(AccountApi.CREATE_ACCESS_KEY.of(account), successor(client)), printout);
-    client.call(AccountApi.DISABLE_ACCESS_KEY.of(account, old));
+    AccessKeyRequest successor = successor(client);
+    NewAccessKey made = client.call(AccountApi.CREATE_ACCESS_KEY.of(account), successor);
+    AccountCreate.printVariables(made, printout);
+    Map<String, Object> behind = Map.of();
+    try {
+      client.call(AccountApi.DISABLE_ACCESS_KEY.of(account, old));
+      behind = AccessKeyAction.sitesBehind(sites(), successor.regions().orElse(List.of()), old);
+    } finally {
+      // The secret is shown only once, so no failure may hide it.
+      printout.result(made, behind);
+    }
     return ExitCode.DONE;
   }
 

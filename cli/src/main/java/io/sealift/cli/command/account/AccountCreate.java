@@ -38,12 +38,18 @@ public final class AccountCreate extends ClientCommand {
     show(
         client.call(AccountApi.CREATE_ACCOUNT, new NewAccount(accountId, Optional.of(role))),
         printout);
+    sites().await();
     return ExitCode.DONE;
   }
 
   /** Prints a new access key as environment variables. */
   static void show(NewAccessKey made, Printout printout) {
     printout.result(made);
+    printVariables(made, printout);
+  }
+
+  static void printVariables(NewAccessKey made, Printout printout) {
+
     printout.line(ClientSettings.ACCESS_KEY_ID + "=" + made.accessKeyId());
     printout.line(ClientSettings.ACCESS_KEY_SECRET + "=" + made.accessKeySecret());
   }

@@ -176,7 +176,8 @@ public record Listing<A, T>(
             new Column<>("TOTAL", region -> StoreAndKeys.space(region, region.storeTotalBytes())),
             new Column<>("VIA", region -> region.via().map(RegionId::value).orElse("-")),
             new Column<>("LIMIT", region -> RegionSet.limit(region.limitBytesPerSecond())),
-            new Column<>("SCRUB", region -> scrub(region.scrub()))));
+            new Column<>("SCRUB", region -> scrub(region.scrub())),
+            new Column<>("MAX OFFLINE", RegionSet::offlineLimit)));
   }
 
   public static Listing<AgentsJson, AgentJson> agents() {

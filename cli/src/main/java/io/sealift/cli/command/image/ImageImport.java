@@ -160,6 +160,7 @@ public final class ImageImport extends FollowingCommand {
         VersionJson version = awaitRelease(client, result);
         release = Map.of("state", version.state(), "regions", version.regions());
       }
+      sites().await();
     } finally {
       printout.result(result, release);
     }

@@ -4,6 +4,7 @@ import io.sealift.api.ApiRoute;
 import io.sealift.api.KeyApi;
 import io.sealift.api.KeyApi.KeyDeletion;
 import io.sealift.api.OperationAccepted;
+import io.sealift.api.OperationJson;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
@@ -13,6 +14,7 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -20,7 +22,9 @@ import picocli.CommandLine.Mixin;
 @Command
 public final class KeyAction extends ClientCommand {
   /** The fields of {@code --json}. */
-  private record Result(String keyId, String action, String result) {}
+  private record Result(String keyId, String action, String result, boolean pending) {}
+
+  private static final String STILL_USES = "may still use the key";
 
   private final ApiRoute<?, OperationAccepted> route;
 
@@ -41,8 +45,26 @@ public final class KeyAction extends ClientCommand {
                 KeyApi.SCHEDULE_KEY_DELETION.of(keyId),
                 new KeyDeletion(spec().findOption("--days").<Integer>getValue()))
             : client.call(route.of(keyId));
-    String result = Operations.await(this, client, accepted, printout).result().orElse("");
-    printout.result(new Result(keyId, spec().name(), result));
+    // Only the site can change its key ring. The journal keeps a withdrawal until the site returns.
+    boolean withdraws = deletes || route.equals(KeyApi.DISABLE_KEY);
+    OperationJson operation =
+        withdraws
+            ? Operations.awaitOrLeave(this, client, accepted)
+            : Operations.await(this, client, accepted, printout);
+    boolean isPending = !Operations.succeeded(operation);
+    Map<String, Object> behind = Map.of();
+    if (isPending) {
+      behind = sites().behind(operation.region(), operation.waitingReason().orElse(""), STILL_USES);
+    } else if (withdraws) {
+      behind = sites().behind(operation.region()::equals, STILL_USES);
+    } else {
+      sites().await();
+    }
+    String result =
+        isPending
+            ? "pending: the site changes the key when it returns"
+            : operation.result().orElse("");
+    printout.result(new Result(keyId, spec().name(), result, isPending), behind);
     printout.line(result);
     if (deletes) {
       note(

@@ -78,6 +78,7 @@ public final class KeyCreate extends ClientCommand {
     NewKey key = new NewKey(chosen, Optional.ofNullable(name), text, Optional.empty());
     OperationAccepted accepted = client.call(KeyApi.CREATE_KEY, key);
     Operations.await(this, client, accepted, printout);
+    sites().await();
     return accepted.keyId().orElseThrow();
   }
 }

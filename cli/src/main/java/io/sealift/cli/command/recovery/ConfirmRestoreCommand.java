@@ -105,7 +105,11 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     printout.line(
         "The restore is confirmed. Rights that work again: %d. Withdrawn: %d."
             .formatted(rights.size() - withdrawn, withdrawn));
-    printout.result(restore, Map.of("confirmed", true), confirmation);
+    printout.result(
+        restore,
+        Map.of("confirmed", true),
+        confirmation,
+        sites().behind(region -> withdrawn > 0, "may still honour the withdrawn rights"));
     return ExitCode.DONE;
   }
 

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
     name = "remove",
     description = {
       "Remove a region, and end its access to the cluster.",
-      "The cluster forgets its images and keys. The files at the site stay.",
+      "The cluster forgets its images and keys. The site keeps its files, and its VMs still start.",
       "Administrators only."
     })
 public final class RegionRemove extends ClientCommand {
@@ -33,7 +33,7 @@ public final class RegionRemove extends ClientCommand {
 
   @Option(
       names = "--force",
-      description = "Also if it has the only copy of an image, or linked disks need it.")
+      description = "Also if it has the only copy of an image, or an offline limit.")
   private boolean force;
 
   @Option(names = "--dry-run", description = "Only list what would be lost.")
@@ -48,7 +48,7 @@ public final class RegionRemove extends ClientCommand {
     if (dryRun) {
       if (!losses.hubOf().isEmpty()) {
         printout.line("A hub cannot be removed while regions fetch from it.");
-      } else if (!force && (!losses.onlyCopies().isEmpty() || losses.holds() > 0)) {
+      } else if (!force && (!losses.onlyCopies().isEmpty() || losses.offlineLimit())) {
         printout.line("The removal needs --force.");
       }
       printout.result(losses);
@@ -58,7 +58,8 @@ public final class RegionRemove extends ClientCommand {
         client.call(RegionApi.REMOVE_REGION.of(id), new RemovalQuery(Optional.of(force)));
     printout.result(losses, removed);
     printout.line(
-        "Removed region %s. Stop its agents, and make a backup of the server.".formatted(region));
+        "Removed region %s. Make a backup of the server. Stop the site's agents when no VM needs them."
+            .formatted(region));
     if (removed.remaining().isPresent()) {
       note("warning: the site can use Kafka until you run: " + removed.remaining().get());
     }
@@ -76,5 +77,14 @@ public final class RegionRemove extends ClientCommand {
     losses.onlyCopies().forEach(image -> printout.line("only copy: " + image));
     losses.rules().forEach(name -> printout.line("named in the replication rule of " + name));
     losses.hubOf().forEach(other -> printout.line("hub of " + other));
+    note(
+        "After the removal, the site's agents keep serving their last view to its hosts, so its VMs"
+            + " still start.");
+    note(
+        "warning: rights can then no longer be withdrawn at the site, and erasing its key ring"
+            + " destroys the disks of its VMs");
+    if (losses.offlineLimit()) {
+      note("warning: this site has an offline limit; after that time, its VMs cannot start again");
+    }
   }
 }

@@ -31,11 +31,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code region set}: changes the hub, the bandwidth calendar and the scrub of regions. */
+/** {@code region set}: changes the settings of regions. */
 @Command(
     name = "set",
     description = {
-      "Change the hub, the bandwidth calendar or the scrub of regions.",
+      "Change the hub, bandwidth calendar, scrub or offline limit of regions.",
       "Administrators only. Without options, it shows the settings."
     })
 public final class RegionSet extends ClientCommand {
@@ -90,6 +90,27 @@ public final class RegionSet extends ClientCommand {
       description = "Bytes per second that a check reads, as 200M. At first 50M.")
   private @Nullable Long bytesPerSecond;
 
+  @Option(
+      names = "--max-offline",
+      paramLabel = "TIME",
+      converter = OfflineLimit.class,
+      description =
+          "Refuse reads and disk keys after this time without a coordinator, as 1h or 7d. At first"
+              + " none.")
+  private @Nullable Long maxOfflineSeconds;
+
+  /** Reads a time as seconds. {@code none} is 0 for the API. */
+  static final class OfflineLimit implements ITypeConverter<Long> {
+    @Override
+    public Long convert(String text) {
+      try {
+        return text.equals(NONE) ? 0 : TimeArgument.parse(text, 60, 366).toSeconds();
+      } catch (TypeConversionException e) {
+        throw new TypeConversionException("must be none, or 1m to 366d with a unit s, m, h or d");
+      }
+    }
+  }
+
   /** Reads a time as seconds. {@code off} is 0 for the API. */
   static final class Interval implements ITypeConverter<Long> {
     @Override
@@ -127,7 +148,18 @@ public final class RegionSet extends ClientCommand {
           "Replication rules that name these regions must also name %s, or their releases wait."
               .formatted(via));
     }
-    printout.result(Map.of("regions", changed));
+    if (maxOfflineSeconds != null && maxOfflineSeconds > 0) {
+      note(
+          "warning: after a restart, such a site refuses reads and disk keys until it reaches a"
+              + " coordinator, so its VMs cannot start");
+    }
+    printout.result(
+        Map.of("regions", changed),
+        maxOfflineSeconds == null
+            ? Map.of()
+            : sites()
+                .behind(
+                    region -> regions.contains(region.value()), "keeps its earlier offline limit"));
     return ExitCode.DONE;
   }
 
@@ -148,7 +180,8 @@ public final class RegionSet extends ClientCommand {
         windows.isEmpty() ? Optional.empty() : Optional.of(parsed),
         Optional.ofNullable(zone),
         Optional.ofNullable(everySeconds),
-        Optional.ofNullable(bytesPerSecond));
+        Optional.ofNullable(bytesPerSecond),
+        Optional.ofNullable(maxOfflineSeconds));
   }
 
   private static RateWindow window(String text) throws CommandFailure {
@@ -199,6 +232,13 @@ public final class RegionSet extends ClientCommand {
     if (all || everySeconds != null || bytesPerSecond != null) {
       printout.line("scrub of region %s: %s".formatted(name, settings(region.scrub())));
     }
+    if (all || maxOfflineSeconds != null) {
+      printout.line("offline limit of region %s: %s".formatted(name, offlineLimit(region)));
+    }
+  }
+
+  public static String offlineLimit(RegionJson region) {
+    return region.maxOfflineSeconds().map(Amounts::duration).orElse(NONE);
   }
 
   /** Returns a rate of a calendar in words. */

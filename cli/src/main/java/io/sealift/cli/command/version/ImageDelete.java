@@ -53,6 +53,7 @@ public final class ImageDelete extends ClientCommand {
       if (id.startsWith(image.name())) {
         ImageDeletion deletion = new ImageDeletion(flag(keepSnapshots), flag(force));
         printout.result(client.call(ImageApi.DELETE_IMAGE.of(id), deletion));
+        sites().await();
         printout.line("deleted " + id);
         return ExitCode.DONE;
       }
@@ -70,6 +71,7 @@ public final class ImageDelete extends ClientCommand {
             Optional.of(keepSnapshots),
             flag(force));
     VersionsDeleted deleted = client.call(VersionApi.DELETE_VERSIONS, deletion);
+    sites().await();
     printout.result(deleted);
     printout.line(
         "deleted %s%s: %s"

@@ -134,6 +134,7 @@ public final class ImageReplicate extends ClientCommand {
       FamilyJson family =
           client.call(
               VersionApi.STOP_REPLICATION, new FamilyName(Families.reference(client, name)));
+      sites().await();
       printout.result(family);
       printout.line("%s has no rule now; %s".formatted(family.name(), FamilyTable.latest(family)));
       return ExitCode.DONE;
@@ -145,6 +146,9 @@ public final class ImageReplicate extends ClientCommand {
             ? List.of()
             : Families.find(client, name, 1).map(ImageReplicate::ruleRegions).orElse(List.of());
     ReplicationPlan plan = client.call(VersionApi.REPLICATE_FAMILY, change);
+    if (changes && !dryRun) {
+      sites().await();
+    }
     printout.result(plan);
     print(plan, printout);
     List<RegionId> after = ruleRegions(plan.family());

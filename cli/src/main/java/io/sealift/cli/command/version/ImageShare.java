@@ -41,6 +41,7 @@ public final class ImageShare extends ClientCommand {
     String extent =
         ImageName.hasVersion(image) ? "in all regions" : "all versions, also future ones";
     boolean isSingle = ObjectFinder.Kind.IMAGE.isWholeId(image);
+    sites().await();
     printout.result(answer);
     printout.line(
         "%s is shared with %s (%s)"

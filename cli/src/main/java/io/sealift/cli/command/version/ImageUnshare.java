@@ -10,6 +10,7 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,17 +31,21 @@ public final class ImageUnshare extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     if (share.accounts().isEmpty()) {
       String image = share.reference(client);
-      printout.result(client.call(VersionApi.DROP_SHARE, new ShareDrop(image)));
+      printout.result(client.call(VersionApi.DROP_SHARE, new ShareDrop(image)), sitesBehind());
       printout.line(image + " is no longer shared with you");
     } else {
       ShareChange change =
           new ShareChange(share.reference(client), Optional.empty(), Optional.of(share.accounts()));
       SharesChanged answer = client.call(VersionApi.CHANGE_SHARES, change);
-      printout.result(answer);
+      printout.result(answer, sitesBehind());
       printout.line(
           "%s is not shared with %s"
               .formatted(answer.image(), String.join(", ", share.accounts())));
     }
     return ExitCode.DONE;
+  }
+
+  private Map<String, Object> sitesBehind() throws InterruptedException {
+    return sites().behind(region -> true, "still honours the share if it has the image");
   }
 }

@@ -71,7 +71,7 @@ public final class VersionAction extends ClientCommand {
             : Families.reference(client, version);
     boolean force = spec().commandLine().getParseResult().hasMatchedOption("--force");
     FamilyJson family = client.call(route, new VersionChange(reference, Optional.of(force)));
-    printout.result(family, Map.of("version", image.version()));
+    printout.result(family, Map.of("version", image.version()), awaitSites(family));
     boolean isOnlyAllowed =
         route.equals(VersionApi.RELEASE_VERSION)
             && family.versions().stream()
@@ -89,6 +89,21 @@ public final class VersionAction extends ClientCommand {
       adviseAfterWithdrawal(family, image);
     }
     return ExitCode.DONE;
+  }
+
+  private Map<String, Object> awaitSites(FamilyJson family) throws InterruptedException {
+    if (route.equals(VersionApi.ROLLBACK_VERSION) || route.equals(VersionApi.WITHDRAW_VERSION)) {
+      return sites()
+          .behind(
+              region ->
+                  family.versions().stream()
+                      .anyMatch(each -> regions(family, each.version()).contains(region.value())),
+              "may still serve a withdrawn version as " + family.name());
+    }
+    if (route.equals(VersionApi.RELEASE_VERSION)) {
+      sites().await();
+    }
+    return Map.of();
   }
 
   /** Ends the withdrawal of a version that was deleted. Returns false if there is no such one. */

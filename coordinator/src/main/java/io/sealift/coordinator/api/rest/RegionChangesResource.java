@@ -49,12 +49,15 @@ public record RegionChangesResource(ClusterView view, RegionTopics topics, Comma
                     name -> Response.ok(new AddedRegion(id, region.principal()))));
   }
 
-  /** Changes the hub, the bandwidth calendar and the scrub of all named regions, or of none. */
+  /** Changes the settings of all named regions, or of none. */
   private CompletionStage<Response> changeRegions(Call call) {
     call.requireAdministrator();
     RegionsChange body = call.body(RegionsChange.class);
     body.regions().forEach(region -> call.audit().names("region", region));
     body.change().via().ifPresent(hub -> call.audit().sets("via", hub));
+    body.change()
+        .maxOfflineSeconds()
+        .ifPresent(limit -> call.audit().sets("maxOfflineSeconds", limit.toString()));
     return commands.send(
         call,
         new RegionCommand.SetRegions(body.regions(), body.change()),

@@ -1,6 +1,6 @@
 // How each region receives images: its links, its hub and its bandwidth calendar.
 import { html, useState } from '../html.js';
-import { rate } from '../format.js';
+import { duration, rate } from '../format.js';
 import { t } from '../texts.js';
 import { State } from '../parts/basics.js';
 import { Menu } from '../parts/menu.js';
@@ -23,6 +23,7 @@ export function Links({ regions, all, links, mayChange, onChanged }) {
     { id: 'sources', label: t('links.sources'), isWide: true, cell: (region) => html`<${Sources} ...${region} links=${links.filter(({ target }) => target === region.region)} most=${regions.length === 1 ? Infinity : MOST} />` },
     { id: 'limit', label: t('links.now'), isLabelled: true, cell: ({ limitBytesPerSecond }) => limitText(limitBytesPerSecond) },
     { id: 'calendar', label: t('links.calendar'), isWide: true, cell: ({ calendar }) => calendar.windows.length > 0 && html`<${Calendar} ...${calendar} />` },
+    ...(regions.some((region) => region.maxOfflineSeconds) ? [{ id: 'offline', label: t('links.offline'), isLabelled: true, cell: ({ maxOfflineSeconds }) => (maxOfflineSeconds ? duration(maxOfflineSeconds) : t('links.unlimited')) }] : []),
     ...(mayChange ? [{ id: 'actions', label: t('actions'), cell: menu }] : []),
   ];
   return html`<section class="section"><h2>${t('links')}</h2>

@@ -1,4 +1,4 @@
-// Changes a region's hub and its bandwidth calendar.
+// Changes a region's hub, its bandwidth calendar and its offline limit.
 import { html, useState } from '../html.js';
 import { api } from '../api.js';
 import { t } from '../texts.js';
@@ -6,6 +6,7 @@ import { Field } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
 
 const MIB = 1048576;
+const HOUR = 3600;
 
 const toBytes = (mebibytes) => Math.round(Number(mebibytes) * MIB);
 
@@ -18,10 +19,11 @@ function changeOf(form) {
     ...(form.get('rate') === '' ? { unlimited: true } : { maxBytesPerSecond: toBytes(form.get('rate')) }),
     windows: form.getAll('hours').map((hours, index) => ({ hours, bytesPerSecond: toBytes(rates[index]) })),
     zone: form.get('zone') ?? undefined,
+    maxOfflineSeconds: Math.round(Number(form.get('offline')) * HOUR),
   };
 }
 
-export function ReceiveSettings({ region, via, calendar, hubs, onClose, onChanged }) {
+export function ReceiveSettings({ region, via, calendar, maxOfflineSeconds, hubs, onClose, onChanged }) {
   const [hub, setHub] = useState(via ?? 'none');
   const [windows, setWindows] = useState(calendar.windows.map((each, id) => ({ ...each, id })));
   const add = () => setWindows([...windows, { id: (windows.at(-1)?.id ?? 0) + 1, hours: 'mon-fri 08:00-18:00', bytesPerSecond: MIB }]);
@@ -41,5 +43,7 @@ export function ReceiveSettings({ region, via, calendar, hubs, onClose, onChange
       <button type="button" class="quiet" onClick=${() => setWindows(windows.filter((each) => each.id !== id))}>${t('links.remove')}</button></div>`)}
     <p class="field"><button type="button" onClick=${add}>${t('links.add')}</button></p>
     ${windows.length > 0 && html`<${Field} id="links-zone" label=${t('links.zone')}><input id="links-zone" name="zone" list="zones" required defaultValue=${calendar.zone} />
-      <datalist id="zones">${Intl.supportedValuesOf('timeZone').map((zone) => html`<option key=${zone} value=${zone} />`)}</datalist><//>`}<//>`;
+      <datalist id="zones">${Intl.supportedValuesOf('timeZone').map((zone) => html`<option key=${zone} value=${zone} />`)}</datalist><//>`}
+    <${Field} id="links-offline" label=${t('links.offline.hours')} hint=${t('links.offline.hint')}>
+      <input id="links-offline" name="offline" type="number" min=${1 / 60} max=${366 * 24} step="any" defaultValue=${maxOfflineSeconds === undefined ? '' : maxOfflineSeconds / HOUR} aria-describedby="links-offline-hint" /><//><//>`;
 }

@@ -114,7 +114,7 @@ class ConsolePagesIT {
     assertThat(go).isEnabled();
     assertThat(user.choice("ap-osaka"))
         .containsText("About 819 MiB of 12.4 GiB to send · about 1 min");
-    assertThat(user.choice("eu-zurich")).containsText("No agent is running");
+    assertThat(user.choice("eu-zurich")).containsText("No agent is connected");
     assertThat(bottom(go)).isLessThan(ConsoleUser.HEIGHT);
     for (Locator choice : user.page().locator("[data-target]").all()) {
       assertThat(box(choice).height).isLessThan(ONE_LINE);

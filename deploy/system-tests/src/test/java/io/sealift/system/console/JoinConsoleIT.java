@@ -67,7 +67,7 @@ class JoinConsoleIT {
 
   private void linksHubAndCalendar(ConsoleUser user) {
     user.page().getByText("Closed: 127.0.0.1:1 (connection refused)").waitFor();
-    user.act(user.row("links-south"), "Change hub and bandwidth");
+    user.act(user.row("links-south"), "Change hub and limits");
     user.page().selectOption("#links-via", "north");
     user.page().fill("#links-rate", "20");
     user.button("Add a window").click();

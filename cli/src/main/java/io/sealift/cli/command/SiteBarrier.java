@@ -1,0 +1,76 @@
+package io.sealift.cli.command;
+
+import io.sealift.api.SitesJson.SiteJson;
+import io.sealift.client.site.SavedSites;
+import io.sealift.copy.RegionId;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Waits after a change until the sites have applied it, because hosts read from their site's view,
+ * and the next command must see the change. The change is made already, so a failure here is only a
+ * warning.
+ */
+public record SiteBarrier(SavedSites sites, Consumer<String> notes) {
+
+  /** An entry of {@code sitesBehind} in a command's JSON. */
+  private record Behind(RegionId region, String reason) {}
+
+  /**
+   * For a change that gives something. A site that is cut off gets it later, which does no harm.
+   */
+  public void await() throws InterruptedException {
+    applied();
+  }
+
+  /**
+   * For a change that takes something away: also warns of each concerned site that is behind.
+   * Returns the field for {@code --json}.
+   *
+   * @param consequence what such a site does, as "still accepts the access key"
+   */
+  public Map<String, Object> behind(Predicate<RegionId> concerned, String consequence)
+      throws InterruptedException {
+    return applied()
+        .map(
+            all ->
+                warn(
+                    all.stream()
+                        .filter(site -> concerned.test(site.region()))
+                        .flatMap(
+                            site ->
+                                site.behind().map(why -> new Behind(site.region(), why)).stream())
+                        .toList(),
+                    consequence))
+        .orElse(Map.of("sitesUnknown", true));
+  }
+
+  /** The same for a site that is known to be behind. */
+  public Map<String, Object> behind(RegionId region, String reason, String consequence) {
+    return warn(List.of(new Behind(region, reason)), consequence);
+  }
+
+  private Map<String, Object> warn(List<Behind> behind, String consequence) {
+    for (Behind site : behind) {
+      notes.accept(
+          "warning: site %s %s, because %s; 'status' lists the site until it has caught up"
+              .formatted(site.region(), consequence, site.reason()));
+    }
+    return Map.of("sitesBehind", behind);
+  }
+
+  private Optional<List<SiteJson>> applied() throws InterruptedException {
+    try {
+      return Optional.of(sites.refresh().sites());
+    } catch (IOException e) {
+      notes.accept(
+          "warning: the change is made, but it is unknown whether all sites have applied it (%s); see 'status'"
+              .formatted(CommandFailures.message(e)));
+      return Optional.empty();
+    }
+  }
+}
