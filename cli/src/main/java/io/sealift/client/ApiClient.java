@@ -161,6 +161,14 @@ public final class ApiClient {
         route, once(route.method(), route.path(), Map.of(), body(route, Map.of()), limit));
   }
 
+  /** Like {@link #callWithin(Duration, ApiRoute)}, for a route with a request. */
+  public <Q, A> A callWithin(Duration limit, ApiRoute<Q, A> route, Q request)
+      throws IOException, InterruptedException {
+    byte[] body = body(route, request);
+    Map<String, String> query = body.length == 0 ? ApiJson.texts(request) : Map.of();
+    return decode(route, once(route.method(), route.path(), query, body, limit));
+  }
+
   private <A> A send(ApiRoute<?, A> route, Object request)
       throws IOException, InterruptedException {
     byte[] body = body(route, request);

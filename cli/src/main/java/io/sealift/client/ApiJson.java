@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.api.Open;
+import io.sealift.api.Reason;
 import io.sealift.api.WeeklyHours;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.StrictJson;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,6 +127,12 @@ public final class ApiJson {
     }
     if (type == Instant.class) {
       return Instant.parse(text);
+    }
+    if (type == UUID.class) {
+      return UUID.fromString(text);
+    }
+    if (type == Reason.class) {
+      return Reason.valueOf(text);
     }
     if (type == Endpoint.class) {
       return Endpoint.parse(text);

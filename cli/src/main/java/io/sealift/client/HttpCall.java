@@ -52,6 +52,7 @@ public final class HttpCall implements AutoCloseable {
   private Optional<Duration> connectLimit = Optional.empty();
   private boolean isConnected;
   private int status;
+  private int reachMillis = CONNECT_TIMEOUT_MILLIS;
 
   /** The status and the body of a response. */
   @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
@@ -101,7 +102,7 @@ public final class HttpCall implements AutoCloseable {
 
   /** Sends the request, and reads the whole answer. Another call can then use the connection. */
   public Answer send(byte[] body, int maxAnswerBytes) throws IOException, InterruptedException {
-    connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
+    connection.setConnectTimeout(reachMillis);
     connection.setDoOutput(body.length > 0);
     try {
       connect();
@@ -119,6 +120,12 @@ public final class HttpCall implements AutoCloseable {
     } finally {
       worker.shutdown();
     }
+  }
+
+  /** Limits the time for TCP alone, which a busy machine does not prolong. */
+  public HttpCall reachingWithin(Duration limit) {
+    reachMillis = Math.toIntExact(limit.toMillis());
+    return this;
   }
 
   /** Sends the request, and waits for the head of the answer. The caller must close the call. */

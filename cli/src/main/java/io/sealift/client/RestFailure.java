@@ -5,11 +5,15 @@ import io.sealift.api.Reason;
 import io.sealift.api.Refusal;
 import io.sealift.api.Remedy;
 import io.sealift.client.report.Advised;
+import io.sealift.protocol.ForeignText;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.util.Optional;
 import java.util.Set;
 
-/** A coordinator's refusal, with the stable code and the line for people that it sent. */
+/**
+ * A coordinator's or a site's refusal, with the stable code and the line for people that it sent.
+ */
 public final class RestFailure extends IOException implements Advised {
   private static final int FIRST_SERVER_ERROR = 500;
   private static final int TOO_MANY = 429;
@@ -30,6 +34,45 @@ public final class RestFailure extends IOException implements Advised {
     super(message);
     this.status = status;
     this.error = Optional.empty();
+  }
+
+  /** The refusal that a site's view contains, or that follows from it. */
+  public static RestFailure of(Refusal refusal) {
+    int status =
+        switch (refusal.code()) {
+          case NOT_FOUND -> HttpURLConnection.HTTP_NOT_FOUND;
+          case UNAVAILABLE -> HttpURLConnection.HTTP_UNAVAILABLE;
+          default -> HttpURLConnection.HTTP_CONFLICT;
+        };
+    return new RestFailure(status, ErrorJson.of(refusal, ""));
+  }
+
+  /** An agent's refusal. It loses its remedy, because users paste those into a shell. */
+  public static RestFailure ofAgent(int status, ErrorJson error) {
+    return reworded(status, error, error.text().orElse(error.message()), Optional.empty());
+  }
+
+  /** A site's refusal that stands because no coordinator answers, with words that say so. */
+  public RestFailure standing(String words, NoCoordinatorException cause) {
+    RestFailure failure = reworded(status, error.orElseThrow(), reason() + words, remedy());
+    failure.initCause(cause);
+    return failure;
+  }
+
+  private static RestFailure reworded(
+      int status, ErrorJson error, String words, Optional<Remedy> remedy) {
+    String text = ForeignText.of(words);
+    return new RestFailure(
+        status,
+        new ErrorJson(
+            error.code(),
+            error.reason(),
+            Optional.empty(),
+            error.field().map(ForeignText::of),
+            Optional.of(text),
+            remedy,
+            text,
+            ""));
   }
 
   /** Whether the coordinator has named this reason. It names only the published ones. */
@@ -80,6 +123,11 @@ public final class RestFailure extends IOException implements Advised {
         && status != TOO_MANY
         && error.filter(known -> !known.code().is(Refusal.Code.SUSPENDED)).isPresent()
         && !field().startsWith("x-acs-");
+  }
+
+  /** Whether a failure is a refusal and {@link #isDecision()}, so that waiting does not help. */
+  public static boolean isDecision(IOException problem) {
+    return problem instanceof RestFailure refusal && refusal.isDecision();
   }
 
   /** The reason in words, without the request's field and without the remedy. */

@@ -7,6 +7,7 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.remote.RemoteImage;
 import io.sealift.client.remote.RemoteImages;
+import io.sealift.client.site.Sites;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -79,7 +81,7 @@ class LyingAgentTest extends WithTransfers {
   private RemoteImages host() {
     ApiClient client =
         new ApiClient(new ClientSettings(URI.create(proxy.endpoint() + "/"), key), Duration.ZERO);
-    return new RemoteImages(client, "a", any -> true, notes::add);
+    return new RemoteImages(new Sites(client, Map.of(), notes::add), "a", any -> true, notes::add);
   }
 
   private byte[] readAsVm() throws FailureException {

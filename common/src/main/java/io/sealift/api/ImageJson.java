@@ -24,6 +24,8 @@ import java.util.Optional;
  * @param digest names the plain bytes of its disks; absent if it has failed. Until its import has
  *     ended, only the importer claims it
  * @param keyName {@code default}, {@code service}, the name of a key, or its id
+ * @param hasOwnersKey true if a shared image has another key than the default one, and absent
+ *     otherwise
  * @param statusReason why a finished image cannot be used
  * @param withdrawn true if its version is withdrawn, and absent otherwise
  * @param progress 0 to 100 percent
@@ -53,6 +55,7 @@ public record ImageJson(
     int progress,
     Optional<String> keyName,
     Optional<Open<KeyReference>> keyId,
+    Optional<Boolean> hasOwnersKey,
     List<ImageDisk> disks,
     Map<String, String> tags,
     Optional<String> resourceGroup,

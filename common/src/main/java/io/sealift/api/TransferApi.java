@@ -30,8 +30,7 @@ public final class TransferApi {
       ApiRoute.put("/v1/uploads/:snapshotId/:segment", Empty.class);
   public static final ApiRoute<Empty, DownloadJson> DOWNLOAD_IMAGE =
       ApiRoute.post("/v1/images/:imageId/download", DownloadJson.class);
-  public static final ApiRoute<Empty, ReadPlace> CHECK_READ =
-      ApiRoute.get("/v1/images/:imageId/read", ReadPlace.class);
+
   public static final ApiRoute<Empty, DownloadJson> READ_IMAGE =
       ApiRoute.post("/v1/images/:imageId/read", DownloadJson.class);
   public static final ApiRoute<MismatchReport, Empty> REPORT_MISMATCH =
@@ -79,16 +78,6 @@ public final class TransferApi {
   public record UploadReady(String transferId) {}
 
   /**
-   * The place of an image's data at this moment.
-   *
-   * @param region that of the source while the image is a copy that has not finished
-   * @param snapshotIds one for each disk. They change after the copy, and after a repair
-   * @param notice says that the data comes from another copy, and why
-   */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
-  public record ReadPlace(RegionId region, List<SnapshotId> snapshotIds, Optional<String> notice) {}
-
-  /**
    * A reader received bytes that do not match the digest.
    *
    * @param snapshotId the disk as the download named it
@@ -125,15 +114,19 @@ public final class TransferApi {
   /**
    * Where to download, as users see it.
    *
+   * @param region that of the source while the image is a copy that has not finished
    * @param transfer how to receive the blocks by the cluster's settings: {@code auto}, {@code
    *     plain}, {@code compact} or {@code full}
+   * @param notice says that the data comes from another copy, and why
    */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record DownloadJson(
       Endpoint endpoint,
       String certificateSha256,
       RegionId region,
       String transfer,
-      List<DownloadDiskJson> disks) {}
+      List<DownloadDiskJson> disks,
+      Optional<String> notice) {}
 
   /**
    * A disk to download.

@@ -30,15 +30,18 @@ public final class CertificateTrust extends X509ExtendedTrustManager {
    * @param own presents the client's certificate, if it has one
    */
   public static SSLContext pinned(String sha256, KeyManager... own) {
-    CertificateTrust trust =
-        new CertificateTrust(
-            certificate -> {
-              if (!sha256(certificate).equalsIgnoreCase(sha256)) {
-                throw new CertificateException(
-                    "certificate is not the one that the agent registered");
-              }
-            });
-    return TrustedAuthorities.context("TLSv1.3", own, trust);
+    return context(
+        certificate -> {
+          if (!sha256(certificate).equalsIgnoreCase(sha256)) {
+            throw new CertificateException("certificate is not the one that the agent registered");
+          }
+        },
+        own);
+  }
+
+  /** Returns a TLS context for clients that accepts the servers that pass this check. */
+  public static SSLContext context(Check check, KeyManager... own) {
+    return TrustedAuthorities.context("TLSv1.3", own, new CertificateTrust(check));
   }
 
   /** SHA-256 of a certificate, in 64 hexadecimal digits. */

@@ -6,6 +6,7 @@ import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.site.SavedSites;
+import io.sealift.client.site.Sites;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -13,7 +14,7 @@ import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
 
-/** A command that calls a coordinator. */
+/** A command that calls a coordinator or a site. */
 public abstract class ClientCommand extends TerminalCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
@@ -48,6 +49,11 @@ public abstract class ClientCommand extends TerminalCommand {
   @Override
   protected final Printout printout() {
     return printout;
+  }
+
+  /** The sites that this host has saved for the client's access key. */
+  protected final Sites sites(ApiClient client) {
+    return new Sites(client, environment(), this::note);
   }
 
   /** Where the cluster's address comes from, as {@code context berlin}. */

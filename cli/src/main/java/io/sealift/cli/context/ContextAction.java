@@ -5,6 +5,7 @@ import io.sealift.client.ClusterFinder;
 import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.client.site.SavedSites;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -45,7 +46,13 @@ public final class ContextAction implements Callable<Integer> {
     SavedContexts contexts = SavedContexts.of(environment);
     switch (action) {
       case USE -> contexts.use(name);
-      case DELETE -> contexts.delete(name);
+      case DELETE -> {
+        Map<String, String> variables = contexts.variables(name);
+        contexts.delete(name);
+        if (!contexts.all().containsValue(variables)) {
+          SavedSites.delete(environment, variables);
+        }
+      }
     }
     printout.result(Map.of("context", name));
     printout.line(action.done.formatted(name));

@@ -1,6 +1,5 @@
 package io.sealift.cli.context;
 
-import io.sealift.api.AccountApi;
 import io.sealift.api.AccountApi.SessionJson;
 import io.sealift.api.SiteApi;
 import io.sealift.cli.terminal.Printout;
@@ -12,6 +11,7 @@ import io.sealift.client.RestFailure;
 import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.client.site.SavedSites;
 import io.sealift.copy.AccountId;
 import io.sealift.signature.AccessKey;
 import io.sealift.tls.TrustedAuthorities;
@@ -94,14 +94,17 @@ public final class LoginCommand implements Callable<Integer> {
     Optional<Path> trusted = ClientSettings.authorities("--ca", ca);
     requireServer(endpoint, trusted);
     ClientSettings settings = new ClientSettings(endpoint, accessKey(), trusted);
-    SessionJson session =
-        new ApiClient(settings, TIMEOUT, note -> {})
-            .withProxyOf(environment)
-            .call(AccountApi.GET_SESSION);
+    SavedSites sites =
+        new SavedSites(
+            new ApiClient(settings, TIMEOUT, note -> {}).withProxyOf(environment), environment);
+    SessionJson session = sites.refresh().session();
     String name = context == null ? contexts.nameFor(settings) : context;
     Optional<String> replaced =
         contexts.accessKeyId(name).filter(id -> !id.equals(settings.accessKey().id()));
     contexts.save(name, settings);
+    if (!sites.isWritten()) {
+      printout.line("warning: cannot save the sites, so this host will need the head office.");
+    }
     AccountId account = session.accountId();
     printout.result(new Saved(name, endpoint.toString(), account, session.role().text()));
     printout.line(

@@ -23,8 +23,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets the blocks of one disk from the agent that a coordinator names. It changes to another agent
- * or snapshot when needed. Safe for use by many threads.
+ * Gets the blocks of one disk from the agent that the current offer names. It changes to another
+ * agent or snapshot when needed. Safe for use by many threads.
  */
 final class AgentBlocks implements BlockSource, AutoCloseable {
   /** An expired ticket, or a restart of an agent, fails some tries that users need not see. */
@@ -82,7 +82,7 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
   @Override
   public void awaitRight() throws FailureException, InterruptedException {
     try {
-      var unused = image.lease().await();
+      var unused = image.await();
     } catch (FailureException e) {
       disk.ifPresent(RemoteDisk::forget);
       throw e;
@@ -139,15 +139,13 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
   private Route route() throws IOException, InterruptedException {
     routing.lockInterruptibly();
     try {
-      SnapshotId wanted = image.lease().await().get(number);
+      DownloadJson offer = image.await();
+      SnapshotId wanted = offer.disks().get(number).snapshotId();
       Route way = route.get();
       if (way == null || !way.disk().snapshotId().equals(wanted)) {
         closeRoute();
-        way = connect();
+        way = connect(offer);
         route.set(way);
-        if (!way.disk().snapshotId().equals(wanted)) {
-          image.lease().doubt();
-        }
       }
       return way;
     } catch (FailureException e) {
@@ -157,8 +155,7 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
     }
   }
 
-  private Route connect() throws IOException, InterruptedException {
-    DownloadJson answer = image.offers().ask();
+  private Route connect(DownloadJson answer) throws IOException, InterruptedException {
     TransferOffer offer = TransferOffer.of(answer);
     AgentClient agent = new AgentClient(offer);
     TransferOffer.OfferedDisk offered = offer.disks().get(number);
@@ -174,9 +171,8 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
   @Override
   public void recover(IOException problem, int tries)
       throws FailureException, InterruptedException {
-    // Asks a coordinator again, because it knows whether a right was withdrawn or a repair has
-    // replaced the snapshot.
-    image.lease().doubt();
+    // A right may have been withdrawn, or a repair may have replaced the snapshot.
+    image.doubt();
     awaitRight();
     if (problem instanceof TransferRefusedException && tries > 1) {
       image.warn("a read failed: " + problem.getMessage());

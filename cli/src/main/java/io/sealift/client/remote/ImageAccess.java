@@ -2,84 +2,120 @@ package io.sealift.client.remote;
 
 import io.sealift.api.ImageJson;
 import io.sealift.api.TransferApi;
-import io.sealift.api.TransferApi.ReadPlace;
-import io.sealift.client.ApiClient;
+import io.sealift.api.TransferApi.DownloadJson;
 import io.sealift.client.ImageNames;
-import io.sealift.client.RestFailure;
+import io.sealift.client.report.Advised;
+import io.sealift.client.site.Sites;
 import io.sealift.client.transfer.DownloadOffers;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
-import io.sealift.copy.ImageId;
-import io.sealift.copy.SnapshotId;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import java.io.IOException;
-import java.util.List;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * Asks coordinators for the right to read one image, and tells the operator when something changes.
- * Safe for use by many threads.
+ * The right to read one image, and the place to read it. Each read needs it, also a read from the
+ * cache. It tells the operator when something changes. Safe for use by many threads.
  */
 final class ImageAccess {
-  private final ApiClient client;
-  private final ImageId id;
+  /** With the time for an answer, reads end within 10 seconds after a right was withdrawn. */
+  private static final Duration GRANTED = Duration.ofSeconds(5);
+
+  private static final Duration REFUSED = Duration.ofSeconds(2);
+
   private final String name;
   private final Consumer<String> notes;
-  private final ReadLease lease;
   private final DownloadOffers offers;
   private final AtomicReference<String> lastWarning = new AtomicReference<>("");
   private final AtomicBoolean waitsForAgent = new AtomicBoolean();
+  private volatile long validUntilNanos = System.nanoTime();
+  private volatile boolean closed;
 
-  // Only the lease's thread uses it.
+  // Guards the fields below.
+  private final Lock asking = new ReentrantLock();
+  private Optional<DownloadJson> offer = Optional.empty();
   private String state = "";
+  private String refusal = "";
 
-  ImageAccess(ApiClient client, ImageJson image, Consumer<String> notes) {
-    this.client = client;
-    this.id = image.imageId();
+  ImageAccess(Sites sites, ImageJson image, Consumer<String> notes) {
     this.name = ImageNames.version(image);
     this.notes = notes;
-    this.lease = new ReadLease(this::ask, System::nanoTime);
-    this.offers =
-        new DownloadOffers(
-            client,
-            id,
-            () -> client.callWithin(ReadLease.VALID, TransferApi.READ_IMAGE.of(id)),
-            this::warn);
+    this.offers = new DownloadOffers(sites, image, () -> askOffice(sites, image), this::warn);
   }
 
-  ReadLease lease() {
-    return lease;
+  static DownloadJson askOffice(Sites sites, ImageJson image)
+      throws IOException, InterruptedException {
+    return sites
+        .client()
+        .callWithin(RemoteImages.OFFICE_LIMIT, TransferApi.READ_IMAGE.of(image.imageId()));
   }
 
   DownloadOffers offers() {
     return offers;
   }
 
-  private List<SnapshotId> ask() throws FailureException, IOException, InterruptedException {
+  /** Returns a recent offer. Waits during an outage without a limit, and throws a refusal. */
+  DownloadJson await() throws FailureException, InterruptedException {
+    asking.lockInterruptibly();
     try {
-      ReadPlace place = client.callWithin(ReadLease.VALID, TransferApi.CHECK_READ.of(id));
-      String notice = place.notice().orElse("");
-      if (changes(notice)) {
-        note(notice.isEmpty() ? "reading from region " + place.region() : notice);
+      if (validUntilNanos - System.nanoTime() <= 0) {
+        for (Retries retries = new Retries(Backoff.REQUEST); !isDecided(); ) {
+          retries.pause();
+        }
       }
-      return place.snapshotIds();
+      return offer.orElseThrow(() -> new FailureException(FailureCode.TICKET_REFUSED, refusal));
+    } finally {
+      asking.unlock();
+    }
+  }
+
+  private boolean isDecided() throws InterruptedException {
+    if (closed) {
+      throw new InterruptedException("the image was closed");
+    }
+    try {
+      DownloadJson answer = offers.ask();
+      String notice = answer.notice().orElse("");
+      if (changes(notice)) {
+        note(notice.isEmpty() ? "reading from region " + answer.region() : notice);
+      }
+      offer = Optional.of(answer);
     } catch (IOException e) {
-      boolean isRefused = e instanceof RestFailure failure && failure.isDecision();
+      boolean isRefused = offers.isFinal(e);
       String line = (isRefused ? "reads fail: " : "reads wait: ") + reason(e);
       if (changes(line)) {
         notes.accept("warning: " + name + ": " + line);
       }
-      if (isRefused) {
-        throw new FailureException(FailureCode.TICKET_REFUSED, reason(e), e);
+      if (!isRefused) {
+        return false;
       }
-      throw e;
+      offer = Optional.empty();
+      refusal = reason(e);
     }
+    validUntilNanos = System.nanoTime() + (offer.isPresent() ? GRANTED : REFUSED).toNanos();
+    return true;
   }
 
-  private static String reason(IOException problem) {
-    return problem instanceof RestFailure refusal
-        ? refusal.reason()
+  /** Makes reads wait for a new answer, because an agent has failed or refused. */
+  void doubt() {
+    validUntilNanos = System.nanoTime();
+  }
+
+  /** Ends the waiting reads. */
+  void close() {
+    closed = true;
+  }
+
+  static String reason(IOException problem) {
+    return problem instanceof Advised advised
+        ? advised.reason()
         : String.valueOf(problem.getMessage());
   }
 

@@ -10,23 +10,26 @@ import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.api.VersionApi.ImageLookup;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
+import io.sealift.client.site.Site;
+import io.sealift.client.site.SiteCatalog;
+import io.sealift.client.site.Sites;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.ImageId;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.schedule.Schedule;
+import io.sealift.view.SiteImage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -34,14 +37,17 @@ import java.util.function.Predicate;
  * The images of one region that an access key may read, also while their copies run. Readers of an
  * image share its sessions and cached blocks. Safe for use by many threads.
  *
- * <p>Methods wait for a coordinator without a limit. They fail with {@code SOURCE_GONE} for an
- * unknown image, and with {@code TICKET_REFUSED} after any other refusal.
+ * <p>Methods wait for an answer without a limit. They fail with {@code SOURCE_GONE} for an unknown
+ * image, and with {@code TICKET_REFUSED} after any other refusal.
  */
 public final class RemoteImages implements AutoCloseable {
   private static final long CACHE_BYTES = 128 << 20;
 
   /** An image without readers stays open for up to twice this time. */
   private static final Duration IDLE = Duration.ofMinutes(1);
+
+  /** A name that the site does not know is answered within 5 seconds, also over a dead link. */
+  static final Duration OFFICE_LIMIT = Duration.ofSeconds(4);
 
   private static final int NOT_FOUND = 404;
 
@@ -59,10 +65,11 @@ public final class RemoteImages implements AutoCloseable {
 
     void close() {
       disks.forEach(AgentBlocks::close);
-      access.lease().close();
+      access.close();
     }
   }
 
+  private final Sites sites;
   private final ApiClient client;
   private final String region;
   private final Predicate<ImageJson> chosen;
@@ -70,7 +77,7 @@ public final class RemoteImages implements AutoCloseable {
   private final BlockCache cache =
       new BlockCache(Math.min(CACHE_BYTES, Runtime.getRuntime().maxMemory() * 2 / 3));
   private final Map<ImageId, Opened> opened = new HashMap<>();
-  private final Lock retrying = new ReentrantLock();
+
   private final AtomicReference<String> lastRefusal = new AtomicReference<>("");
   private final Schedule sweep = new Schedule("idle-images");
 
@@ -81,8 +88,9 @@ public final class RemoteImages implements AutoCloseable {
    * @param notes gets a line for people when reads wait, fail or change their region; on any thread
    */
   public RemoteImages(
-      ApiClient client, String region, Predicate<ImageJson> chosen, Consumer<String> notes) {
-    this.client = client.withTimeout(Backoff.REQUEST.longest());
+      Sites sites, String region, Predicate<ImageJson> chosen, Consumer<String> notes) {
+    this.sites = sites;
+    this.client = sites.client();
     this.region = region;
     this.chosen = chosen.and(image -> image.region().value().equals(region));
     this.notes = notes;
@@ -93,7 +101,7 @@ public final class RemoteImages implements AutoCloseable {
   public static void requireReadable(ApiClient client, ImageJson image)
       throws IOException, InterruptedException {
     try {
-      client.withTimeout(Duration.ZERO).call(TransferApi.CHECK_READ.of(image.imageId()));
+      client.withTimeout(Duration.ZERO).call(TransferApi.READ_IMAGE.of(image.imageId()));
     } catch (RestFailure e) {
       if (e.isDecision()) {
         throw e;
@@ -101,17 +109,27 @@ public final class RemoteImages implements AutoCloseable {
     }
   }
 
-  /**
-   * Describes the images that are available or being copied, the newest first. Shared ones follow.
-   */
+  /** Describes the site's images, the newest first. Shared ones follow. */
   public List<ImageJson> list() throws FailureException {
+    return ask(this::listAtSite, this::listAtOffice).orElseThrow(this::unknown).stream()
+        .filter(chosen)
+        .filter(RemoteImages::isReadable)
+        .toList();
+  }
+
+  private List<ImageJson> listAtSite(Site site) throws IOException, InterruptedException {
+    SiteCatalog all = site.list(Optional.empty());
+    return all.images().stream()
+        .map(SiteImage::image)
+        .sorted(Comparator.comparing(image -> !image.owner().equals(all.account())))
+        .toList();
+  }
+
+  private List<ImageJson> listAtOffice() throws IOException, InterruptedException {
     List<ImageJson> images = new ArrayList<>();
     ListFilter own = ListFilter.NONE.region(region);
     for (ListFilter filter : List.of(own, own.shared())) {
-      get(() -> client.call(ImageApi.LIST_IMAGES, filter)).images().stream()
-          .filter(chosen)
-          .filter(RemoteImages::isReadable)
-          .forEach(images::add);
+      images.addAll(client.call(ImageApi.LIST_IMAGES, filter).images());
     }
     return images;
   }
@@ -129,7 +147,9 @@ public final class RemoteImages implements AutoCloseable {
    */
   public Optional<ImageJson> find(String reference) throws FailureException {
     ImageLookup lookup = new ImageLookup(Optional.of(reference), Optional.of(region));
-    return ask(() -> client.call(VersionApi.LOOK_UP_IMAGE, lookup))
+    return ask(
+            site -> site.show(reference),
+            () -> client.callWithin(OFFICE_LIMIT, VersionApi.LOOK_UP_IMAGE, lookup))
         .map(ImageFound::image)
         .filter(chosen);
   }
@@ -143,11 +163,19 @@ public final class RemoteImages implements AutoCloseable {
       }
     }
     ImageJson description =
-        ask(() -> client.call(ImageApi.GET_IMAGE.of(id))).filter(chosen).orElseThrow(this::unknown);
+        ask(
+                site -> site.describe(id),
+                () -> client.callWithin(OFFICE_LIMIT, ImageApi.GET_IMAGE.of(id)))
+            .filter(chosen)
+            .orElseThrow(this::unknown);
     int disks = description.disks().size();
     if (disks == 0) {
       // A failed copy has no disks, but its source may be readable.
-      disks = get(() -> client.call(TransferApi.CHECK_READ.of(id))).snapshotIds().size();
+      disks =
+          ask(site -> site.offer(id), () -> ImageAccess.askOffice(sites, description))
+              .orElseThrow(this::unknown)
+              .disks()
+              .size();
     }
     return add(id, description, disks);
   }
@@ -155,7 +183,7 @@ public final class RemoteImages implements AutoCloseable {
   private synchronized RemoteImage add(ImageId id, ImageJson description, int disks) {
     Opened image =
         opened.computeIfAbsent(
-            id, any -> new Opened(description, new ImageAccess(client, description, notes)));
+            id, any -> new Opened(description, new ImageAccess(sites, description, notes)));
     while (image.disks.size() < disks) {
       image.disks.add(new AgentBlocks(image.access, image.disks.size(), cache));
     }
@@ -189,59 +217,28 @@ public final class RemoteImages implements AutoCloseable {
         FailureCode.SOURCE_GONE, "this server has no such image in region " + region);
   }
 
-  private interface Question<A> {
-    A send() throws IOException, InterruptedException;
-  }
-
-  private <A> A get(Question<A> question) throws FailureException {
-    return ask(question).orElseThrow(this::unknown);
-  }
-
-  private <A> Optional<A> ask(Question<A> question) throws FailureException {
+  /** Each caller retries by itself, so that no question waits for the answer to another one. */
+  private <A> Optional<A> ask(Sites.AtSite<A> atSite, Sites.AtOffice<A, IOException> atOffice)
+      throws FailureException {
     try {
-      try {
-        return askOnce(question);
-      } catch (IOException e) {
-        return askAfterOutage(question);
+      for (Retries retries = new Retries(Backoff.CONNECTION); ; retries.pause()) {
+        try {
+          return Optional.of(sites.ask(Optional.of(region), atSite, atOffice));
+        } catch (IOException e) {
+          if (e instanceof RestFailure no && no.isDecision() && no.status() == NOT_FOUND) {
+            return Optional.empty();
+          }
+          String reason = ImageAccess.reason(e);
+          if (!lastRefusal.getAndSet(reason).equals(reason)) {
+            notes.accept("warning: " + reason);
+          }
+          if (RestFailure.isDecision(e)) {
+            throw new FailureException(FailureCode.TICKET_REFUSED, reason, e);
+          }
+        }
       }
     } catch (InterruptedException e) {
       throw RemoteDisk.interrupted(e);
-    }
-  }
-
-  /** During an outage, only one caller retries. The others wait for it. */
-  private <A> Optional<A> askAfterOutage(Question<A> question)
-      throws FailureException, InterruptedException {
-    retrying.lockInterruptibly();
-    try {
-      Retries retries = new Retries(Backoff.CONNECTION);
-      while (true) {
-        try {
-          return askOnce(question);
-        } catch (IOException e) {
-          retries.pause();
-        }
-      }
-    } finally {
-      retrying.unlock();
-    }
-  }
-
-  private <A> Optional<A> askOnce(Question<A> question)
-      throws FailureException, IOException, InterruptedException {
-    try {
-      return Optional.of(question.send());
-    } catch (RestFailure e) {
-      if (e.isDecision() && e.status() == NOT_FOUND) {
-        return Optional.empty();
-      }
-      if (!lastRefusal.getAndSet(e.reason()).equals(e.reason())) {
-        notes.accept("warning: " + e.reason());
-      }
-      if (e.isDecision()) {
-        throw new FailureException(FailureCode.TICKET_REFUSED, e.reason(), e);
-      }
-      throw e;
     }
   }
 

@@ -106,7 +106,7 @@ public final class SavedSites {
     return answer;
   }
 
-  private synchronized void save(SitesJson answer) {
+  synchronized void save(SitesJson answer) {
     // Another process may have learnt of further agents.
     Known merged = merge(file.flatMap(SavedSites::read).or(() -> known), answer);
     known = Optional.of(merged);

@@ -1,15 +1,19 @@
 package io.sealift.client.transfer;
 
+import io.sealift.api.ImageJson;
 import io.sealift.api.Remedy;
 import io.sealift.api.TransferApi;
 import io.sealift.api.TransferApi.DownloadJson;
 import io.sealift.api.TransferApi.MismatchReport;
-import io.sealift.client.ApiClient;
+import io.sealift.client.NoCoordinatorException;
 import io.sealift.client.RestFailure;
+import io.sealift.client.site.Sites;
 import io.sealift.copy.ImageId;
+import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -19,18 +23,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Asks coordinators where to read one image, and for another copy after a region has sent wrong
- * data. Thread-safe.
+ * Asks the site, or else the head office, where to read one image. After the site has sent wrong
+ * data, the head office may know another copy. Thread-safe.
  */
 public final class DownloadOffers implements TransferOffer.Source {
   private static final int NOT_FOUND = 404;
+  private static final Duration REPORT_LIMIT = Duration.ofSeconds(4);
 
   /** A VM may read a bad block without end. Reports are repeated, because a verify ends them. */
   private static final long REPORT_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private final ApiClient client;
+  private final Sites sites;
   private final ImageId image;
-  private final Question question;
+  private final RegionId region;
+  private final Sites.AtOffice<DownloadJson, IOException> question;
   private final Consumer<String> warnings;
 
   /** For each snapshot that was offered, the answer that named it. */
@@ -39,29 +45,80 @@ public final class DownloadOffers implements TransferOffer.Source {
   private final Set<SnapshotId> faulty = ConcurrentHashMap.newKeySet();
   private final Map<SnapshotId, Long> reportedAtNanos = new HashMap<>();
 
-  /** Sends the request for an offer. */
-  @FunctionalInterface
-  public interface Question {
-    DownloadJson send() throws IOException, InterruptedException;
-  }
+  private volatile boolean prefersOffice;
+  private volatile boolean isFromSite;
 
+  /**
+   * Sends nothing yet.
+   *
+   * @param question asks the head office for an offer
+   */
   public DownloadOffers(
-      ApiClient client, ImageId image, Question question, Consumer<String> warnings) {
-    this.client = client;
-    this.image = image;
+      Sites sites,
+      ImageJson image,
+      Sites.AtOffice<DownloadJson, IOException> question,
+      Consumer<String> warnings) {
+    this.sites = sites;
+    this.image = image.imageId();
+    this.region = image.region();
     this.question = question;
     this.warnings = warnings;
   }
 
+  /** Asks the head office first, until it names the image's own region or does not answer. */
+  public void preferOffice() {
+    prefersOffice = true;
+  }
+
   public DownloadJson ask() throws IOException, InterruptedException {
-    DownloadJson answer = question.send();
+    if (prefersOffice) {
+      try {
+        return sites.atOffice(this::askOffice);
+      } catch (IOException e) {
+        if (RestFailure.isDecision(e)) {
+          throw e;
+        }
+        prefersOffice = false;
+      }
+    }
+    return sites.ask(
+        region.value(), isFromSite, site -> remember(site.offer(image), true), this::askOffice);
+  }
+
+  private DownloadJson askOffice() throws IOException, InterruptedException {
+    DownloadJson answer = question.ask();
+    if (answer.region().equals(region)) {
+      prefersOffice = false;
+    }
+    return remember(answer, false);
+  }
+
+  private DownloadJson remember(DownloadJson answer, boolean fromSite) {
+    isFromSite = fromSite;
     answer.disks().forEach(disk -> answers.put(disk.snapshotId(), answer));
     return answer;
   }
 
   @Override
   public TransferOffer fetch() throws IOException, InterruptedException {
-    return TransferOffer.of(ask());
+    try {
+      return TransferOffer.of(ask());
+    } catch (RestFailure e) {
+      // A transfer ends at a refusal, and tries again after other failures.
+      throw isFinal(e) ? e : new IOException(e.reason(), e);
+    }
+  }
+
+  /**
+   * Whether waiting does not help. A site does not know a running or new copy, so its readers wait
+   * while the head office is away.
+   */
+  public boolean isFinal(IOException problem) {
+    return problem instanceof RestFailure failure
+        && failure.isDecision()
+        && (isFromSite
+            || failure.status() != NOT_FOUND
+            || !(failure.getCause() instanceof NoCoordinatorException));
   }
 
   @Override
@@ -81,8 +138,9 @@ public final class DownloadOffers implements TransferOffer.Source {
         "region %s has wrong data: %s".formatted(answer(snapshot).region(), problem.getMessage());
     DownloadJson next;
     try {
-      report(snapshot);
-      next = ask();
+      next = sites.atOffice(() -> reportAndAsk(snapshot));
+    } catch (NoCoordinatorException e) {
+      throw new WrongDataException(line + "; another copy needs the head office", e);
     } catch (RestFailure e) {
       throw e.isDecision() ? failure(line + "; " + e.reason(), e) : e;
     }
@@ -92,6 +150,12 @@ public final class DownloadOffers implements TransferOffer.Source {
     if (isFirst) {
       warnings.accept("%s; continuing from region %s".formatted(line, next.region()));
     }
+  }
+
+  private DownloadJson reportAndAsk(SnapshotId snapshot) throws IOException, InterruptedException {
+    report(snapshot);
+    prefersOffice = true;
+    return askOffice();
   }
 
   private static WrongDataException failure(String line, Exception cause) {
@@ -106,7 +170,10 @@ public final class DownloadOffers implements TransferOffer.Source {
       return;
     }
     try {
-      client.call(TransferApi.REPORT_MISMATCH.of(image), new MismatchReport(snapshot));
+      sites
+          .client()
+          .callWithin(
+              REPORT_LIMIT, TransferApi.REPORT_MISMATCH.of(image), new MismatchReport(snapshot));
     } catch (RestFailure e) {
       // A repair may have replaced the snapshot meanwhile.
       if (e.status() != NOT_FOUND) {

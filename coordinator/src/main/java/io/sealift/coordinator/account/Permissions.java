@@ -47,7 +47,6 @@ public final class Permissions {
           ImageApi.LIST_IMAGES.toString(),
           ImageApi.GET_IMAGE.toString(),
           TransferApi.DOWNLOAD_IMAGE.toString(),
-          TransferApi.CHECK_READ.toString(),
           TransferApi.READ_IMAGE.toString(),
           TransferApi.REPORT_MISMATCH.toString(),
           VmDiskApi.ADD_HOLD.toString(),

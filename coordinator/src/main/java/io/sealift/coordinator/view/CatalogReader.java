@@ -171,6 +171,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         percent(state, image, now),
         Optional.of(KeyAlias.nameOf(state, image.keyReference())).filter(name -> isOwn),
         Optional.of(Open.of(image.keyReference())).filter(key -> isOwn && image.isEncrypted()),
+        Optional.of(true).filter(any -> !isOwn && image.isEncrypted()),
         image.snapshots().stream().flatMap(id -> disk(state, id).stream()).toList(),
         attributes.tags(),
         attributes.resourceGroup(),

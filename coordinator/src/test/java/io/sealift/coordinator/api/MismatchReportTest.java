@@ -115,7 +115,7 @@ final class MismatchReportTest {
 
     assertThat(offered(HOST, "download")).isEqualTo("s-copy");
     assertThat(offered(HOST, "read")).isEqualTo("s-copy");
-    assertThat(api.get(HOST, "/v1/images/m-web/read").json().path("notice").asText())
+    assertThat(api.send(HOST, "POST", "/v1/images/m-web/read", "").json().path("notice").asText())
         .isEqualTo("reading from region west, because region east has sent wrong bytes");
     assertThat(offered(ALICE_KEY, "download")).isEqualTo("s-web");
   }

@@ -45,6 +45,7 @@ record SampleAnswers(String agent, String certificateSha256) {
           RegionApi.LIST_LINKS,
           RegionApi.LIST_PROBLEMS,
           RegionApi.LIST_REGIONS,
+          RegionApi.LIST_SITES,
           SiteApi.LIST_CERTIFICATES,
           TransferApi.CREATE_IMPORT,
           TransferApi.DOWNLOAD_IMAGE,

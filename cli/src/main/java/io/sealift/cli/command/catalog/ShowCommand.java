@@ -11,6 +11,7 @@ import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.client.site.Sites;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
@@ -31,7 +32,12 @@ public final class ShowCommand extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    Record found = object.find(client, kind).answer();
+    Sites.AtOffice<Record, CommandFailure> atOffice = () -> object.find(client, kind).answer();
+    Record found =
+        kind == ObjectFinder.Kind.IMAGE
+            ? sites(client)
+                .askOfficeFirst(object.region(), site -> site.show(object.name()), atOffice)
+            : atOffice.ask();
     Details details;
     if (found instanceof ImageFound image) {
       printout.result(image.image(), Map.of("notice", image.notice()));

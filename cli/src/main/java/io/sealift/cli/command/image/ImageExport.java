@@ -1,6 +1,7 @@
 package io.sealift.cli.command.image;
 
 import io.sealift.api.ImageJson;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.TransferApi;
 import io.sealift.api.TransferApi.DownloadJson;
 import io.sealift.api.VersionApi.ImageFound;
@@ -17,6 +18,7 @@ import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.site.Sites;
 import io.sealift.client.transfer.DiskDownload;
 import io.sealift.client.transfer.DownloadOffers;
 import io.sealift.client.transfer.PartialDisk;
@@ -90,12 +92,15 @@ public final class ImageExport extends ClientCommand {
       throw new CommandFailure(
           ExitCode.USAGE, "--json: not with --output -, which writes the disk to standard output");
     }
-    ImageFound named = image.image(client);
+    Sites sites = sites(client);
+    ImageFound named =
+        sites.ask(image.region(), site -> site.readable(image.name()), () -> image.image(client));
     noteVersion(named);
     ImageJson found = named.image();
-    DiskDownload.Route route = route(client, found, isStream ? 1 : connections.count);
+    DiskDownload.Route route = route(sites, found, isStream ? 1 : connections.count);
     List<DiskDownload> downloads = chooseDisks(route, found.imageId().value(), kind);
-    UsedCluster cluster = UsedCluster.announce(client, clusterSource(), this::note);
+    UsedCluster cluster = new UsedCluster(client.endpoint(), sites.session().accountId());
+    note(cluster.line(clusterSource()));
     long started = System.nanoTime();
     switch (kind) {
       case FILES -> toFiles(downloads, new ArrayList<>());
@@ -124,15 +129,18 @@ public final class ImageExport extends ClientCommand {
     }
   }
 
-  private DiskDownload.Route route(ApiClient client, ImageJson found, int connectionCount)
+  private DiskDownload.Route route(Sites sites, ImageJson found, int connectionCount)
       throws IOException, InterruptedException, CommandFailure {
-    ApiClient withLongTimeout = client.withTimeout(JobWatcher.TIMEOUT);
+
     DownloadOffers offers =
         new DownloadOffers(
-            withLongTimeout,
-            found.imageId(),
-            () -> withLongTimeout.call(TransferApi.DOWNLOAD_IMAGE.of(found.imageId())),
+            sites,
+            found,
+            () -> sites.client().call(TransferApi.DOWNLOAD_IMAGE.of(found.imageId())),
             line -> note("warning: " + line));
+    if (!found.status().is(ImageStatus.AVAILABLE)) {
+      offers.preferOffice();
+    }
     DownloadJson answer = offers.ask();
     if (!answer.region().equals(found.region())) {
       note(

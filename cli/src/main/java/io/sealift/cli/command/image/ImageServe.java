@@ -1,24 +1,30 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.api.AccountApi;
 import io.sealift.api.AccountApi.SessionJson;
 import io.sealift.api.ImageJson;
 import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.Systemd;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
+import io.sealift.client.RestFailure;
 import io.sealift.client.remote.RemoteImages;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.serve.NbdDisks;
 import io.sealift.client.serve.UrlSecret;
 import io.sealift.client.serve.UrlServer;
+import io.sealift.client.site.Site;
+import io.sealift.client.site.Sites;
 import io.sealift.disk.nbd.NbdAddress;
 import io.sealift.disk.nbd.NbdServer;
 import io.sealift.file.AtomicFile;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,16 +92,19 @@ public final class ImageServe extends ClientCommand {
     if (socketGroup != null && socket == null) {
       throw new CommandFailure(ExitCode.USAGE, "--socket-group: needs --socket");
     }
-    String where = Regions.choose(client, Optional.ofNullable(region));
-    Optional<ImageJson> image = find(client, where);
+    Sites sites = sites(client.withTimeout(Backoff.REQUEST.longest()));
+    Choice choice = awaitChoice(sites);
+    String where = choice.region();
+    choice.image().ifPresent(this::noteVersion);
+    Optional<ImageJson> image = choice.image().map(ImageFound::image);
     String served = "%s in region %s".formatted(image.map(this::words).orElse("all images"), where);
-    SessionJson caller = client.call(AccountApi.GET_SESSION);
+    SessionJson caller = sites.session();
     caller
         .keyExpiresAt()
         .ifPresent(at -> note("warning: all reads fail when the access key expires, at " + at));
     try (RemoteImages images =
             new RemoteImages(
-                client,
+                sites,
                 where,
                 other -> image.map(named -> words(named).equals(words(other))).orElse(true),
                 this::note);
@@ -123,21 +132,48 @@ public final class ImageServe extends ClientCommand {
       }
       note("serving %s; Ctrl-C stops".formatted(served));
       print(printout, lines);
+      Systemd.ready("serving " + served);
       awaitStop();
       return ExitCode.DONE;
     }
   }
 
+  private record Choice(String region, Optional<ImageFound> image) {}
+
+  /** Waits for an agent or a coordinator, because the machines of a site start in any order. */
+  private Choice awaitChoice(Sites sites) throws IOException, InterruptedException, CommandFailure {
+    String said = "";
+    for (Retries retries = new Retries(Backoff.CONNECTION); ; retries.pause()) {
+      try {
+        return sites.ask(Optional.ofNullable(region), this::choose, () -> choose(sites.client()));
+      } catch (IOException e) {
+        if (RestFailure.isDecision(e)) {
+          throw e;
+        }
+        String line = "waiting to start: " + CommandFailures.message(e);
+        if (!line.equals(said)) {
+          note("warning: " + line);
+          Systemd.status(line);
+        }
+        said = line;
+      }
+    }
+  }
+
+  private Choice choose(Site site) throws IOException, InterruptedException {
+    return name == null
+        ? new Choice(site.check(), Optional.empty())
+        : new Choice(site.region(), Optional.of(site.readable(name)));
+  }
+
   /** Refuses at once if the server could answer no request. */
-  private Optional<ImageJson> find(ApiClient client, String where)
-      throws IOException, InterruptedException, CommandFailure {
+  private Choice choose(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+    String where = Regions.choose(client, Optional.ofNullable(region));
     if (name == null) {
       Regions.requireInScope(client, where);
-      return Optional.empty();
+      return new Choice(where, Optional.empty());
     }
-    ImageFound found = ReadableImage.image(client, name, Optional.of(where));
-    noteVersion(found);
-    return Optional.of(found.image());
+    return new Choice(where, Optional.of(ReadableImage.image(client, name, Optional.of(where))));
   }
 
   /** Names an image's version, or only its name if all versions are served. */

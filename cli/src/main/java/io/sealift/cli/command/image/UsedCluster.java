@@ -15,7 +15,12 @@ record UsedCluster(URI endpoint, AccountId accountId) {
       throws IOException, InterruptedException {
     AccountId account =
         client.withTimeout(JobWatcher.TIMEOUT).call(AccountApi.GET_SESSION).accountId();
-    notes.accept("Cluster %s (%s), account %s".formatted(client.endpoint(), source, account));
-    return new UsedCluster(client.endpoint(), account);
+    UsedCluster cluster = new UsedCluster(client.endpoint(), account);
+    notes.accept(cluster.line(source));
+    return cluster;
+  }
+
+  String line(String source) {
+    return "Cluster %s (%s), account %s".formatted(endpoint, source, accountId);
   }
 }

@@ -6,14 +6,17 @@ import io.sealift.api.ImageApi.ImagesJson;
 import io.sealift.api.ImageJson;
 import io.sealift.api.ImageName;
 import io.sealift.api.ListFilter;
+import io.sealift.api.RefusedException;
 import io.sealift.api.VersionApi;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
+import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.client.site.Site;
 import io.sealift.copy.AccountId;
 import java.io.IOException;
 import java.time.Instant;
@@ -38,6 +41,10 @@ import picocli.CommandLine.Parameters;
 public final class ImageList extends ClientCommand {
   /** The single images in {@code --json}. */
   private record Images(List<Object> images, int total) {}
+
+  /** The own images, or the shared ones. */
+  private record Part(
+      boolean isShared, List<FamilyJson> families, List<ImageJson> images, int total) {}
 
   @Option(
       names = {"-r", "--region"},
@@ -69,23 +76,23 @@ public final class ImageList extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    if (region != null) {
-      // An empty list would hide a mistyped region.
-      Regions.requireKnown(client, region);
-    }
+    List<Part> parts =
+        sites(client)
+            .askOfficeFirst(
+                Optional.ofNullable(region), this::read, () -> read(client, printout.asJson()));
     List<Object> json = new ArrayList<>();
     List<FamilyJson> families = new ArrayList<>();
-    for (boolean isShared : parts()) {
-      for (FamilyJson family : client.call(VersionApi.LIST_FAMILIES, filter(isShared)).families()) {
+    for (Part part : parts) {
+      for (FamilyJson family : part.families()) {
         if (isWanted(family.owner())) {
-          String shown = prefix(isShared, family.owner()) + family.name();
+          String shown = prefix(part.isShared(), family.owner()) + family.name();
           json.add(ApiJson.merged(family, Map.of("name", shown)));
           families.add(family.withName(shown));
         }
       }
     }
     if (printout.asJson()) {
-      printout.result(images(client), Map.of("families", limited(json)));
+      printout.result(images(parts), Map.of("families", limited(json)));
     } else {
       new FamilyTable(limited(families), Optional.ofNullable(region))
           .print(printout, Instant.now());
@@ -100,16 +107,50 @@ public final class ImageList extends ClientCommand {
     return ExitCode.DONE;
   }
 
-  private Images images(ApiClient client) throws IOException, InterruptedException {
+  private List<Part> read(ApiClient client, boolean withImages)
+      throws IOException, InterruptedException, CommandFailure {
+    if (region != null) {
+      // An empty list would hide a mistyped region.
+      Regions.requireKnown(client, region);
+    }
+    List<Part> parts = new ArrayList<>();
+    for (boolean isShared : parts()) {
+      ListFilter filter = filter(isShared);
+      List<FamilyJson> families = client.call(VersionApi.LIST_FAMILIES, filter).families();
+      if (withImages) {
+        ImagesJson page =
+            client.call(ImageApi.LIST_IMAGES, region == null ? filter : filter.region(region));
+        parts.add(new Part(isShared, families, page.images(), page.total()));
+      } else {
+        parts.add(new Part(isShared, families, List.of(), 0));
+      }
+    }
+    return parts;
+  }
+
+  private List<Part> read(Site site) throws IOException, InterruptedException {
+    if (limit != null && !limit.matches("[1-9][0-9]{0,8}")) {
+      throw RestFailure.of(RefusedException.invalid("limit", "must be 1 or more").refusal());
+    }
+    Optional<String> family =
+        Optional.ofNullable(name).map(given -> given.substring(given.indexOf('/') + 1));
+    SiteLists lists = new SiteLists(site.list(family), Optional.ofNullable(search));
+    List<Part> parts = new ArrayList<>();
+    for (boolean isShared : parts()) {
+      List<ImageJson> images = lists.images(isShared);
+      parts.add(new Part(isShared, lists.families(isShared), images, images.size()));
+    }
+    return parts;
+  }
+
+  private Images images(List<Part> parts) {
     List<Object> json = new ArrayList<>();
     int total = 0;
-    for (boolean isShared : parts()) {
-      ListFilter filter = region == null ? filter(isShared) : filter(isShared).region(region);
-      ImagesJson page = client.call(ImageApi.LIST_IMAGES, filter);
-      total += page.total();
-      for (ImageJson image : page.images()) {
+    for (Part part : parts) {
+      total += part.total();
+      for (ImageJson image : part.images()) {
         if (isWanted(image.owner())) {
-          String owner = prefix(isShared, image.owner());
+          String owner = prefix(part.isShared(), image.owner());
           json.add(
               ApiJson.merged(
                   image, Map.of("name", owner + image.name(), "family", owner + image.family())));
@@ -150,7 +191,7 @@ public final class ImageList extends ClientCommand {
     return isShared ? owner + "/" : "";
   }
 
-  /** The coordinator has checked the limit. */
+  /** Reading the lists has checked the limit. */
   private <T> List<T> limited(List<T> all) {
     return limit == null ? all : all.stream().limit(Long.parseLong(limit)).toList();
   }

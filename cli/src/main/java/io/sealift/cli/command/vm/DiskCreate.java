@@ -1,10 +1,9 @@
 package io.sealift.cli.command.vm;
 
+import io.sealift.api.ImageApi;
 import io.sealift.api.ImageJson;
+import io.sealift.api.Open;
 import io.sealift.api.VersionApi.ImageFound;
-import io.sealift.api.VmDiskApi;
-import io.sealift.api.VmDiskApi.DiskPassphrase;
-import io.sealift.api.VmDiskApi.NewDiskKey;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.argument.ReadableImage;
@@ -12,18 +11,23 @@ import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
-import io.sealift.client.ApiJson;
 import io.sealift.client.ImageNames;
+import io.sealift.client.NoCoordinatorException;
 import io.sealift.client.remote.RemoteImage;
 import io.sealift.client.remote.RemoteImages;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.site.Sites;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.ImageId;
+import io.sealift.copy.KeyReference;
 import io.sealift.disk.image.VmDiskWriter;
 import io.sealift.protocol.ForeignText;
+import io.sealift.view.HostApi;
+import io.sealift.view.HostApi.DiskPassphrase;
+import io.sealift.view.HostApi.NewDiskKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -78,15 +82,22 @@ public final class DiskCreate extends ClientCommand {
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     checkOptions();
-    ImageJson image = find(client);
+    Sites sites = sites(client);
+    ImageFound found =
+        sites.ask(source.region(), site -> site.readable(source.name()), () -> find(client));
+    noteVersion(found);
+    ImageJson image = found.image();
     boolean isOwn = image.keyName().isPresent();
+    if (socket != null && isOwn) {
+      requireHeadOffice(client, image);
+    }
     List<VmDiskFile> disks = new ArrayList<>();
     try (NewDisks files = new NewDisks(new DiskHolds(client), this::note, program())) {
       for (int number = 0; number < image.disks().size(); number++) {
         files.reserve(file(number));
       }
       for (int number = 0; number < image.disks().size(); number++) {
-        disks.add(write(client, image, number));
+        disks.add(write(sites, image, number));
       }
       files.publish(disks, socket != null && isOwn);
     }
@@ -120,7 +131,7 @@ public final class DiskCreate extends ClientCommand {
   }
 
   /** The disk depends on its region's key for its whole life, so the region is never guessed. */
-  private ImageJson find(ApiClient client)
+  private ImageFound find(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     Optional<String> region =
         ObjectFinder.Kind.IMAGE.isWholeId(source.name())
@@ -133,24 +144,36 @@ public final class DiskCreate extends ClientCommand {
           ExitCode.REFUSED,
           "the copy of %s has failed; copy it again first".formatted(ImageNames.version(image)));
     }
-    noteVersion(found);
-    return image;
+    return found;
+  }
+
+  private static void requireHeadOffice(ApiClient client, ImageJson image)
+      throws IOException, InterruptedException, CommandFailure {
+    try {
+      var unused = client.call(ImageApi.GET_IMAGE.of(image.imageId()));
+    } catch (NoCoordinatorException e) {
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "--linked: a hold needs the head office, but no cluster answers at %s; wait, or leave out --linked"
+              .formatted(client.endpoint()),
+          e);
+    }
   }
 
   private Path file(int number) {
     return VmDiskFile.pathOf(output, number);
   }
 
-  private VmDiskFile write(ApiClient client, ImageJson image, int number)
+  private VmDiskFile write(Sites sites, ImageJson image, int number)
       throws IOException, InterruptedException, CommandFailure {
     ImageId imageId = image.imageId();
     UUID diskId = UUID.randomUUID();
     Optional<DiskPassphrase> secret =
-        plain ? Optional.empty() : Optional.of(newKey(client, imageId, diskId));
+        plain ? Optional.empty() : Optional.of(newKey(sites, image, diskId));
     VmDiskWriter writer =
         new VmDiskWriter(NewDisks.unfinished(file(number)), secret.map(DiskPassphrase::passphrase));
     if (socket == null) {
-      copy(client, image, number, writer);
+      copy(sites, image, number, writer);
     } else {
       BackingFile backing = BackingFile.at(socket, image, number);
       writer.link(backing.export(), backing.sizeBytes());
@@ -172,21 +195,40 @@ public final class DiskCreate extends ClientCommand {
             ImageNames.version(image),
             image.region().value(),
             socket == null ? Optional.empty() : Optional.of(image.disks().get(number).digest()),
-            secret.map(answer -> ApiJson.texts(answer.wrapped()))));
+            secret.map(DiskPassphrase::wrapped)));
   }
 
-  private DiskPassphrase newKey(ApiClient client, ImageId imageId, UUID diskId)
-      throws IOException, InterruptedException {
-    return client.call(
-        VmDiskApi.CREATE_DISK_KEY.of(imageId),
-        new NewDiskKey(diskId.toString(), Optional.ofNullable(key)));
+  private DiskPassphrase newKey(Sites sites, ImageJson image, UUID diskId)
+      throws IOException, InterruptedException, CommandFailure {
+    return sites.call(
+        image.region().value(),
+        HostApi.CREATE_DISK_KEY,
+        new NewDiskKey(diskId, image.owner(), image.family(), keyFor(image)));
   }
 
-  private void copy(ApiClient client, ImageJson image, int number, VmDiskWriter writer)
+  /** The chosen key, or else the image's. The service key takes the place of the default key. */
+  private String keyFor(ImageJson image) throws CommandFailure {
+    if (key != null) {
+      return key;
+    }
+    if (image.hasOwnersKey().orElse(false)) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "--key: the key of this shared image belongs to its owner; choose one of your keys, or"
+              + " service, with --key");
+    }
+    return image
+        .keyId()
+        .filter(own -> !own.is(KeyReference.SERVICE))
+        .map(Open::text)
+        .orElse("service");
+  }
+
+  private void copy(Sites sites, ImageJson image, int number, VmDiskWriter writer)
       throws IOException, InterruptedException, CommandFailure {
     try (ProgressDisplay display = progress();
         RemoteImages images =
-            new RemoteImages(client, image.region().value(), any -> true, this::note);
+            new RemoteImages(sites, image.region().value(), any -> true, this::note);
         RemoteImage opened = images.open(image.imageId())) {
       String work = String.valueOf(file(number).getFileName());
       new CopiedDisk(opened.disk(number))

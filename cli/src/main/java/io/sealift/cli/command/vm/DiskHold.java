@@ -52,7 +52,7 @@ public final class DiskHold extends ClientCommand {
   }
 
   /** Can be repeated after an interruption. */
-  private static VmDiskFile relink(ApiClient client, VmDiskFile disk, Path socket)
+  private VmDiskFile relink(ApiClient client, VmDiskFile disk, Path socket)
       throws IOException, InterruptedException, CommandFailure {
     ImageJson image =
         ReadableImage.image(client, disk.content().image(), Optional.of(disk.content().region()))
@@ -68,7 +68,7 @@ public final class DiskHold extends ClientCommand {
           "%s now has other bytes than those that %s was created from; nothing was changed"
               .formatted(disk.content().image(), disk.path()));
     }
-    new VmDiskWriter(disk.path(), disk.passphrase(client))
+    new VmDiskWriter(disk.path(), disk.passphrase(sites(client)))
         .relink(BackingFile.at(socket, image, number).export());
     VmDiskFile moved = disk.moveTo(image);
     if (!moved.content().imageId().equals(disk.content().imageId())) {

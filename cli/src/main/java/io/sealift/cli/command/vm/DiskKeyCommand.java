@@ -25,7 +25,7 @@ public final class DiskKeyCommand extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     String passphrase =
         VmDiskFile.read(file)
-            .passphrase(client)
+            .passphrase(sites(client))
             .orElseThrow(
                 () ->
                     new CommandFailure(

@@ -1,23 +1,20 @@
 package io.sealift.cli.command.vm;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.api.ImageJson;
-import io.sealift.api.VmDiskApi;
-import io.sealift.api.VmDiskApi.DiskKey;
-import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.client.site.Sites;
 import io.sealift.copy.ImageId;
 import io.sealift.digest.DiskDigest;
 import io.sealift.disk.layout.Qcow2Layout;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.CompanionFile;
 import io.sealift.file.Directories;
-import io.sealift.protocol.JsonMessageCodec;
-import io.sealift.protocol.MessageFormatException;
+import io.sealift.view.HostApi;
+import io.sealift.view.HostApi.DiskKey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -25,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -35,23 +31,22 @@ import java.util.UUID;
  * @param path as the user named it
  */
 record VmDiskFile(Path path, KeyFile content) {
-  private static final JsonMessageCodec<KeyFile> CODEC = JsonMessageCodec.lenient(KeyFile.class);
+
   private static final int MAX_KEY_FILE_BYTES = 16 << 10;
 
   /**
    * @param diskId also the UUID of the disk's secret in libvirt
    * @param image the version, as {@code web:7}
    * @param digest of a linked disk's backing file
-   * @param wrapped the wrapped passphrase, as the API gave it; empty for a plain disk
+   * @param wrapped the wrapped passphrase, as the site gave it; empty for a plain disk
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   record KeyFile(
       UUID diskId,
       ImageId imageId,
       String image,
       String region,
       Optional<DiskDigest> digest,
-      Optional<Map<String, String>> wrapped) {}
+      Optional<DiskKey> wrapped) {}
 
   /** The file of a VM's disk with this number, beside its system disk {@code NAME.qcow2}. */
   static Path pathOf(Path system, int number) {
@@ -66,16 +61,23 @@ record VmDiskFile(Path path, KeyFile content) {
   /** Reads the key file of a disk. The disk itself may be missing or unreadable. */
   static VmDiskFile read(Path disk) throws IOException, CommandFailure {
     Path file = keyFileOf(disk);
+    byte[] json;
     try (InputStream input = Files.newInputStream(file)) {
-      return new VmDiskFile(disk, CODEC.decode(input.readNBytes(MAX_KEY_FILE_BYTES)));
+      json = input.readNBytes(MAX_KEY_FILE_BYTES);
     } catch (NoSuchFileException e) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND,
           "no such file: %s; 'disk create' writes it, and it must stay next to the disk"
               .formatted(file),
           e);
-    } catch (MessageFormatException e) {
-      throw malformed(file, e);
+    }
+    try {
+      return new VmDiskFile(disk, ApiJson.decode(json, KeyFile.class));
+    } catch (IOException e) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "%s is not the key file of a disk: %s".formatted(file, e.getMessage()),
+          e);
     }
   }
 
@@ -83,7 +85,7 @@ record VmDiskFile(Path path, KeyFile content) {
   boolean createKeyFile() throws IOException {
     return AtomicFile.create(
         keyFileOf(path),
-        CODEC.encode(content),
+        ApiJson.encode(content),
         PosixFilePermissions.asFileAttribute(AtomicFile.PRIVATE));
   }
 
@@ -97,7 +99,7 @@ record VmDiskFile(Path path, KeyFile content) {
             image.region().value(),
             content.digest(),
             content.wrapped());
-    AtomicFile.writePrivate(keyFileOf(path), CODEC.encode(moved));
+    AtomicFile.writePrivate(keyFileOf(path), ApiJson.encode(moved));
     return new VmDiskFile(path, moved);
   }
 
@@ -121,15 +123,18 @@ record VmDiskFile(Path path, KeyFile content) {
   }
 
   /** Asks the region to unwrap the passphrase. Empty for a plain disk. */
-  Optional<String> passphrase(ApiClient client)
+  Optional<String> passphrase(Sites sites)
       throws IOException, InterruptedException, CommandFailure {
     if (content.wrapped().isEmpty()) {
       return Optional.empty();
     }
     try {
-      return Optional.of(client.call(VmDiskApi.UNWRAP_DISK_KEY, wrapped()).passphrase());
+      return Optional.of(
+          sites
+              .call(content.region(), HostApi.UNWRAP_DISK_KEY, content.wrapped().get())
+              .passphrase());
     } catch (RestFailure e) {
-      if (e.field().equals("ciphertextBlob")) {
+      if (e.field().equals("wrappedKey")) {
         throw new CommandFailure(
             ExitCode.REFUSED,
             "cannot unwrap %s: it belongs to another account or cluster, was altered, or the region's key ring lacks its key"
@@ -138,20 +143,5 @@ record VmDiskFile(Path path, KeyFile content) {
       }
       throw e;
     }
-  }
-
-  private DiskKey wrapped() throws CommandFailure {
-    try {
-      return ApiJson.decode(ApiJson.encode(content.wrapped().orElseThrow()), DiskKey.class);
-    } catch (IOException e) {
-      throw malformed(keyFileOf(path), e);
-    }
-  }
-
-  private static CommandFailure malformed(Path file, Exception problem) {
-    return new CommandFailure(
-        ExitCode.REFUSED,
-        "%s is not the key file of a disk: %s".formatted(file, problem.getMessage()),
-        problem);
   }
 }

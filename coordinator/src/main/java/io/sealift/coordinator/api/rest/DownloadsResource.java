@@ -3,7 +3,6 @@ package io.sealift.coordinator.api.rest;
 import io.sealift.api.RefusedException;
 import io.sealift.api.TransferApi;
 import io.sealift.api.TransferApi.MismatchReport;
-import io.sealift.api.TransferApi.ReadPlace;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
@@ -35,7 +34,6 @@ public record DownloadsResource(
   public void addTo(Routes routes) {
     routes
         .forViewersToo(TransferApi.DOWNLOAD_IMAGE, this::downloadImage)
-        .get(TransferApi.CHECK_READ, this::checkRead)
         .forViewersToo(TransferApi.READ_IMAGE, this::readImage)
         .forViewersToo(TransferApi.REPORT_MISMATCH, this::reportMismatch);
   }
@@ -62,7 +60,7 @@ public record DownloadsResource(
 
   /**
    * Returns tickets as for a download, but also for a damaged image, and for the source of a
-   * running copy.
+   * running copy. Readers wait after the status 503.
    */
   private CompletionStage<Response> readImage(Call call) {
     call.requireNoBody();
@@ -75,24 +73,6 @@ public record DownloadsResource(
             });
     return CompletableFuture.completedFuture(
         Response.ok(offers.download(call.identity(), disks, clock.instant())));
-  }
-
-  /**
-   * Confirms that you may still read an image, and says where. Readers wait after the status 503.
-   */
-  private Response checkRead(Call call) {
-    ImageId id = call.id(ID, ImageId::new);
-    ReadPlace place =
-        view.read(
-            state -> {
-              Image image = current(state, call, id);
-              Image usual = source(state, call, image);
-              Image source = trusted(state, call, usual);
-              return new ReadPlace(
-                  source.region(), source.snapshots(), notice(image, usual, source));
-            });
-    var unused = offers.agentOf(place.region(), clock.instant());
-    return Response.ok(place);
   }
 
   /**
@@ -190,6 +170,7 @@ public record DownloadsResource(
                 disk ->
                     new TransferOffers.Download(disk.snapshotId(), disk.geometry(), disk.digest()))
             .toList(),
-        rights);
+        rights,
+        notice(image, usual, source));
   }
 }

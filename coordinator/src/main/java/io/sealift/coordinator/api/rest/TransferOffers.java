@@ -61,7 +61,12 @@ public record TransferOffers(
   record Download(SnapshotId snapshotId, SnapshotGeometry geometry, DiskDigest digest) {}
 
   /** The disks of an image in one region, for a reader in the same or another region. */
-  record Downloads(RegionId from, RegionId to, List<Download> disks, Set<Right> rights) {}
+  record Downloads(
+      RegionId from,
+      RegionId to,
+      List<Download> disks,
+      Set<Right> rights,
+      Optional<String> notice) {}
 
   /**
    * Returns the rights that a transfer needs: for the caller's access key, for the image, and for
@@ -143,10 +148,11 @@ public record TransferOffers(
         agent.certificateSha256(),
         region,
         policy.transfer(account, region, wanted.to()).name().toLowerCase(Locale.ROOT),
-        offered);
+        offered,
+        wanted.notice());
   }
 
-  AgentRegistered agentOf(RegionId region, Instant now) {
+  private AgentRegistered agentOf(RegionId region, Instant now) {
     return agents
         .pickForTransfer(region, now)
         .orElseThrow(

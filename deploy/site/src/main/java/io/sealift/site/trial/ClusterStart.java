@@ -10,6 +10,7 @@ import io.sealift.client.ClusterSignal;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.client.site.SavedSites;
 import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.copy.RegionId;
 import io.sealift.schedule.Backoff;
@@ -104,6 +105,10 @@ final class ClusterStart {
     try {
       login.ifPresent(own -> own.complete(cluster.login(), cluster.endpoint()));
       awaitAgents(cluster, settings);
+      if (login.isPresent()) {
+        var unused =
+            new SavedSites(new ApiClient(cluster.login(), AGENTS_TIMEOUT), environment).refresh();
+      }
       for (Problem problem : client(cluster).call(RegionApi.LIST_PROBLEMS).problems()) {
         if (problem.code().equals(ProblemCode.STORE_UNKNOWN.name())) {
           err.println("sealift: " + problem.message());

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.remote.RemoteImages;
 import io.sealift.client.serve.NbdDisks;
+import io.sealift.client.site.Sites;
 import io.sealift.disk.nbd.NbdServer;
 import io.sealift.system.process.Shell;
 import io.sealift.system.process.Terminal;
@@ -49,7 +50,11 @@ class VmDisksIT {
     host = owner.withPullKey(cluster.account(), SOUTH);
     socket = file("nbd");
     served =
-        new RemoteImages(host.rest(), SOUTH, image -> !image.name().equals("hidden"), line -> {});
+        new RemoteImages(
+            new Sites(host.rest(), Map.of(), line -> {}),
+            SOUTH,
+            image -> !image.name().equals("hidden"),
+            line -> {});
     server = NbdServer.start(Path.of(socket), Optional.empty(), new NbdDisks(served));
   }
 

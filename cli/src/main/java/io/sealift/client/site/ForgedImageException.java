@@ -1,0 +1,16 @@
+package io.sealift.client.site;
+
+import io.sealift.copy.RegionId;
+import java.io.IOException;
+
+/** An agent has described an image in a way that no coordinator has signed for its region. */
+final class ForgedImageException extends IOException {
+  private static final long serialVersionUID = 1;
+
+  ForgedImageException(RegionId region) {
+    super(
+        ("an agent of region %s offers an image without a valid signature of a coordinator for"
+                + " this region; tell your administrator, because the agent may be compromised")
+            .formatted(region));
+  }
+}

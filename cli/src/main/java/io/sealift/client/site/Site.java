@@ -1,0 +1,200 @@
+package io.sealift.client.site;
+
+import io.sealift.api.ApiRoute;
+import io.sealift.api.ImageJson;
+import io.sealift.api.SitesJson.SiteAgentJson;
+import io.sealift.api.TransferApi.DownloadDiskJson;
+import io.sealift.api.TransferApi.DownloadJson;
+import io.sealift.api.VersionApi.ImageFound;
+import io.sealift.client.RestFailure;
+import io.sealift.client.site.SavedSites.SavedSite;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.ImageId;
+import io.sealift.protocol.ForeignText;
+import io.sealift.signature.AccessKey;
+import io.sealift.view.HostApi;
+import io.sealift.view.HostApi.Alone;
+import io.sealift.view.HostApi.ImageChoice;
+import io.sealift.view.HostApi.SiteImages;
+import io.sealift.view.SiteImage;
+import java.io.IOException;
+import java.net.UnknownHostException;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * The agents of one region, as a host uses them. A {@link RestFailure} is the site's answer; any
+ * other failure means that it gave none that can be trusted. Safe for use by many threads.
+ */
+public final class Site {
+  private final SavedSite saved;
+  private final AccountId account;
+  private final AccessKey key;
+  private final Consumer<String> notes;
+  private final AtomicBoolean isAlone = new AtomicBoolean();
+  private volatile Optional<SiteConnection> connection = Optional.empty();
+
+  private record Reply<A>(SiteConnection from, A answer) {}
+
+  Site(SavedSite saved, AccountId account, AccessKey key, Consumer<String> notes) {
+    this.saved = saved;
+    this.account = account;
+    this.key = key;
+    this.notes = notes;
+  }
+
+  public String region() {
+    return saved.region().value();
+  }
+
+  /** Whether its last answer said that it hears no coordinator. */
+  boolean isAlone() {
+    return isAlone.get();
+  }
+
+  /** Whether an agent proves itself. It prints nothing, and sends no proof. */
+  boolean answers() throws InterruptedException {
+    for (SiteAgentJson agent : saved.agents()) {
+      try {
+        var unused = SiteConnection.greet(saved.region(), agent, key);
+        return true;
+      } catch (IOException e) {
+        // The next agent may answer.
+      }
+    }
+    return false;
+  }
+
+  /** Returns the region, if the site accepts the access key. */
+  public String check() throws IOException, InterruptedException {
+    var unused = images(SiteCatalog.choiceFor("none"));
+    return region();
+  }
+
+  /** Returns the images that the access key may see, or only those with this name. */
+  public SiteCatalog list(Optional<String> family) throws IOException, InterruptedException {
+    return catalog(images(new ImageChoice(family, Optional.empty())));
+  }
+
+  /** Finds an image by a user's text, also one that nobody may read now. */
+  public ImageFound show(String text) throws IOException, InterruptedException {
+    return SiteCatalog.found(text, find(text));
+  }
+
+  /** Finds an image by a user's text, and refuses it unless it can be read. */
+  public ImageFound readable(String text) throws IOException, InterruptedException {
+    return SiteCatalog.found(text, granted(find(text)));
+  }
+
+  private SiteImage find(String text) throws IOException, InterruptedException {
+    return catalog(images(SiteCatalog.choiceFor(text))).find(text);
+  }
+
+  /** Describes the image that the readers of this id get. */
+  public ImageJson describe(ImageId id) throws IOException, InterruptedException {
+    return catalog(images(new ImageChoice(Optional.empty(), Optional.of(id)))).find(id).image();
+  }
+
+  /** Returns what a reader needs. The sizes and digests are the signed ones. */
+  public DownloadJson offer(ImageId id) throws IOException, InterruptedException {
+    Reply<SiteImages> reply = images(new ImageChoice(Optional.empty(), Optional.of(id)));
+    SiteImage entry = granted(catalog(reply).find(id));
+    List<DownloadDiskJson> disks = new ArrayList<>();
+    for (ImageJson.ImageDisk disk : entry.image().disks()) {
+      disks.add(
+          new DownloadDiskJson(
+              disk.snapshotId(),
+              entry.geometries().get(disks.size()),
+              disk.digest(),
+              reply.from().proof().text()));
+    }
+    return new DownloadJson(
+        reply.from().endpoint(),
+        reply.from().greeting().certificateSha256(),
+        saved.region(),
+        reply.answer().transfer(),
+        disks,
+        Optional.empty());
+  }
+
+  private static SiteImage granted(SiteImage entry) throws RestFailure {
+    if (entry.refusal().isPresent()) {
+      throw RestFailure.of(entry.refusal().get());
+    }
+    return entry;
+  }
+
+  private Reply<SiteImages> images(ImageChoice choice) throws IOException, InterruptedException {
+    Reply<SiteImages> reply = send(HostApi.FIND_IMAGES, choice);
+    note(reply.answer().alone());
+    return reply;
+  }
+
+  private SiteCatalog catalog(Reply<SiteImages> reply) throws IOException {
+    return SiteCatalog.verify(saved, account, reply.answer().images());
+  }
+
+  <Q, A> A call(ApiRoute<Q, A> route, Q request) throws IOException, InterruptedException {
+    return send(route, request).answer();
+  }
+
+  /** Tries the agent that has answered last, and then greets all in turn. */
+  private <Q, A> Reply<A> send(ApiRoute<Q, A> route, Q request)
+      throws IOException, InterruptedException {
+    Optional<SiteConnection> last = connection;
+    try {
+      if (last.isPresent()) {
+        return new Reply<>(last.get(), last.get().call(route, request));
+      }
+    } catch (IOException e) {
+      // The proof may have expired, or the agent may have restarted.
+      connection = Optional.empty();
+    }
+    IOException problem = new IOException("no agent of region %s is known".formatted(region()));
+    List<SiteAgentJson> agents = new ArrayList<>(saved.agents());
+    // Spreads the hosts over the agents.
+    Collections.shuffle(agents);
+    for (SiteAgentJson agent : agents) {
+      try {
+        SiteConnection greeted = SiteConnection.greet(saved.region(), agent, key);
+        note(greeted.greeting().alone());
+        connection = Optional.of(greeted);
+        return new Reply<>(greeted, greeted.call(route, request));
+      } catch (RestFailure e) {
+        if (e.isDecision()) {
+          throw e;
+        }
+        problem = e;
+      } catch (IOException e) {
+        problem = problem instanceof RestFailure ? problem : unusable(agent, e);
+      }
+    }
+    throw problem;
+  }
+
+  private IOException unusable(SiteAgentJson agent, IOException cause) {
+    String reason =
+        cause instanceof UnknownHostException ? "unknown host" : String.valueOf(cause.getMessage());
+    return new IOException(
+        "cannot use the agent of region %s at %s: %s"
+            .formatted(region(), agent.endpoint(), ForeignText.of(reason)),
+        cause);
+  }
+
+  private void note(Optional<Alone> alone) {
+    if (isAlone.getAndSet(alone.isPresent()) != alone.isPresent()) {
+      notes.accept(
+          alone
+              .map(
+                  state ->
+                      "warning: region %s has been without the head office since %s, and does not know later changes"
+                          .formatted(region(), state.since().truncatedTo(ChronoUnit.SECONDS)))
+              .orElse("region %s hears the head office again".formatted(region())));
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package io.sealift.client.site;
+
+import io.sealift.api.ImageJson;
+import io.sealift.api.ImageName;
+import io.sealift.api.Reason;
+import io.sealift.api.Refusal;
+import io.sealift.api.VersionApi.ImageFound;
+import io.sealift.client.ApiJson;
+import io.sealift.client.ImageNames;
+import io.sealift.client.RestFailure;
+import io.sealift.client.site.SavedSites.SavedSite;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.RegionId;
+import io.sealift.digest.ImageDigest;
+import io.sealift.ticket.TextVerifier;
+import io.sealift.view.HostApi;
+import io.sealift.view.SignedImage;
+import io.sealift.view.SiteImage;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Images of one site, as a coordinator has signed them. The agent chooses which ones it sends, so
+ * only the signed fields decide what a name means.
+ *
+ * @param account the host's own
+ * @param images the newest first
+ */
+public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> images) {
+  private static final Pattern WHOLE_ID = Pattern.compile(ImageId.PREFIX + "[a-z0-9]{20}");
+  private static final Pattern PART_OF_ID = Pattern.compile(ImageId.PREFIX + "[a-z0-9]{8,19}");
+
+  /** Refuses the whole answer if one image is forged. */
+  static SiteCatalog verify(SavedSite site, AccountId account, List<SignedImage> answer)
+      throws IOException {
+    TextVerifier coordinators = TextVerifier.of(site.signingKeys());
+    List<SiteImage> images = new ArrayList<>();
+    for (SignedImage signed : answer) {
+      if (!signed.isSignedBy(coordinators)) {
+        throw new ForgedImageException(site.region());
+      }
+      SiteImage entry =
+          ApiJson.decode(signed.text().getBytes(StandardCharsets.UTF_8), SiteImage.class);
+      if (!entry.image().region().equals(site.region())) {
+        throw new ForgedImageException(site.region());
+      }
+      images.add(entry);
+    }
+    images.sort(Comparator.comparing((SiteImage entry) -> entry.image().createdAt()).reversed());
+    return new SiteCatalog(site.region(), account, images);
+  }
+
+  /** Returns the images that {@link #find} needs for this text. */
+  static HostApi.ImageChoice choiceFor(String text) {
+    if (WHOLE_ID.matcher(text).matches()) {
+      return new HostApi.ImageChoice(Optional.empty(), Optional.of(new ImageId(text)));
+    }
+    Optional<String> family = ImageName.parse(text).map(ImageName::name);
+    return new HostApi.ImageChoice(
+        family.filter(any -> !PART_OF_ID.matcher(text).matches()), Optional.empty());
+  }
+
+  /** Finds the image that a name, an id or the beginning of an id means. */
+  SiteImage find(String text) throws RestFailure {
+    // A text that looks like an id is never a name, so that a deleted image finds no other one.
+    Optional<SiteImage> named =
+        ImageName.parse(text).filter(any -> !WHOLE_ID.matcher(text).matches()).flatMap(this::named);
+    boolean mayBeId = WHOLE_ID.matcher(text).matches() || PART_OF_ID.matcher(text).matches();
+    List<SiteImage> found =
+        Stream.concat(
+                named.stream(),
+                images.stream()
+                    .filter(entry -> mayBeId && entry.image().imageId().value().startsWith(text)))
+            .toList();
+    if (found.size() > 1) {
+      throw RestFailure.of(
+          Refusal.of(Reason.NOT_FOUND, "", "\"%s\" means several images".formatted(text)));
+    }
+    return found.stream().findFirst().orElseThrow(() -> missing(text));
+  }
+
+  private Optional<SiteImage> named(ImageName name) {
+    String owner = name.account().orElse(account.value());
+    return images.stream()
+        .filter(entry -> entry.image().owner().value().equals(owner))
+        .filter(entry -> entry.image().family().equals(name.name()))
+        .filter(entry -> isVersion(name, entry))
+        .max(Comparator.comparing(entry -> entry.image().version()));
+  }
+
+  private static boolean isVersion(ImageName name, SiteImage entry) {
+    if (name.digest().isPresent()) {
+      return entry.image().digest().map(ImageDigest::value).equals(name.digest());
+    }
+    return meansLatest(name)
+        ? entry.latest()
+        : name.version().orElseThrow().matches("0*" + entry.image().version());
+  }
+
+  private static boolean meansLatest(ImageName name) {
+    return name.digest().isEmpty() && name.version().orElse("latest").equals("latest");
+  }
+
+  /** Describes an image as a coordinator would for this text, but without its other copies. */
+  static ImageFound found(String text, SiteImage entry) {
+    ImageJson image = entry.image();
+    Optional<String> notice =
+        image.withdrawn().orElse(false)
+            ? Optional.of(ImageNames.version(image) + " is withdrawn")
+            : entry
+                .notice()
+                .filter(any -> !text.equals(image.imageId().value()))
+                .filter(any -> ImageName.parse(text).filter(SiteCatalog::meansLatest).isPresent());
+    return new ImageFound(image, List.of(image), notice);
+  }
+
+  /** Finds the image that the readers of this id get. It may have replaced their copy. */
+  SiteImage find(ImageId id) throws RestFailure {
+    return images.stream()
+        .filter(entry -> entry.hasId(id))
+        .findFirst()
+        .orElseThrow(() -> missing(id.value()));
+  }
+
+  private RestFailure missing(String text) {
+    return RestFailure.of(
+        Refusal.of(
+            Reason.NOT_FOUND,
+            "",
+            "region %s has no image \"%s\" for this access key".formatted(region, text)));
+  }
+}

@@ -1,0 +1,287 @@
+package io.sealift.client.site;
+
+import io.sealift.api.AccountApi.SessionJson;
+import io.sealift.api.ApiRoute;
+import io.sealift.api.Reason;
+import io.sealift.api.Refusal;
+import io.sealift.api.RegionApi;
+import io.sealift.client.ApiClient;
+import io.sealift.client.NoCoordinatorException;
+import io.sealift.client.RestFailure;
+import io.sealift.client.site.SavedSites.Known;
+import io.sealift.client.site.SavedSites.SavedSite;
+import io.sealift.copy.AccountId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Decides who answers a host. The site answers whatever it can grant. The head office is asked for
+ * everything else, and if it does not answer, the site's refusal stands. No method takes a lock
+ * while it waits for the head office. Safe for use by many threads.
+ */
+public final class Sites {
+  /** A coordinator waits up to 3 seconds for the sites. */
+  private static final Duration REFRESH_LIMIT = Duration.ofSeconds(8);
+
+  private static final long REFRESH_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final ApiClient client;
+  private final SavedSites saved;
+  private final Consumer<String> notes;
+  private final Map<SavedSite, Site> sites = new ConcurrentHashMap<>();
+  private final AtomicBoolean hasAnswered = new AtomicBoolean();
+  private volatile long nextRefreshNanos = System.nanoTime();
+  private volatile Optional<Silence> silence = Optional.empty();
+
+  private record Silence(NoCoordinatorException problem, long endNanos) {}
+
+  /** A question for a site. */
+  @FunctionalInterface
+  public interface AtSite<A> {
+    A ask(Site site) throws IOException, InterruptedException;
+  }
+
+  /** A question for the head office. */
+  @FunctionalInterface
+  public interface AtOffice<A, E extends Exception> {
+    A ask() throws IOException, InterruptedException, E;
+  }
+
+  /**
+   * Reads the saved sites, and sends nothing yet.
+   *
+   * @param notes gets a line when an answer comes from a site that is alone; on any thread
+   */
+  public Sites(ApiClient client, Map<String, String> environment, Consumer<String> notes) {
+    this.client = client;
+    this.saved = new SavedSites(client, environment);
+    this.notes = notes;
+  }
+
+  public ApiClient client() {
+    return client;
+  }
+
+  /** Describes the access key. Only its first use on this host needs a coordinator. */
+  public SessionJson session() throws IOException, InterruptedException {
+    return known().session();
+  }
+
+  private Known known() throws IOException, InterruptedException {
+    if (saved.known().isEmpty()) {
+      var unused = saved.refresh();
+      nextRefreshNanos = System.nanoTime() + REFRESH_PAUSE_NANOS;
+    }
+    return saved.known().orElseThrow();
+  }
+
+  /**
+   * Asks the site first.
+   *
+   * @param region by default the only one of the access key. Among several, the head office chooses
+   */
+  public <A, E extends Exception> A ask(
+      Optional<String> region, AtSite<A> atSite, AtOffice<A, E> atOffice)
+      throws IOException, InterruptedException, E {
+    List<SavedSite> all = known().sites();
+    List<SavedSite> listed = all.stream().filter(SavedSite::isListed).toList();
+    List<SavedSite> usable = listed.isEmpty() ? all : listed;
+    if (region.isEmpty() && usable.size() != 1) {
+      return askOfficeFirst(region, atSite, atOffice);
+    }
+    return ask(region.orElseGet(() -> usable.get(0).region().value()), false, atSite, atOffice);
+  }
+
+  /**
+   * Asks the site first.
+   *
+   * @param wasGranted whether the site has granted this before. Then its silence is an outage, and
+   *     the head office is not asked: after a restore, it may refuse what the site still grants
+   */
+  public <A, E extends Exception> A ask(
+      String region, boolean wasGranted, AtSite<A> atSite, AtOffice<A, E> atOffice)
+      throws IOException, InterruptedException, E {
+    var unused = known();
+    try {
+      return atSite(region, atSite);
+    } catch (ForgedImageException e) {
+      throw e;
+    } catch (IOException refusal) {
+      boolean isRemoved = known().site(region).filter(site -> !site.isListed()).isPresent();
+      if (isRemoved || (wasGranted && !(refusal instanceof RestFailure))) {
+        throw refusal;
+      }
+      try {
+        return atOffice(atOffice);
+      } catch (NoCoordinatorException e) {
+        throw standing(refusal, e);
+      }
+    }
+  }
+
+  /**
+   * Asks a site only if no coordinator answers.
+   *
+   * @param region by default the only saved one that answers
+   */
+  public <A, E extends Exception> A askOfficeFirst(
+      Optional<String> region, AtSite<A> atSite, AtOffice<A, E> atOffice)
+      throws IOException, InterruptedException, E {
+    try {
+      return atOffice(atOffice);
+    } catch (NoCoordinatorException e) {
+      Site site = region.isPresent() ? site(region.get()).orElseThrow(() -> e) : nearby(e);
+      A answer;
+      try {
+        answer = atSite.ask(site);
+      } catch (IOException refusal) {
+        throw standing(refusal, e);
+      }
+      if (!site.isAlone()) {
+        notes.accept("warning: no coordinator answers; this is from region " + site.region());
+      }
+      return answer;
+    }
+  }
+
+  /** Asks for a disk's passphrase, which only a site has. */
+  public <Q, A> A call(String region, ApiRoute<Q, A> route, Q request)
+      throws IOException, InterruptedException {
+    var unused = known();
+    AtSite<A> question = site -> site.call(route, request);
+    try {
+      return question.ask(require(region));
+    } catch (IOException refusal) {
+      // The site may not yet know a new access key or key, or this host a new agent.
+      try {
+        refresh();
+      } catch (IOException e) {
+        throw RestFailure.isDecision(e) ? e : refusal;
+      }
+      return question.ask(require(region));
+    }
+  }
+
+  /**
+   * Asks the head office. After a silence, it fails at once for as long as the attempt took, so
+   * that a command or a read does not wait for a dead link several times in a row.
+   */
+  public <A, E extends Exception> A atOffice(AtOffice<A, E> question)
+      throws IOException, InterruptedException, E {
+    long began = System.nanoTime();
+    Optional<Silence> last = silence.filter(known -> known.endNanos() - began > 0);
+    if (last.isPresent()) {
+      throw last.get().problem();
+    }
+    try {
+      return question.ask();
+    } catch (NoCoordinatorException e) {
+      long now = System.nanoTime();
+      long pause = Math.min(now - began, REFRESH_PAUSE_NANOS);
+      silence = Optional.of(new Silence(e, now + pause));
+      throw e;
+    }
+  }
+
+  private <A> A atSite(String region, AtSite<A> question) throws IOException, InterruptedException {
+    try {
+      Site site = require(region);
+      A answer = question.ask(site);
+      // Only once in a process, because a running server must not need the link.
+      if (!hasAnswered.getAndSet(true) && !site.isAlone() && saved.claimRefresh()) {
+        var unused = learnsOf(region);
+      }
+      return answer;
+    } catch (IOException e) {
+      boolean hasRefused = e instanceof RestFailure && site(region).isPresent();
+      if (hasRefused || !learnsOf(region)) {
+        throw e;
+      }
+      return question.ask(require(region));
+    }
+  }
+
+  /** Whether a coordinator names other agents or signing keys than the saved ones. */
+  private boolean learnsOf(String region) throws InterruptedException {
+    if (nextRefreshNanos - System.nanoTime() > 0) {
+      return false;
+    }
+    Optional<Site> before = site(region);
+    try {
+      refresh();
+    } catch (IOException e) {
+      return false;
+    }
+    return !site(region).equals(before);
+  }
+
+  private void refresh() throws IOException, InterruptedException {
+    nextRefreshNanos = System.nanoTime() + REFRESH_PAUSE_NANOS;
+    saved.save(atOffice(() -> client.callWithin(REFRESH_LIMIT, RegionApi.LIST_SITES)));
+  }
+
+  private Site require(String region) throws IOException {
+    return site(region)
+        .orElseThrow(
+            () ->
+                RestFailure.of(
+                    Refusal.of(
+                        Reason.NOT_FOUND,
+                        "",
+                        "this host knows no region \"%s\" for its access key".formatted(region))));
+  }
+
+  private Optional<Site> site(String region) {
+    return saved.known().flatMap(known -> known.site(region)).map(this::site);
+  }
+
+  private Site site(SavedSite site) {
+    AccountId account = saved.known().orElseThrow().session().accountId();
+    return sites.computeIfAbsent(site, any -> new Site(site, account, client.accessKey(), notes));
+  }
+
+  private Site nearby(NoCoordinatorException problem) throws IOException, InterruptedException {
+    List<Site> all =
+        saved.known().map(Known::sites).orElse(List.of()).stream().map(this::site).toList();
+    List<Site> answering = Collections.synchronizedList(new ArrayList<>());
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      threads.invokeAll(
+          all.stream()
+              .<Callable<Boolean>>map(site -> () -> site.answers() && answering.add(site))
+              .toList());
+    } finally {
+      threads.shutdownNow();
+    }
+    if (answering.size() > 1) {
+      throw new IOException(
+          "no cluster answers at %s; to ask a site, add --region with one of: %s"
+              .formatted(
+                  client.endpoint(),
+                  answering.stream().map(Site::region).sorted().collect(Collectors.joining(", "))),
+          problem);
+    }
+    return answering.stream().findFirst().orElseThrow(() -> problem);
+  }
+
+  /** Says that the head office might have answered otherwise. */
+  private IOException standing(IOException refusal, NoCoordinatorException problem) {
+    String more = "; and no cluster answers at " + client.endpoint();
+    return refusal instanceof RestFailure answer
+        ? answer.standing(more, problem)
+        : new IOException(refusal.getMessage() + more, problem);
+  }
+}

@@ -1,0 +1,240 @@
+package io.sealift.client.site;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.sealift.api.ErrorJson;
+import io.sealift.api.Reason;
+import io.sealift.api.Refusal;
+import io.sealift.api.Remedy;
+import io.sealift.api.SitesJson.SiteAgentJson;
+import io.sealift.api.SitesJson.SiteJson;
+import io.sealift.api.VersionApi;
+import io.sealift.authority.CertificateAuthority;
+import io.sealift.cli.CliRun;
+import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.RestFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.Endpoint;
+import io.sealift.signature.AccessKey;
+import io.sealift.ticket.TextSigner;
+import io.sealift.tls.CertificateTrust;
+import io.sealift.tls.TlsCertificate;
+import io.sealift.view.HostApi.Alone;
+import io.sealift.view.HostApi.Greeting;
+import io.sealift.view.HostApi.SiteImages;
+import io.sealift.view.HostProof;
+import io.sealift.view.SignedImage;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A host, an agent, and no coordinator. */
+@Timeout(120)
+class SitesTest {
+  private static final RegionId SOUTH = new RegionId("south");
+  private static final TextSigner AGENT = new TextSigner(List.of(new byte[] {1}));
+  private static final ClientSettings LOGIN =
+      new ClientSettings(URI.create("http://127.0.0.1:1/"), new AccessKey("host", "secret"));
+
+  private final List<String> notes = new CopyOnWriteArrayList<>();
+  private final List<String> proofs = new CopyOnWriteArrayList<>();
+  private final Map<String, String> environment = new HashMap<>(LOGIN.variables());
+  private HttpsServer server;
+  private Sites sites;
+
+  private volatile TextSigner signer = AGENT;
+  private volatile String certificate = "";
+  private volatile String challenge = "first";
+  private volatile Optional<Alone> alone = Optional.of(new Alone(Instant.EPOCH));
+  private volatile Optional<Refusal> refusal = Optional.empty();
+
+  @BeforeEach
+  void start(@TempDir Path home) throws Exception {
+    // Expired long ago, as it seems to a host with a wrong clock.
+    TlsCertificate own = CertificateAuthority.create("agent", Instant.EPOCH, Duration.ofDays(1));
+    certificate = CertificateTrust.sha256(own.certificate());
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(own.keyManagers().getKeyManagers(), null, null);
+    server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.setHttpsConfigurator(new HttpsConfigurator(context));
+    server.createContext("/", this::answer);
+    server.start();
+
+    environment.put("HOME", home.toString());
+    ApiClient client = new ApiClient(LOGIN, Duration.ZERO, note -> {});
+    new SavedSites(client, environment)
+        .save(
+            SavedSitesTest.answer(
+                SiteCatalogTest.COORDINATOR.verifier().encoded().get(0),
+                site(new RegionId("north"), 1),
+                site(SOUTH, 1, server.getAddress().getPort())));
+    sites = new Sites(client, environment, notes::add);
+  }
+
+  @AfterEach
+  void stop() {
+    server.stop(0);
+  }
+
+  private static SiteJson site(RegionId region, Integer... ports) {
+    String key = AGENT.verifier().encoded().get(0);
+    return new SiteJson(
+        region,
+        Stream.of(ports)
+            .map(port -> new SiteAgentJson(new Endpoint("127.0.0.1", port), key))
+            .toList(),
+        Optional.empty());
+  }
+
+  private void answer(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      if (exchange.getRequestMethod().equals("GET")) {
+        String signature = Greeting.sign(signer, SOUTH, certificate);
+        send(exchange, 200, new Greeting(certificate, signature, challenge, alone));
+        return;
+      }
+      exchange.getRequestBody().readAllBytes();
+      String proof = exchange.getRequestHeaders().getFirst("Authorization");
+      proofs.add(proof);
+      if (!proof.endsWith(HostProof.of(LOGIN.accessKey(), SOUTH, challenge).text())) {
+        send(exchange, 401, ErrorJson.of(Refusal.of(Reason.NOT_PERMITTED, "", "old"), ""));
+      } else if (refusal.isPresent()) {
+        send(exchange, 403, ErrorJson.of(refusal.get(), ""));
+      } else {
+        List<SignedImage> images =
+            List.of(
+                SiteCatalogTest.signed("south", "alice", "web", 7, true),
+                SiteCatalogTest.signed("south", "alice", "db", 3, true));
+        send(exchange, 200, new SiteImages(images, "auto", alone));
+      }
+    }
+  }
+
+  private static void send(HttpExchange exchange, int status, Object answer) throws IOException {
+    byte[] body = ApiJson.encode(answer);
+    exchange.sendResponseHeaders(status, body.length);
+    exchange.getResponseBody().write(body);
+  }
+
+  private int version(String name) throws IOException, InterruptedException {
+    return sites
+        .ask(
+            Optional.of("south"),
+            site -> site.readable(name),
+            () -> sites.client().call(VersionApi.LOOK_UP_IMAGE))
+        .image()
+        .version();
+  }
+
+  private CliRun run(String line) {
+    return CliRun.of(environment, line.split(" ", -1));
+  }
+
+  @Test
+  void aSiteSaysOnceThatItIsAloneAndOnceThatItIsNot() throws Exception {
+    assertThat(version("web")).isEqualTo(7);
+    assertThat(version("db")).isEqualTo(3);
+    assertThat(notes).singleElement().asString().contains("since 1970-01-01T00:00:00Z");
+
+    alone = Optional.empty();
+    assertThat(version("web")).isEqualTo(7);
+    assertThat(notes).hasSize(2).endsWith("region south hears the head office again");
+  }
+
+  @Test
+  void anExpiredChallengeIsReplaced() throws Exception {
+    assertThat(version("web")).isEqualTo(7);
+    challenge = "second";
+
+    assertThat(version("web")).isEqualTo(7);
+    assertThat(proofs).hasSize(3);
+  }
+
+  @Test
+  void anAgentWithAnotherKeyGetsNoProof() {
+    signer = new TextSigner(List.of(new byte[] {2}));
+
+    assertThatThrownBy(() -> version("web")).hasMessageContaining("cannot use the agent");
+    assertThat(proofs).isEmpty();
+    assertThat(notes).isEmpty();
+  }
+
+  @Test
+  void aCopiedGreetingGetsNoProof() {
+    certificate = "0".repeat(64);
+
+    assertThatThrownBy(() -> version("web")).hasMessageContaining("cannot use the agent");
+    assertThat(proofs).isEmpty();
+  }
+
+  @Test
+  void aRefusalStandsWithoutItsRemedyOrControlCharacters() {
+    refusal =
+        Optional.of(Refusal.of(Reason.NOT_PERMITTED, "", "no\nway").with(Remedy.of("run", "evil")));
+
+    assertThatThrownBy(() -> version("web"))
+        .isInstanceOfSatisfying(RestFailure.class, e -> assertThat(e.isDecision()).isTrue())
+        .hasMessage("no?way; and no cluster answers at http://127.0.0.1:1/");
+  }
+
+  @Test
+  void theHeadOfficeAnswersWhatTheSiteCannotGrant() throws Exception {
+    assertThat(
+            sites.ask(
+                Optional.of("south"), site -> site.readable("new").toString(), () -> "office"))
+        .isEqualTo("office");
+  }
+
+  @Test
+  void aSilentSiteThatHasGrantedIsNotOverruled() {
+    assertThatThrownBy(() -> sites.ask("north", true, Site::check, () -> "office"))
+        .hasMessageStartingWith("cannot use the agent of region north at 127.0.0.1:1");
+  }
+
+  @Test
+  void listsComeFromTheOnlySiteThatAnswers() {
+    CliRun list = run("image list");
+    assertThat(list.out()).contains("south", "web", "7 (latest)", "db");
+    assertThat(list.err().lines()).singleElement().asString().contains("since 1970");
+
+    assertThat(run("image list --search WE --json").json().findValuesAsText("family"))
+        .containsExactly("web");
+    assertThat(run("image list --limit 1 --json").json().path("families")).hasSize(1);
+    assertThat(run("image list --shared --json").json().path("images")).isEmpty();
+    assertThat(run("image show web").out()).contains(SiteCatalogTest.id(7));
+    assertThat(run("image show web:6").exitCode()).isEqualTo(ExitCode.NOT_FOUND.value());
+    assertThat(run("image list --region north").exitCode()).isEqualTo(ExitCode.FAILED.value());
+  }
+
+  @Test
+  void aLinkedDiskNeedsTheHeadOfficeBeforeAnythingIsWritten(@TempDir Path directory) {
+    CliRun run =
+        run("disk create web -r south --linked s --output " + directory.resolve("a.qcow2"));
+
+    assertThat(run.err()).contains("a hold needs the head office");
+    assertThat(directory).isEmptyDirectory();
+  }
+}
