@@ -29,6 +29,7 @@ class AccessRulesTest {
     assertThat(rightsOf("agent-north"))
         .containsExactlyInAnyOrder(
             "READ sealift.copy-tasks.north",
+            "READ sealift.views.north",
             "READ sealift.directives",
             "READ sealift.addresses.",
             "WRITE sealift.addresses.north",
