@@ -200,6 +200,9 @@ class VersionCommandsTest extends WithCoordinator {
 
     assertThat(run("image release " + named).out()).contains("its build may be imported again");
     assertThat(run("image release web:2").err()).contains("no such version");
+
+    assertThat(run("image withdraw " + named).err()).contains("no such version");
+    assertThat(run("image withdraw " + named + " --force").out()).contains("its import is refused");
   }
 
   @Test

@@ -84,7 +84,8 @@ public final class VersionApi {
 
   /**
    * @param image a version, as {@code web:7} or {@code web@DIGEST}, or the id of one of its images
-   * @param force withdraws the latest version also if no earlier one is complete
+   * @param force withdraws the latest version also if no earlier one is complete, and a digest that
+   *     no version has
    */
   public record VersionChange(String image, Optional<Boolean> force) {}
 

@@ -14,6 +14,7 @@ import io.sealift.api.ImportRequest;
 import io.sealift.api.Refusal;
 import io.sealift.api.Remedy;
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.command.FamilyCommand.VersionAction;
 import io.sealift.coordinator.rules.Hubs;
 import io.sealift.coordinator.rules.ImageReference;
@@ -325,6 +326,23 @@ class DigestTest {
 
     assertThat(web.refusal(TestFamily.delete("web@" + digest("a"), empty(), false)))
         .contains("web:2, web:1");
+  }
+
+  @Test
+  void aDigestWithoutAVersionIsWithdrawnOnlyByForce() {
+    web.imported(ACME, request("web", "good").withBootMode(Optional.of("UEFI")));
+    String bad = "web@" + digest("bad");
+    assertThat(web.refusal(TestFamily.change(VersionAction.WITHDRAW, bad)))
+        .contains("no such version");
+
+    Command withdraw = new FamilyCommand.ChangeVersion(bad, VersionAction.WITHDRAW, true);
+    web.run(withdraw);
+    web.run(withdraw);
+
+    ImportRequest again = request("web", "bad").withBootMode(Optional.of("UEFI"));
+    assertWithdrawnAs("web:2", new Command.SubmitImport(again));
+    web.run(VersionAction.RELEASE, "web:2");
+    assertThat(web.imported(ACME, again).version().number()).isEqualTo(3);
   }
 
   @Test

@@ -57,9 +57,7 @@ public final class VersionAction extends ClientCommand {
           e instanceof RestFailure rest
               ? rest.status() == NOT_FOUND
               : ((CommandFailure) e).exitCode() == ExitCode.NOT_FOUND;
-      if (isMissing
-          && route.equals(VersionApi.RELEASE_VERSION)
-          && releaseDeleted(client, printout)) {
+      if (isMissing && changeDeleted(client, printout)) {
         return ExitCode.DONE;
       }
       throw e;
@@ -69,8 +67,7 @@ public final class VersionAction extends ClientCommand {
         route.equals(VersionApi.ROLLBACK_VERSION)
             ? image.imageId().value()
             : Families.reference(client, version);
-    boolean force = spec().commandLine().getParseResult().hasMatchedOption("--force");
-    FamilyJson family = client.call(route, new VersionChange(reference, Optional.of(force)));
+    FamilyJson family = client.call(route, new VersionChange(reference, force()));
     printout.result(family, Map.of("version", image.version()), awaitSites(family));
     boolean isOnlyAllowed =
         route.equals(VersionApi.RELEASE_VERSION)
@@ -106,12 +103,20 @@ public final class VersionAction extends ClientCommand {
     return Map.of();
   }
 
-  /** Ends the withdrawal of a version that was deleted. Returns false if there is no such one. */
-  private boolean releaseDeleted(ApiClient client, Printout printout)
+  private Optional<Boolean> force() {
+    return Optional.of(spec().commandLine().getParseResult().hasMatchedOption("--force"));
+  }
+
+  /** Begins or ends the withdrawal of a build that no version has. Returns false if it cannot. */
+  private boolean changeDeleted(ApiClient client, Printout printout)
       throws IOException, InterruptedException {
+    boolean isRelease = route.equals(VersionApi.RELEASE_VERSION);
+    if (!isRelease && !route.equals(VersionApi.WITHDRAW_VERSION)) {
+      return false;
+    }
     FamilyJson family;
     try {
-      family = client.call(route, new VersionChange(version, Optional.empty()));
+      family = client.call(route, new VersionChange(version, force()));
     } catch (RestFailure e) {
       if (e.status() == NOT_FOUND) {
         return false;
@@ -120,7 +125,9 @@ public final class VersionAction extends ClientCommand {
     }
     printout.result(family);
     printout.line(
-        "%s was deleted; its build may be imported again; %s"
+        (isRelease
+                ? "%s was deleted; its build may be imported again; %s"
+                : "there is no %s; its import is refused from now on; %s")
             .formatted(version, FamilyTable.latest(family)));
     return true;
   }

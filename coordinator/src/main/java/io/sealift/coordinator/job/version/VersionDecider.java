@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job.version;
 
+import io.sealift.api.Build;
 import io.sealift.api.ImageName;
 import io.sealift.api.JobState;
 import io.sealift.api.RefusedException;
@@ -13,6 +14,7 @@ import io.sealift.coordinator.rules.DeletionRules;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.rules.ImageReference;
+import io.sealift.coordinator.rules.Numbering;
 import io.sealift.coordinator.rules.ReplicationRules;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyId;
@@ -28,6 +30,7 @@ import io.sealift.digest.ImageDigest;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Decides users' commands about versions and replication rules. */
 public record VersionDecider(DecisionContext context, AccountId account) implements Decider {
@@ -118,7 +121,8 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
   }
 
   private String change(FamilyCommand.ChangeVersion change) {
-    Optional<VersionId> deleted = ImageName.parse(change.image()).flatMap(this::deletedWithdrawn);
+    Optional<ImageName> name = ImageName.parse(change.image());
+    Optional<VersionId> deleted = name.flatMap(this::deletedWithdrawn);
     if (deleted.isPresent() && change.action() == FamilyCommand.VersionAction.RELEASE) {
       // Nothing is left to release, but its build may be imported again.
       releases(new FamilyVersions(state(), deleted.get().family()))
@@ -128,6 +132,13 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
     ImageReference reference = own(change.image());
     if (reference.number().isEmpty() && change.action() != FamilyCommand.VersionAction.ROLLBACK) {
       throw RefusedException.invalid(FIELD, "name the version: " + reference.numbers());
+    }
+    if (change.action() == FamilyCommand.VersionAction.WITHDRAW
+        && change.force()
+        && reference.number().equals(Optional.of(0))
+        && name.flatMap(ImageName::digest).isPresent()) {
+      ImageDigest digest = new ImageDigest(name.get().digest().orElseThrow());
+      return deleted.orElseGet(() -> withdrawUnknown(reference.family(), digest)).toString();
     }
     Version version = reference.version();
     Releases releases = releases(reference.family());
@@ -139,6 +150,28 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
       case UNPIN -> changes().ensure(version.withPin(false));
     }
     return version.id().toString();
+  }
+
+  /**
+   * Withdraws a digest that no version has, because a restore can lose a withdrawal. It counts as a
+   * deleted version, for each kind of machine that the name's versions have.
+   */
+  private VersionId withdrawUnknown(FamilyVersions family, ImageDigest digest) {
+    VersionId id = Numbering.next(state(), family.id());
+    Family record = Family.of(state(), family.id());
+    Stream<Build> builds =
+        family
+            .newestFirst()
+            .flatMap(version -> family.claimedBuilds(version.id()))
+            .map(
+                other ->
+                    new Build(digest, other.bootMode(), other.architecture(), other.platform()));
+    Build plain = new Build(digest, Optional.empty(), Optional.empty(), Optional.empty());
+    changes()
+        .put(
+            new Family(family.id(), id.number(), record.rule(), record.withdrawn())
+                .withWithdrawn(id.number(), Stream.concat(Stream.of(plain), builds)));
+    return id;
   }
 
   private String delete(FamilyCommand.DeleteVersions delete) {
