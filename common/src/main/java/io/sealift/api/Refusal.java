@@ -49,7 +49,26 @@ public record Refusal(Reason reason, String field, List<String> details, Optiona
     /** The cluster cannot do it now. The sender may repeat the request. */
     UNAVAILABLE,
     /** A defect, or a result that is too large for Kafka. */
-    INTERNAL
+    INTERNAL;
+
+    /** The status of an HTTP response. */
+    public int status() {
+      return switch (this) {
+        case INVALID -> 400;
+        case UNAUTHENTICATED, SUSPENDED -> 401;
+        case FORBIDDEN, QUOTA_EXCEEDED -> 403;
+        case NOT_FOUND -> 404;
+        case METHOD_NOT_ALLOWED -> 405;
+        case CONFLICT, TOKEN_REUSED -> 409;
+        case LENGTH_REQUIRED -> 411;
+        case TOO_LARGE -> 413;
+        case UNSUPPORTED_MEDIA_TYPE -> 415;
+        case TOO_MANY_REQUESTS -> 429;
+        case INTERNAL -> 500;
+        case UNAVAILABLE -> 503;
+        case NO_SPACE -> 507;
+      };
+    }
   }
 
   public static Refusal of(Reason reason, String field, Object... details) {

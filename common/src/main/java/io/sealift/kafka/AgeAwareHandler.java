@@ -19,6 +19,10 @@ public abstract class AgeAwareHandler implements RecordHandler {
     return age.of(record);
   }
 
+  protected final boolean isNew(ConsumerRecord<?, ?> record) {
+    return age.isNew(record);
+  }
+
   @Override
   public final void readingFrom(Map<TopicPartition, Long> ends) {
     age.readingFrom(ends);

@@ -35,10 +35,15 @@ public final class RecordAge {
     ends.keySet().removeIf(partition -> partition.topic().equals(topic));
   }
 
+  /** Whether the record was written after the reader started. No clock decides this. */
+  public boolean isNew(ConsumerRecord<?, ?> record) {
+    return record.offset()
+        >= ends.getOrDefault(new TopicPartition(record.topic(), record.partition()), 0L);
+  }
+
   /** The record's age, never negative. */
   public Duration of(ConsumerRecord<?, ?> record) {
-    long end = ends.getOrDefault(new TopicPartition(record.topic(), record.partition()), 0L);
-    if (record.offset() >= end) {
+    if (isNew(record)) {
       return Duration.ZERO;
     }
     Duration age = Duration.between(Instant.ofEpochMilli(record.timestamp()), clock.instant());

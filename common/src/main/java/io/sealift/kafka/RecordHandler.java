@@ -35,6 +35,9 @@ public interface RecordHandler {
    */
   default void readingAgain() {}
 
+  /** Called once, when all records from before the reader's start are handled. */
+  default void caughtUp() {}
+
   /** Called from time to time, when the reader of the journal has handled all records. */
   default void reachedEnd() {}
 

@@ -255,7 +255,8 @@ public final class TopicReader implements AutoCloseable {
     handler.readingFrom(ends);
     long lookedAt = System.nanoTime();
     while (!isClosing() && failure == null && names.equals(topics.names())) {
-      if (hasReached(ends)) {
+      if (!caughtUp.isDone() && hasReached(ends)) {
+        handler.caughtUp();
         caughtUp.complete(null);
       }
       @Nullable String anew = recreated.poll();

@@ -28,6 +28,18 @@ public final class MetricNames {
 
   @Metric(
       kind = COUNTER,
+      tags = "action; outcome: accepted, refused",
+      meaning = "Requests of the site's hosts for images, reads and disk keys.")
+  public static final String HOST_REQUESTS = "sealift.agent.host.requests";
+
+  @Metric(
+      kind = GAUGE,
+      unit = "seconds",
+      meaning = "How long this agent has run without hearing a coordinator; 0 while it hears one.")
+  public static final String AGENT_ALONE = "sealift.agent.alone";
+
+  @Metric(
+      kind = COUNTER,
       tags = "outcome: sealed, failed",
       meaning = "Segments that this agent has finished.")
   public static final String SEGMENTS = "sealift.segments";

@@ -13,6 +13,8 @@ public final class CoordinatorTime {
   private final InstantSource wallClock;
   private final InstantSource steady;
   private volatile Optional<Duration> ahead = Optional.empty();
+  private Instant heardAt;
+  private volatile boolean isLive;
 
   /**
    * Starts without a message from a coordinator.
@@ -23,14 +25,50 @@ public final class CoordinatorTime {
   public CoordinatorTime(InstantSource wallClock, InstantSource steady) {
     this.wallClock = wallClock;
     this.steady = steady;
+    this.heardAt = wallClock.instant();
   }
+
+  /**
+   * What a restarted agent continues from.
+   *
+   * @param heardAt the time of the last announcement
+   * @param now that time, plus the time that the agent has run since
+   */
+  public record Estimate(Instant heardAt, Instant now) {}
 
   /** Must be called when a coordinator has just announced its time. */
-  public void heard(Instant at) {
+  public synchronized void heard(Instant at) {
+    heardAt = at;
     ahead = Optional.of(Duration.between(steady.instant(), at));
+    isLive = true;
   }
 
-  /** Returns the coordinators' time. Before the first announcement, returns this machine's time. */
+  /**
+   * Takes a time that has passed: a saved estimate, or an announcement from before the start. It
+   * counts only until a coordinator is heard, and never sets the time back.
+   */
+  public synchronized void resume(Estimate past) {
+    if (isLive) {
+      return;
+    }
+    if (ahead.isEmpty() || past.heardAt().isAfter(heardAt)) {
+      heardAt = past.heardAt();
+    }
+    if (ahead.isEmpty() || past.now().isAfter(now())) {
+      ahead = Optional.of(Duration.between(steady.instant(), past.now()));
+    }
+  }
+
+  public synchronized Estimate estimate() {
+    return new Estimate(heardAt, now());
+  }
+
+  /** Returns the time since the last announcement. Empty if there was none since the start. */
+  public synchronized Optional<Duration> silence() {
+    return isLive ? Optional.of(Duration.between(heardAt, now())) : Optional.empty();
+  }
+
+  /** Returns the coordinators' time. Returns this machine's time if no other is known. */
   public Instant now() {
     return ahead.map(more -> steady.instant().plus(more)).orElseGet(wallClock::instant);
   }
@@ -40,7 +78,7 @@ public final class CoordinatorTime {
    * machine's and the coordinators' time. Before the first announcement, returns the epoch.
    */
   public Instant certain() {
-    if (ahead.isEmpty()) {
+    if (!isLive) {
       return Instant.EPOCH;
     }
     Instant theirs = now();

@@ -28,10 +28,8 @@ public final class TicketVerifier {
   /** No coordinator signs a ticket that is valid for longer, but an attacker might. */
   public static final Duration MOST_VALIDITY = Duration.ofHours(1);
 
-  /**
-   * Later times are refused: no clock is that far ahead, and calculations with them could overflow.
-   */
-  private static final Duration MOST_AHEAD = Duration.ofDays(365 * 50);
+  /** Later times are refused: calculations with them could overflow. A clock may start at 1970. */
+  private static final Duration MOST_AHEAD = Duration.ofDays(365 * 200);
 
   /** A signer's key, and how far its clock is ahead of this machine's clock. */
   private record TrustedKey(String keyId, PublicKey key, Duration ahead) {}
@@ -59,7 +57,7 @@ public final class TicketVerifier {
   public void trust(DirectiveMessage.TicketKey announced, Duration age) {
     Duration ahead = Duration.between(clock.instant(), announced.at()).plus(age);
     if (ahead.abs().compareTo(MOST_AHEAD) > 0) {
-      throw new IllegalArgumentException("at: is more than 50 years from this machine's clock");
+      throw new IllegalArgumentException("at: is more than 200 years from this machine's clock");
     }
     PublicKey key = Ed25519.decode(announced.publicKey());
     byCoordinator.put(announced.coordinatorId(), new TrustedKey(Ed25519.nameOf(key), key, ahead));

@@ -145,7 +145,7 @@ class TicketTest {
 
     assertThatIllegalArgumentException()
         .isThrownBy(() -> verifier.trust(absurd, Duration.ZERO))
-        .withMessage("at: is more than 50 years from this machine's clock");
+        .withMessage("at: is more than 200 years from this machine's clock");
     refused(signer.sign(PULL), "ticket is signed by an unknown key");
   }
 

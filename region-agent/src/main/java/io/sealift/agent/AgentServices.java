@@ -1,5 +1,6 @@
 package io.sealift.agent;
 
+import java.util.Objects;
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.attempt.AttemptMetrics;
 import io.sealift.agent.attempt.Reporter;
@@ -25,14 +26,15 @@ import io.sealift.agent.server.BlockServer;
 import io.sealift.agent.server.ControlServer;
 import io.sealift.agent.server.DownloadHandler;
 import io.sealift.agent.server.Futures;
+import io.sealift.agent.server.HostHandler;
 import io.sealift.agent.server.ManagementPort;
 import io.sealift.agent.server.ManagementServer;
 import io.sealift.agent.server.OwnAddress;
 import io.sealift.agent.server.UploadHandler;
 import io.sealift.agent.server.UserTransfers;
+import io.sealift.agent.site.HostService;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.OlderSnapshots;
-import io.sealift.agent.snapshot.SealedPart;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreAdmission;
@@ -120,15 +122,19 @@ final class AgentServices implements AutoCloseable {
   private final Endpoint blockEndpoint;
   private final Endpoint controlEndpoint;
 
+  /** The parts that the agent creates before its services. */
+  record Dependencies(Kms kms, Reporter reporter, HostHandler hosts) {}
+
   /** Locks the store and opens the ports. */
   AgentServices(
       RegionAgentSettings settings,
       OpenedStore opened,
-      Kms kms,
-      Reporter reporter,
+      Dependencies parts,
       Telemetry telemetry,
       BooleanSupplier ready)
       throws StoreException {
+    Kms kms = parts.kms();
+    Reporter reporter = parts.reporter();
     this.settings = settings;
     this.memory = TransferMemory.ofProcess(settings.limits().slots());
     this.storeLock = StoreLock.acquire(settings.storeDirectory(), settings.agentId());
@@ -142,7 +148,7 @@ final class AgentServices implements AutoCloseable {
     this.certificate = ClientCertificates.create(settings.agentId(), clock);
     this.blockClient =
         new BlockClient(signer, BlockConnection.Timeouts.DEFAULT, telemetry.registry());
-    SourceClient client = new SourceClient(signer, grantKeys, certificate.keyManagers());
+    
     this.suspicions =
         (id, segment) ->
             reporter.hint(new DamageSuspected(settings.agentId(), settings.region(), id, segment));
@@ -151,13 +157,7 @@ final class AgentServices implements AutoCloseable {
 
     AttemptMetrics metrics = new AttemptMetrics(telemetry.registry());
     UnfinishedSnapshots unfinished = new UnfinishedSnapshots(settings.region(), store, keys);
-    Sources others =
-        new Sources(
-            sources,
-            new GrantedKeys(sources, client, grantedKeys),
-            new SourceManifests(sources, client),
-            blockClient,
-            links);
+    Sources others = otherRegions();
     Tasks tasks =
         new AgentTasks(unfinished, snapshots, others, metrics).create(kms, memory, directives, ids);
     var dependencies =
@@ -170,13 +170,19 @@ final class AgentServices implements AutoCloseable {
     TicketGate gate =
         new TicketGate(
             settings.region(), tickets, new AgentAuthenticator(agents, tickets, steady), signer);
-    this.transfers = transfers(gate, unfinished, snapshots, dependencies, metrics);
+    this.transfers =
+        transfers(
+            new AnnouncementHandler(gate, parts.hosts(), grantKeys, ids),
+            unfinished,
+            snapshots,
+            dependencies,
+            metrics);
     this.blockServer =
         new BlockServer(
             vertx,
             gate,
             snapshots::find,
-            new BlockServer.Packing(packed(snapshots), memory.answers()),
+            new BlockServer.Packing(BlockServer.PackedSegments.of(snapshots), memory.answers()),
             transfers::carry,
             telemetry.registry());
     AgentGauges.register(telemetry.registry(), this::space, certificate, selfTest, clock);
@@ -186,7 +192,7 @@ final class AgentServices implements AutoCloseable {
         new ControlServer(
             vertx,
             certificate,
-            new ControlServer.Handlers(gate, snapshots, kms),
+            new ControlServer.Handlers(gate, snapshots, kms, parts.hosts()),
             transfers,
             blockEndpoint);
     this.controlEndpoint =
@@ -194,8 +200,14 @@ final class AgentServices implements AutoCloseable {
     this.management = management(telemetry, ready);
   }
 
-  private UserTransfers transfers(
-      TicketGate gate,
+  private Sources otherRegions() {
+SourceClient client = new SourceClient(signer, grantKeys, certificate.keyManagers());
+GrantedKeys granted = new GrantedKeys(sources, client, grantedKeys);
+return new Sources(sources, granted, new SourceManifests(sources, client), blockClient, links);
+}
+
+private UserTransfers transfers(
+      AnnouncementHandler announcements,
       UnfinishedSnapshots unfinished,
       CommittedSnapshots snapshots,
       AttemptContext.Dependencies dependencies,
@@ -204,8 +216,7 @@ final class AgentServices implements AutoCloseable {
         new OlderSnapshots(snapshots, PageIndexes.ofBytes(memory.searchIndexes()));
     return new UserTransfers(
         vertx,
-        gate,
-        new AnnouncementHandler(gate, grantKeys, ids),
+        announcements,
         new UploadHandler(unfinished, bases, dependencies, metrics, ids),
         new DownloadHandler(snapshots, metrics),
         memory);
@@ -235,15 +246,6 @@ final class AgentServices implements AutoCloseable {
         settings.management().certificate(),
         clock,
         telemetry.registry());
-  }
-
-  private static BlockServer.PackedSegments packed(CommittedSnapshots snapshots) {
-    return (job, snapshot, segment, bitmap, request) -> {
-      CommittedSnapshots audited = snapshots.on(KeyWork.of("compress", Optional.of(job)));
-      return request.isEmpty()
-          ? SealedPart.check(audited, snapshot, segment, bitmap)
-          : new SealedPart(segment, request).answer(audited, snapshot, job);
-    };
   }
 
   private Endpoint endpoint(
@@ -326,6 +328,14 @@ final class AgentServices implements AutoCloseable {
     return admission;
   }
 
+  HostService.StateOwner stateOwner() {
+    return new HostService.StateOwner(
+        new AgentName(settings.region(), settings.agentId()),
+        admission.identity().storeId(),
+        StoreLock.stateDirectory(settings.storeDirectory(), settings.agentId()),
+        controlEndpoint);
+  }
+
   Endpoint managementEndpoint() {
     String host = settings.management().bindHost();
     return new Endpoint(
@@ -339,7 +349,7 @@ final class AgentServices implements AutoCloseable {
         settings.agentId(),
         settings.region(),
         admission.identity(),
-        version(),
+        Objects.requireNonNullElse(getClass().getPackage().getImplementationVersion(), "development"),
         blockEndpoint,
         controlEndpoint,
         certificate.sha256(),
@@ -356,10 +366,7 @@ final class AgentServices implements AutoCloseable {
         clock.instant());
   }
 
-  private static String version() {
-    String version = AgentServices.class.getPackage().getImplementationVersion();
-    return version == null ? "development" : version;
-  }
+
 
   private StoreSpace space() {
     try {

@@ -1,5 +1,8 @@
 package io.sealift.agent;
 
+import io.sealift.agent.site.HostAccess;
+import io.sealift.agent.server.HostHandler;
+
 import io.sealift.agent.attempt.Reporter;
 import io.sealift.agent.intake.KafkaReporter;
 import io.sealift.agent.kms.Kms;
@@ -96,8 +99,10 @@ public final class RegionAgent implements AutoCloseable {
             new SecureRandom());
     this.keyRingWatch =
         new KeyRingWatch(settings, keyRing, knownKeys, reporter::hint, entry::isEmpty);
-    this.hosts = new HostService();
-    this.services = servicesOrClose(settings, telemetry, reports.apply(reporter));
+    
+    HostAccess access = new HostAccess(settings.region(), time, new SteadyClock());
+ this.services = servicesOrClose(settings, telemetry, reports.apply(reporter), access);
+ this.hosts = new HostService(services.stateOwner(), access, keyRing.keyService(), knownKeys, reporter::report);
     if (services.slots() < settings.limits().slots()) {
       LOGGER
           .atWarn()
@@ -110,13 +115,13 @@ public final class RegionAgent implements AutoCloseable {
   }
 
   private AgentServices servicesOrClose(
-      RegionAgentSettings settings, Telemetry telemetry, Reporter reports) throws StoreException {
+      RegionAgentSettings settings, Telemetry telemetry, Reporter reports, HostAccess access) throws StoreException {
     boolean made = false;
     try {
 
       Kms kms = keyService(settings, telemetry);
-      AgentServices wired =
-          new AgentServices(settings, entry.opened(), kms, reports, telemetry, status::isReady);
+      var parts = new AgentServices.Dependencies(kms, reports, new HostHandler(access, kms, audit, telemetry.registry()));
+ AgentServices wired = new AgentServices(settings, entry.opened(), parts, telemetry, status::isReady);
       made = true;
       return wired;
     } finally {

@@ -7,6 +7,8 @@ import io.sealift.agent.kms.LoneKms;
 import io.sealift.agent.kms.MonitoredKms;
 import io.sealift.agent.kms.local.KeyRingPlace;
 import io.sealift.agent.kms.local.KeySettings;
+import io.sealift.agent.server.HostHandler;
+import io.sealift.agent.site.HostAccess;
 import io.sealift.agent.transfer.SentBytes;
 import io.sealift.audit.AuditSettings;
 import io.sealift.audit.AuditTrail;
@@ -20,8 +22,10 @@ import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.StoreStatus;
 import io.sealift.protocol.TaskMessage;
+import io.sealift.schedule.SteadyClock;
 import io.sealift.telemetry.MetricNames;
 import io.sealift.telemetry.Telemetry;
+import io.sealift.ticket.CoordinatorTime;
 import io.sealift.tls.CertificateTrust;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
@@ -78,7 +82,13 @@ final class TestRegion implements AutoCloseable {
             new RegionAgentSettings.Management("127.0.0.1", Optional.empty()),
             AuditSettings.IN_LOG);
     OpenedStore store = OpenedStore.at(settings.storeLocation(), settings);
-    this.services = new AgentServices(settings, store, kms, reporter, telemetry, () -> true);
+    HostAccess access =
+        new HostAccess(
+            region, new CoordinatorTime(Clock.systemUTC(), new SteadyClock()), new SteadyClock());
+    var parts =
+        new AgentServices.Dependencies(
+            kms, reporter, new HostHandler(access, kms, audit, telemetry.registry()));
+    this.services = new AgentServices(settings, store, parts, telemetry, () -> true);
     this.client =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)

@@ -1,10 +1,12 @@
 package io.sealift.agent.envelope;
 
 import io.sealift.copy.CopyJobId;
+import io.sealift.ticket.TextSigner;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -20,6 +22,9 @@ public final class DataKey implements AutoCloseable {
   public static final int LENGTH = 32;
 
   private static final byte[] PAGES_LABEL = "sealift/1/pages".getBytes(StandardCharsets.US_ASCII);
+
+  private static final byte[] SIGNER_LABEL =
+      "sealift/1/agent-signer".getBytes(StandardCharsets.US_ASCII);
 
   private final byte[] bytes;
   private boolean closed;
@@ -72,6 +77,11 @@ public final class DataKey implements AutoCloseable {
     long seed = ByteBuffer.wrap(bytes).getLong();
     Arrays.fill(bytes, (byte) 0);
     return seed;
+  }
+
+  /** Returns a signer that lasts as long as this key. */
+  public TextSigner signer() {
+    return new TextSigner(List.of(derive(new byte[LENGTH], SIGNER_LABEL)));
   }
 
   @Override

@@ -17,7 +17,6 @@ import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.MessageFormatException;
 import io.sealift.ticket.CoordinatorTime;
 import io.sealift.ticket.TicketVerifier;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -78,7 +77,7 @@ public final class DirectiveListener extends AgeAwareHandler {
           // A record is removed by its key. A message under another key could never be withdrawn.
           throw new MessageFormatException("the record's key must be " + message.key());
         }
-        apply(message, ageOf(record));
+        apply(message, record);
         observer.accept(message);
       } else if (key.startsWith(CopyJobId.PREFIX)) {
         directives.forget(new CopyJobId(key));
@@ -111,12 +110,14 @@ public final class DirectiveListener extends AgeAwareHandler {
     missed.put(heard, new HashMap<>());
   }
 
-  private void apply(DirectiveMessage message, Duration since) {
+  private void apply(DirectiveMessage message, ConsumerRecord<?, ?> record) {
     if (message instanceof TicketKey key) {
-      tickets.trust(key, since);
+      tickets.trust(key, ageOf(record));
       forgetSilent(key.coordinatorId());
-      if (since.isZero()) {
+      if (isNew(record)) {
         time.heard(key.at());
+      } else {
+        time.resume(new CoordinatorTime.Estimate(key.at(), key.at()));
       }
     } else if (message instanceof JobDirectives newest) {
       directives.apply(newest);

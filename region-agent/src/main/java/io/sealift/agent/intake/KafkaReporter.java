@@ -123,6 +123,11 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
         new ProducerRecord<>(agentsTopic, "links/" + links.region(), agents.encode(links)));
   }
 
+  /** Replaces the agent's last report about its view. It stays when the agent unregisters. */
+  public void report(AgentMessage.ViewApplied view) {
+    sendAndForget(new ProducerRecord<>(agentsTopic, "view/" + view.agentId(), agents.encode(view)));
+  }
+
   /** Sends the agent's certificate to the coordinators. Its own record key survives compaction. */
   void show(AgentMessage.CertificateHeld held) {
     sendAndForget(

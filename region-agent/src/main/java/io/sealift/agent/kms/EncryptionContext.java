@@ -2,11 +2,13 @@ package io.sealift.agent.kms;
 
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.copy.AccountId;
+import io.sealift.copy.AgentName;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.KeyUse;
+import io.sealift.copy.StoreId;
 import java.nio.charset.StandardCharsets;
+import java.util.UUID;
 
 /**
  * Binds a wrapped key to one region and one use. It can be unwrapped only with an equal context.
@@ -29,12 +31,21 @@ public record EncryptionContext(RegionId region, String resource, String text) {
   }
 
   public static EncryptionContext ofPassphrase(
-      RegionId region, AccountId account, KeyUse.VmDisk disk) {
+      RegionId region, AccountId account, UUID diskId, AccountId owner, String family) {
     return new EncryptionContext(
         region,
-        disk.diskId().toString(),
+        diskId.toString(),
         "sealift/1/vm-disk\nregion=%s\naccount=%s\ndisk=%s\nimage=%s/%s\n"
-            .formatted(region, account, disk.diskId(), disk.owner(), disk.family()));
+            .formatted(region, account, diskId, owner, family));
+  }
+
+  /** The context of the key that encrypts an agent's saved view. */
+  public static EncryptionContext ofState(AgentName agent, StoreId store) {
+    return new EncryptionContext(
+        agent.region(),
+        "the saved view",
+        "sealift/1/agent-state\nregion=%s\nagent=%s\nstore=%s\n"
+            .formatted(agent.region(), agent.agentId(), store));
   }
 
   /** The context as bytes. Ids contain no line feed, so two contexts never have the same bytes. */

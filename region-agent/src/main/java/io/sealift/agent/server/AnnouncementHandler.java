@@ -8,6 +8,7 @@ import io.sealift.agent.transfer.TicketGate;
 import io.sealift.cipher.TransferCipher;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.SnapshotId;
+import io.sealift.copy.StopSignal;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.SegmentTransfer;
@@ -36,13 +37,16 @@ public final class AnnouncementHandler {
 
   private final ReadSessions sessions = new ReadSessions();
   private final TicketGate gate;
+  private final HostHandler hosts;
   private final GrantKeyPair keyPair;
   private final IdSource ids;
   private final AnnouncedTransfers announced = new AnnouncedTransfers(System::nanoTime);
 
   /** The key pair opens keys that a coordinator has passed on. */
-  public AnnouncementHandler(TicketGate gate, GrantKeyPair keyPair, IdSource ids) {
+  public AnnouncementHandler(
+      TicketGate gate, HostHandler hosts, GrantKeyPair keyPair, IdSource ids) {
     this.gate = gate;
+    this.hosts = hosts;
     this.keyPair = keyPair;
     this.ids = ids;
   }
@@ -68,16 +72,14 @@ public final class AnnouncementHandler {
     if (!path.matches()) {
       throw new HttpRefusalException(404, "no such resource");
     }
-    TransferTicket.OfUser ticket =
-        UserTransfers.ticket(
-            gate, request, path.group(1).equals("uploads"), new SnapshotId(path.group(2)));
+    Admitted admitted = admit(request, path.group(1), new SnapshotId(path.group(2)), trace);
     SegmentTransfer.Start start = read(body);
     String id = ids.next();
     Announced accepted =
         new Announced(
             request.path(),
-            ticket,
-            isSession ? gate.untilExpiry(request, ticket) : gate.untilWithdrawn(request, ticket),
+            admitted.ticket(),
+            admitted.stop(),
             key(start, request.path(), id),
             start.transfer().orElse(Transfer.FULL),
             trace);
@@ -87,6 +89,34 @@ public final class AnnouncementHandler {
       announced.add(id, accepted);
     }
     return new SegmentTransfer.Ready(blockPort, id);
+  }
+
+  /** {@code stop} ends the transfer when its right ends. */
+  record Admitted(TransferTicket.OfUser ticket, StopSignal stop) {}
+
+  /**
+   * Checks the request's ticket, or a host's proof in its place.
+   *
+   * @param kind as in the path: {@code uploads}, {@code downloads} or {@code reads}
+   */
+  Admitted admit(HttpServerRequest request, String kind, SnapshotId snapshot, TraceParent trace)
+      throws HttpRefusalException {
+    boolean isUpload = kind.equals("uploads");
+    Optional<Admitted> host = isUpload ? Optional.empty() : hosts.admit(request, snapshot, trace);
+    if (host.isPresent()) {
+      return host.get();
+    }
+    Class<? extends TransferTicket.OfUser> type =
+        isUpload ? TransferTicket.Upload.class : TransferTicket.Download.class;
+    TransferTicket.OfUser ticket = gate.require(request, type);
+    if (!ticket.snapshotId().equals(snapshot)) {
+      throw new HttpRefusalException(401, "ticket is for something else");
+    }
+    return new Admitted(
+        ticket,
+        kind.equals("reads")
+            ? gate.untilExpiry(request, ticket)
+            : gate.untilWithdrawn(request, ticket));
   }
 
   /** Starts the transfer that a request at the block port names. Empty if it is not announced. */

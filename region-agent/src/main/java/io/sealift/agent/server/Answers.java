@@ -6,6 +6,8 @@ import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.transfer.HttpRefusalException;
+import io.sealift.api.ErrorJson;
+import io.sealift.api.RefusedException;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.TraceParent;
@@ -18,6 +20,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -85,6 +88,12 @@ final class Answers {
   private void failNow(Throwable problem) {
     if (problem instanceof HttpRefusalException refusal) {
       refuse(refusal);
+    } else if (problem instanceof RefusedException host) {
+      byte[] body = StrictJson.bytes(ErrorJson.of(host.refusal(), trace.traceId()));
+      end(
+          host.refusal().code().status(),
+          "application/json",
+          new String(body, StandardCharsets.UTF_8));
     } else if (problem instanceof KmsException key) {
       refuse(403, key.code(), key);
     } else if (problem instanceof StoreException store) {

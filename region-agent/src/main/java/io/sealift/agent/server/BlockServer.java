@@ -2,7 +2,10 @@ package io.sealift.agent.server;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.agent.kms.KeyWork;
 import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.snapshot.CommittedSnapshots;
+import io.sealift.agent.snapshot.SealedPart;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoredFile;
 import io.sealift.agent.transfer.HttpRefusalException;
@@ -84,6 +87,15 @@ public final class BlockServer extends HttpPort {
      */
     byte[] pack(CopyJobId job, SnapshotId snapshot, int segment, String bitmap, String pages)
         throws FailureException, MessageFormatException;
+
+    static PackedSegments of(CommittedSnapshots snapshots) {
+      return (job, snapshot, segment, bitmap, request) -> {
+        CommittedSnapshots audited = snapshots.on(KeyWork.of("compress", Optional.of(job)));
+        return request.isEmpty()
+            ? SealedPart.check(audited, snapshot, segment, bitmap)
+            : new SealedPart(segment, request).answer(audited, snapshot, job);
+      };
+    }
   }
 
   /**

@@ -12,6 +12,7 @@ import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.StrictJson;
 import io.sealift.telemetry.Traces;
 import io.sealift.tls.TlsCertificate;
+import io.sealift.view.HostApi;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpMethod;
@@ -24,7 +25,8 @@ import java.util.function.Consumer;
 
 /**
  * The control port: grants and manifests for agents, announcements of uploads and downloads for
- * users, and key uses for coordinators. Every request needs TLS and a ticket.
+ * users, key uses for coordinators, and {@link HostApi}. Every request needs TLS, and all but the
+ * greeting a ticket or a host's proof.
  */
 public final class ControlServer extends HttpPort {
   private static final int MAX_BODY_BYTES = 96 << 10;
@@ -32,15 +34,18 @@ public final class ControlServer extends HttpPort {
   private final Handlers handlers;
   private final UserTransfers transfers;
   private final Endpoint blockPort;
+  private final String certificateSha256;
   private final Traces traces = new Traces();
 
-  /** Answers the requests of agents and coordinators. */
+  /** Answers the requests of agents, coordinators and hosts. */
   public static final class Handlers {
     private final GrantHandler grants;
     private final ManifestHandler manifests;
     private final KeyUseHandler keyUses;
+    private final HostHandler hosts;
 
-    public Handlers(TicketGate gate, CommittedSnapshots snapshots, Kms kms) {
+    public Handlers(TicketGate gate, CommittedSnapshots snapshots, Kms kms, HostHandler hosts) {
+      this.hosts = hosts;
       this.grants = new GrantHandler(gate, snapshots);
       this.manifests = new ManifestHandler(gate, snapshots);
       this.keyUses = new KeyUseHandler(gate, kms, new SecureRandom());
@@ -69,6 +74,7 @@ public final class ControlServer extends HttpPort {
     this.handlers = handlers;
     this.transfers = transfers;
     this.blockPort = blockPort;
+    this.certificateSha256 = certificate.sha256();
     serve(ShortPath::tune, this::handle);
   }
 
@@ -89,6 +95,11 @@ public final class ControlServer extends HttpPort {
       answerShort(
           request, answers, body -> json(handlers.keyUses.handle(request, body, answers.trace())));
 
+    } else if (HostHandler.matches(HostApi.GREET, request)) {
+      answers.jsonOf(() -> json(handlers.hosts.greet(certificateSha256)));
+    } else if (HostHandler.isPost(request)) {
+      answerShort(
+          request, answers, body -> json(handlers.hosts.answer(request, body, answers.trace())));
     } else if (AnnouncementHandler.handles(request) || AnnouncementHandler.opensSession(request)) {
       receiveShort(request, answers, body -> transfers.announce(request, body, answers, blockPort));
     } else if (!transfers.describe(request, answers)) {

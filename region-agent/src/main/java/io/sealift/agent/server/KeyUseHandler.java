@@ -1,6 +1,5 @@
 package io.sealift.agent.server;
 
-import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.kms.DataKeyPair;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.KeyWork;
@@ -13,7 +12,6 @@ import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.KeyUse;
-import io.sealift.protocol.WrappedKey;
 import io.sealift.ticket.TransferTicket;
 import io.vertx.core.http.HttpServerRequest;
 import java.security.SecureRandom;
@@ -41,12 +39,7 @@ record KeyUseHandler(TicketGate gate, Kms kms, SecureRandom random) {
       return tried(
           trial, ticket.region(), kms.on(KeyWork.of("key-check", Optional.empty()).in(trace)));
     }
-    if (use instanceof KeyUse.NewPassphrase wanted) {
-      return newPassphrase(wanted, ticket.region(), forDisk(use, trace));
-    }
-    if (use instanceof KeyUse.OpenPassphrase wanted) {
-      return openPassphrase(wanted, ticket.region(), forDisk(use, trace));
-    }
+
     KeyWork work = KeyWork.of("key-use", Optional.empty()).in(trace);
     KeyUse.Done done = carryOut(use, kms.on(work));
     LOGGER
@@ -55,40 +48,6 @@ record KeyUseHandler(TicketGate gate, Kms kms, SecureRandom random) {
         .addKeyValue("use", use.getClass().getSimpleName())
         .log("customer key used");
     return done;
-  }
-
-  private Kms forDisk(KeyUse use, TraceParent trace) {
-    return kms.on(
-        new KeyWork(
-            "vm-disk",
-            Optional.of(use.account()),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.of(trace)));
-  }
-
-  private static KeyUse.Done newPassphrase(KeyUse.NewPassphrase use, RegionId region, Kms mine)
-      throws KmsException {
-    EncryptionContext context = EncryptionContext.ofPassphrase(region, use.account(), use.disk());
-    try (DataKeyPair pair = mine.generateDataKey(use.key(), use.account(), context)) {
-      return passphrase(pair.dataKey(), pair.wrapped());
-    }
-  }
-
-  private static KeyUse.Done openPassphrase(KeyUse.OpenPassphrase use, RegionId region, Kms mine)
-      throws KmsException {
-    EncryptionContext context = EncryptionContext.ofPassphrase(region, use.account(), use.disk());
-    try (DataKey plain = mine.unwrap(use.wrapped(), context)) {
-      return passphrase(plain, use.wrapped());
-    }
-  }
-
-  private static KeyUse.Done passphrase(DataKey plain, WrappedKey wrapped) {
-    return new KeyUse.Done(
-        wrapped.keyId(),
-        wrapped.keyVersion(),
-        Optional.of(plain.withBytes(Base64.getEncoder()::encodeToString)),
-        Optional.of(wrapped.blob()));
   }
 
   /** Tests a key with a data key that never seals anything. */

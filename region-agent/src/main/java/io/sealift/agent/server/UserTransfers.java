@@ -4,7 +4,6 @@ import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.attempt.TransferMemory;
 import io.sealift.agent.server.AnnouncedTransfers.Announced;
 import io.sealift.agent.transfer.HttpRefusalException;
-import io.sealift.agent.transfer.TicketGate;
 import io.sealift.cipher.TransferCipher;
 import io.sealift.copy.Right;
 import io.sealift.copy.SnapshotId;
@@ -43,7 +42,7 @@ public final class UserTransfers implements AutoCloseable {
   private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
   private final Vertx vertx;
-  private final TicketGate gate;
+
   private final AnnouncementHandler announcements;
   private final UploadHandler uploads;
   private final DownloadHandler downloads;
@@ -54,13 +53,12 @@ public final class UserTransfers implements AutoCloseable {
   /** Runs as many transfers at once as the memory allows. */
   public UserTransfers(
       Vertx vertx,
-      TicketGate gate,
       AnnouncementHandler announcements,
       UploadHandler uploads,
       DownloadHandler downloads,
       TransferMemory memory) {
     this.vertx = vertx;
-    this.gate = gate;
+
     this.announcements = announcements;
     this.uploads = uploads;
     this.downloads = downloads;
@@ -170,7 +168,9 @@ public final class UserTransfers implements AutoCloseable {
     SnapshotId snapshot = new SnapshotId(path.group(1));
     // Anybody can send a request. Without its ticket, it must not take the place of a transfer.
     vertx
-        .executeBlocking(() -> ticket(gate, request, false, snapshot), false)
+        .executeBlocking(
+            () -> announcements.admit(request, "downloads", snapshot, answers.trace()).ticket(),
+            false)
         .onSuccess(
             ticket ->
                 run(
@@ -183,19 +183,6 @@ public final class UserTransfers implements AutoCloseable {
                     () -> {}))
         .onFailure(answers::fail);
     return true;
-  }
-
-  /** Returns the request's ticket, which must be for this snapshot. */
-  static TransferTicket.OfUser ticket(
-      TicketGate gate, HttpServerRequest request, boolean isUpload, SnapshotId snapshot)
-      throws HttpRefusalException {
-    Class<? extends TransferTicket.OfUser> kind =
-        isUpload ? TransferTicket.Upload.class : TransferTicket.Download.class;
-    TransferTicket.OfUser ticket = gate.require(request, kind);
-    if (!ticket.snapshotId().equals(snapshot)) {
-      throw new HttpRefusalException(401, "ticket is for something else");
-    }
-    return ticket;
   }
 
   /** Work on a transfer, on a separate thread. An exception becomes an error response. */

@@ -1,9 +1,77 @@
 package io.sealift.agent.site;
 
+import io.sealift.agent.kms.EncryptionContext;
+import io.sealift.agent.kms.Kms;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.local.KnownKeys;
+import io.sealift.copy.AgentName;
+import io.sealift.copy.KeyRingId;
+import io.sealift.copy.StoreId;
 import io.sealift.kafka.RecordHandler;
+import io.sealift.protocol.AgentMessage.ViewApplied;
+import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.MessageFormatException;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
+import io.sealift.schedule.Schedule;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Keeps the site's view, so that the agent can serve its hosts without a coordinator. */
+/**
+ * Keeps the site's view, so that the agent can serve its hosts without a coordinator. A new view
+ * takes effect in memory first, so a full or hanging disk cannot delay a withdrawal. It is reported
+ * only when it is saved. Safe for use by many threads.
+ */
 public final class HostService implements AutoCloseable {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(HostService.class);
+  private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Duration PERIOD = Duration.ofMinutes(1);
+
+  /**
+   * The agent that owns the state.
+   *
+   * @param directory contains only the state
+   */
+  public record StateOwner(
+      AgentName name, StoreId store, Path directory, Endpoint controlEndpoint) {}
+
+  private final StateOwner owner;
+  private final HostAccess access;
+  private final Kms kms;
+  private final KnownKeys known;
+  private final Consumer<ViewApplied> reporter;
+  private final EncryptionContext context;
+  private final Schedule timer = new Schedule("site-view");
+  private final ViewListener listener;
+  private final AtomicBoolean isDue = new AtomicBoolean(true);
+
+  private Optional<StateFiles> files = Optional.empty();
+  private Optional<SiteView> saved = Optional.empty();
+  private String logged = "";
+  private boolean closed;
+
+  public HostService(
+      StateOwner owner,
+      HostAccess access,
+      Kms kms,
+      KnownKeys known,
+      Consumer<ViewApplied> reporter) {
+    this.owner = owner;
+    this.access = access;
+    this.kms = kms;
+    this.known = known;
+    this.reporter = reporter;
+    this.context = EncryptionContext.ofState(owner.name(), owner.store());
+    this.listener = new ViewListener(access, this::saveSoon);
+  }
 
   /**
    * Opens the saved state, without Kafka. Waits for an outage of Vault or the bucket to end.
@@ -11,17 +79,144 @@ public final class HostService implements AutoCloseable {
    * @return whether the agent now serves hosts
    */
   public boolean resume() throws InterruptedException {
-    return false;
+    for (Retries retries = new Retries(Backoff.KEY_SERVICE); ; retries.pause()) {
+      try {
+        open();
+        break;
+      } catch (KmsException e) {
+        warnOnce("waiting for the region's keys", e);
+      }
+    }
+    timer.repeat(PERIOD, PERIOD, this::saveSoon);
+    timer.repeat(RETRY, RETRY, this::saveIfDue);
+    return access.view().isPresent();
+  }
+
+  /** Throws only in an outage. */
+  private synchronized void open() throws KmsException {
+    try {
+      Optional<StateFiles.StateKey> key = StateFiles.readKey(owner.directory());
+      if (key.isPresent()) {
+        known.assume(Optional.of(key.get().ringId()));
+        StateFiles opened = use(StateFiles.open(owner.directory(), key.get(), kms, context));
+        // Without the time, the view would accept expired access keys again.
+        access.time().resume(opened.readTime());
+        saved = opened.readView();
+        saved.ifPresent(listener::restore);
+      }
+    } catch (KmsException e) {
+      if (e.isOutage()) {
+        throw e;
+      }
+      known.assume(Optional.empty());
+      warnOnce("the saved view is ignored", e);
+    } catch (IOException | MessageFormatException e) {
+      warnOnce("the saved view is ignored", e);
+    }
+  }
+
+  private StateFiles use(StateFiles opened) {
+    files.ifPresent(StateFiles::close);
+    files = Optional.of(opened);
+    saved = Optional.empty();
+    known.assume(Optional.of(opened.ringId()));
+    access.signWith(opened.signer());
+    return opened;
   }
 
   /** Must be called when the store and the key ring are accepted. Starts the reports. */
-  public void joined() {}
+  public void joined() {
+    access.joined();
+    isDue.set(true);
+    saveIfDue();
+  }
 
   /** Handles the records of the region's view topic. */
   public RecordHandler listener() {
-    return record -> {};
+    return listener;
   }
 
+  private void saveSoon() {
+    if (!isDue.getAndSet(true)) {
+      try {
+        timer.once(this::saveIfDue);
+      } catch (RejectedExecutionException e) {
+        LOGGER.atDebug().log("the view is not saved, because the agent stops");
+      }
+    }
+  }
+
+  private void saveIfDue() {
+    if (isDue.getAndSet(false)) {
+      // Outside the lock, because a report may wait for Kafka.
+      save().ifPresent(reporter);
+    }
+  }
+
+  /** Returns the report that is due. */
+  private synchronized Optional<ViewApplied> save() {
+    try {
+      if (!closed && access.hasJoined()) {
+        createIfNeeded();
+      }
+      // A state that did not open has left the time unknown.
+      if (closed || files.isEmpty() || (!access.hasJoined() && saved.isEmpty())) {
+        return Optional.empty();
+      }
+      files.get().save(access.time().estimate());
+      Optional<SiteView> view = access.view();
+      if (view.isPresent() && !view.equals(saved)) {
+        files.get().save(view.get());
+        saved = view;
+      }
+      logged = "";
+    } catch (IOException | KmsException e) {
+      warnOnce("cannot save the site's view, trying again", e);
+      isDue.set(true);
+      return Optional.empty();
+    }
+    return files.filter(any -> access.hasJoined()).map(this::report);
+  }
+
+  private void createIfNeeded() throws KmsException, IOException {
+    if (files.isEmpty()) {
+      // The key ring may have moved to its place since the first try.
+      open();
+    }
+    Optional<KeyRingId> ring = known.ring().ringId();
+    if (ring.isPresent()
+        && !ring.equals(files.filter(StateFiles::exists).map(StateFiles::ringId))) {
+      use(StateFiles.create(owner.directory(), ring.get(), kms, context));
+    }
+  }
+
+  private ViewApplied report(StateFiles state) {
+    return new ViewApplied(
+        owner.name().agentId(),
+        owner.name().region(),
+        owner.controlEndpoint(),
+        state.signer().verifier().encoded().get(0),
+        saved.map(view -> view.head().id()),
+        access.takeUsedKeys());
+  }
+
+  private synchronized void warnOnce(String event, Exception problem) {
+    if (!event.equals(logged)) {
+      logged = event;
+      LOGGER
+          .atWarn()
+          .addKeyValue("directory", owner.directory())
+          .addKeyValue("reason", problem.getMessage())
+          .log(event);
+    }
+  }
+
+  /** Saves the time, so that it does not go back at the next start. */
   @Override
-  public void close() {}
+  public synchronized void close() {
+    timer.close();
+    var unused = save();
+    closed = true;
+    files.ifPresent(StateFiles::close);
+  }
 }

@@ -11,7 +11,6 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotId;
-import io.sealift.protocol.KeyUse;
 import io.sealift.protocol.WrappedKey;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -66,7 +65,9 @@ public abstract class KeyWrapperContract {
             EncryptionContext.ofPassphrase(
                 REGION,
                 new AccountId("acme"),
-                new KeyUse.VmDisk(new UUID(0, 1), new AccountId("acme"), CONTEXT.text())),
+                new UUID(0, 1),
+                new AccountId("acme"),
+                CONTEXT.text()),
             new EncryptionContext(
                 new RegionId("region-b"), new SnapshotId("s-1"), new SealId("c-1")))) {
       assertRefused(FailureCode.KEY_NOT_FOUND, () -> kms.unwrap(wrapped, other));

@@ -187,28 +187,10 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
   }
 
   private static Response response(HttpExchange exchange, Refusal refusal) {
-    int status = status(refusal.code());
+    int status = refusal.code().status();
     return new Response.Json(
         status,
         ErrorJson.of(refusal, exchange.requestId()),
         status == 401 ? Map.of("www-authenticate", "ACS3-HMAC-SHA256, Bearer") : Map.of());
-  }
-
-  private static int status(Refusal.Code code) {
-    return switch (code) {
-      case INVALID -> 400;
-      case UNAUTHENTICATED, SUSPENDED -> 401;
-      case FORBIDDEN, QUOTA_EXCEEDED -> 403;
-      case NOT_FOUND -> 404;
-      case METHOD_NOT_ALLOWED -> 405;
-      case CONFLICT, TOKEN_REUSED -> 409;
-      case LENGTH_REQUIRED -> 411;
-      case TOO_LARGE -> 413;
-      case UNSUPPORTED_MEDIA_TYPE -> 415;
-      case TOO_MANY_REQUESTS -> 429;
-      case INTERNAL -> 500;
-      case UNAVAILABLE -> 503;
-      case NO_SPACE -> 507;
-    };
   }
 }

@@ -298,7 +298,9 @@ class ArchitectureTest {
             .resideInAPackage("io.sealift.agent..")
             .and()
             .resideOutsideOfPackages(
-                "io.sealift.agent.store.file..", "io.sealift.agent.kms.local..")
+                "io.sealift.agent.store.file..",
+                "io.sealift.agent.kms.local..",
+                "io.sealift.agent.site..")
             .should()
             .callMethod(Path.class, "resolve", String.class)
             .orShould()

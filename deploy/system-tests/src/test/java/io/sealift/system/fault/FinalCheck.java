@@ -167,7 +167,9 @@ final class FinalCheck {
               assertThat(filesUnder(clients)).allMatch(disks::contains);
               assertThat(filesUnder(cluster.directory().resolve("agents")))
                   .as("scratch files")
-                  .allMatch(file -> file.toString().contains("lock"));
+                  .allMatch(
+                      file ->
+                          file.toString().contains("lock") || file.toString().contains(".view/"));
             });
   }
 

@@ -1,13 +1,16 @@
 package io.sealift.agent.kms.local;
 
 import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyRingId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.DirectiveMessage.KeyKnown;
 import io.sealift.protocol.DirectiveMessage.KeyRingAccepted;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +19,7 @@ public final class KnownKeys {
   private final RegionId region;
   private final Map<KeyId, KeyKnown> keys = new HashMap<>();
   private KeyRingAccepted ring;
+  private Optional<KeyRingId> assumed = Optional.empty();
   private @Nullable ExpectedRing expected;
 
   /** Starts without a directive: the region has no accepted key ring yet. */
@@ -39,6 +43,15 @@ public final class KnownKeys {
       keys.put(key.description().keyId(), key);
       expected = null;
     }
+  }
+
+  /**
+   * Names the ring that the region had before. Until a directive names a ring, this one wraps and
+   * unwraps, but no key is rotated or destroyed.
+   */
+  public synchronized void assume(Optional<KeyRingId> saved) {
+    assumed = saved;
+    expected = null;
   }
 
   /** Must be called when the directive about a key is removed. */
@@ -67,7 +80,16 @@ public final class KnownKeys {
   }
 
   synchronized ExpectedRing expected() {
-    if (expected == null) {
+    if (expected == null
+        && assumed.isPresent()
+        && ring.ringId().isEmpty()
+        && ring.givenUpAt().isEmpty()) {
+      expected =
+          new ExpectedRing(
+              new KeyRingAccepted(
+                  region, assumed, Optional.empty(), false, false, false, List.of(), false),
+              List.of());
+    } else if (expected == null) {
       expected =
           new ExpectedRing(
               ring,

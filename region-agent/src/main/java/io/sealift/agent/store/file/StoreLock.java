@@ -50,6 +50,11 @@ public final class StoreLock implements AutoCloseable {
     }
   }
 
+  /** Returns the directory of an agent's saved view. Only the holder of the lock may use it. */
+  public static Path stateDirectory(Path root, AgentId agentId) {
+    return root.resolve("agents").resolve(agentId + ".view");
+  }
+
   private static Optional<StoreLock> lock(Path root, AgentId agentId) throws IOException {
     Path file = root.resolve("agents").toRealPath().resolve(agentId + ".lock");
     if (!HELD.add(file)) {

@@ -1,0 +1,230 @@
+package io.sealift.agent.server;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.agent.kms.Kms;
+import io.sealift.agent.site.HostAccess;
+import io.sealift.agent.site.HostDiskKeys;
+import io.sealift.agent.transfer.HttpRefusalException;
+import io.sealift.agent.transfer.SignedCall;
+import io.sealift.api.ApiRoute;
+import io.sealift.api.Reason;
+import io.sealift.api.Refusal;
+import io.sealift.api.RefusedException;
+import io.sealift.audit.AuditEntry;
+import io.sealift.audit.AuditEntry.Outcome;
+import io.sealift.audit.AuditEntry.What;
+import io.sealift.audit.AuditEntry.Who;
+import io.sealift.audit.AuditEntryWhatBuilder;
+import io.sealift.audit.AuditTrail;
+import io.sealift.copy.FailureCode;
+import io.sealift.copy.FailureException;
+import io.sealift.copy.Right;
+import io.sealift.copy.SnapshotId;
+import io.sealift.copy.StopSignal;
+import io.sealift.copy.TraceParent;
+import io.sealift.protocol.JsonProblem;
+import io.sealift.protocol.StrictJson;
+import io.sealift.telemetry.MetricNames;
+import io.sealift.ticket.TransferTicket;
+import io.sealift.view.HostApi;
+import io.sealift.view.HostKey;
+import io.sealift.view.HostProof;
+import io.vertx.core.http.HttpServerRequest;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * Answers {@link HostApi}, admits the reads of hosts, and records both. Safe for use by many
+ * threads.
+ */
+public final class HostHandler {
+
+  private static final List<ApiRoute<?, ?>> POSTS =
+      List.of(HostApi.FIND_IMAGES, HostApi.CREATE_DISK_KEY, HostApi.UNWRAP_DISK_KEY);
+  private static final String READ = "site:read";
+
+  private final HostAccess access;
+  private final HostDiskKeys diskKeys;
+  private final AuditTrail audit;
+  private final MeterRegistry meters;
+
+  /** A download announces each segment, but gets one audit record. */
+  private final Cache<List<Object>, Boolean> recordedReads =
+      Caffeine.newBuilder().maximumSize(10_000).executor(Runnable::run).build();
+
+  public HostHandler(HostAccess access, Kms kms, AuditTrail audit, MeterRegistry meters) {
+    this.access = access;
+    this.diskKeys = new HostDiskKeys(access, kms);
+    this.audit = audit;
+    this.meters = meters;
+    Gauge.builder(MetricNames.AGENT_ALONE, access::secondsAlone)
+        .baseUnit("seconds")
+        .register(meters);
+  }
+
+  static boolean isPost(HttpServerRequest request) {
+    return POSTS.stream().anyMatch(route -> matches(route, request));
+  }
+
+  static boolean matches(ApiRoute<?, ?> route, HttpServerRequest request) {
+    return route.method().equals(request.method().name()) && route.path().equals(request.path());
+  }
+
+  HostApi.Greeting greet(String certificateSha256) {
+    return access.greet(certificateSha256);
+  }
+
+  /** Answers a request for which {@link #isPost} is true. */
+  Object answer(HttpServerRequest request, byte[] body, TraceParent trace) {
+    Call call = new Call(request, "POST " + request.path(), trace);
+    if (matches(HostApi.FIND_IMAGES, request)) {
+      // Hosts poll, so only refusals are recorded.
+      return call.run(key -> access.find(key, parse(body, HostApi.ImageChoice.class)));
+    }
+    HostApi.DiskPassphrase made =
+        call.run(
+            key ->
+                matches(HostApi.CREATE_DISK_KEY, request)
+                    ? diskKeys.create(key, parse(body, HostApi.NewDiskKey.class), trace)
+                    : diskKeys.unwrap(key, parse(body, HostApi.DiskKey.class), trace));
+    call.resources.add(made.wrapped().diskId().toString());
+    call.record(Outcome.ACCEPTED, Optional.empty());
+    return made;
+  }
+
+  /** Turns a host's proof into a ticket. Empty if the request has no proof. */
+  Optional<AnnouncementHandler.Admitted> admit(
+      HttpServerRequest request, SnapshotId snapshot, TraceParent trace)
+      throws HttpRefusalException {
+    Call call = new Call(request, READ, trace);
+    if (call.proof.isEmpty()) {
+      return Optional.empty();
+    }
+    call.resources.add(snapshot.value());
+    try {
+      AnnouncementHandler.Admitted admitted = call.run(key -> admitted(key, snapshot));
+      if (recordedReads
+              .asMap()
+              .putIfAbsent(List.of(call.proof.get(), call.address(), snapshot), true)
+          == null) {
+        call.record(Outcome.ACCEPTED, Optional.empty());
+      }
+      return Optional.of(admitted);
+    } catch (RefusedException e) {
+      // Clients treat these statuses as they do for a ticket.
+      throw new HttpRefusalException(isTemporary(e) ? 503 : 401, e.refusal().message());
+    }
+  }
+
+  private AnnouncementHandler.Admitted admitted(HostKey key, SnapshotId snapshot) {
+    TransferTicket.Download ticket =
+        new TransferTicket.Download(
+            key.account(),
+            access.region(),
+            snapshot,
+            access.requireReadable(key, snapshot),
+            Set.of(Right.accessKey(key.accessKeyId())),
+            Instant.MAX);
+    StopSignal stop =
+        () -> {
+          try {
+            var unused = access.requireReadable(key, snapshot);
+          } catch (RefusedException e) {
+            throw new FailureException(
+                isTemporary(e) ? FailureCode.AGENT_STOPPING : FailureCode.TICKET_REFUSED,
+                e.refusal().message(),
+                e);
+          }
+        };
+    return new AnnouncementHandler.Admitted(ticket, stop);
+  }
+
+  private static boolean isTemporary(RefusedException refused) {
+    return refused.refusal().code() == Refusal.Code.UNAVAILABLE;
+  }
+
+  private static <T> T parse(byte[] body, Class<T> type) {
+    try {
+      return Optional.ofNullable(StrictJson.mapper().readValue(body, type))
+          .orElseThrow(() -> RefusedException.invalid("", "the body must be an object"));
+    } catch (IOException e) {
+      throw RefusedException.invalid("", JsonProblem.explain(e));
+    }
+  }
+
+  /** One request, and what the audit log learns about it. */
+  private final class Call {
+
+    private final HttpServerRequest request;
+    private final String action;
+    private final TraceParent trace;
+    private final Optional<HostProof> proof;
+    private final List<String> resources = new ArrayList<>();
+    private Optional<HostKey> caller = Optional.empty();
+
+    Call(HttpServerRequest request, String action, TraceParent trace) {
+      this.request = request;
+      this.action = action;
+      this.trace = trace;
+      String header = String.join(",", request.headers().getAll("Authorization"));
+      this.proof =
+          header.startsWith(SignedCall.TICKET_SCHEME)
+              ? HostProof.parse(header.substring(SignedCall.TICKET_SCHEME.length()))
+              : Optional.empty();
+    }
+
+    /** Does the work for the authenticated caller, and records a refusal. */
+    <T> T run(Function<HostKey, T> work) {
+      String outcome = "refused";
+      try {
+        HostKey key =
+            access.authenticate(
+                proof.orElseThrow(
+                    () ->
+                        new RefusedException(
+                            Reason.UNAUTHENTICATED, "", "the host's proof is missing")));
+        caller = Optional.of(key);
+        T result = work.apply(key);
+        outcome = "accepted";
+        return result;
+      } catch (RefusedException e) {
+        Refusal refusal = e.refusal();
+        record(
+            refusal.reason().isDenial() ? Outcome.DENIED : Outcome.FAILED,
+            Optional.of(refusal.code().name()));
+        throw e;
+      } finally {
+        meters.counter(MetricNames.HOST_REQUESTS, "action", action, "outcome", outcome).increment();
+      }
+    }
+
+    Optional<String> address() {
+      return Optional.ofNullable(request.remoteAddress()).map(peer -> peer.hostAddress());
+    }
+
+    void record(Outcome outcome, Optional<String> code) {
+      Who who =
+          new Who(
+              caller.map(key -> key.account().value()),
+              Optional.empty(),
+              proof.map(HostProof::accessKeyId),
+              address());
+      What what =
+          AuditEntryWhatBuilder.builder()
+              .action(action)
+              .traceId(Optional.of(trace.traceId()))
+              .resources(resources)
+              .regions(List.of(access.region().value()))
+              .build();
+      audit.record(new AuditEntry(who, what, List.of(), outcome, code, Optional.empty()));
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package io.sealift.agent.site;
+
+import io.sealift.agent.envelope.Salts;
+import io.sealift.signature.Hashes;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HexFormat;
+
+/**
+ * Issues challenges and recognizes them. A challenge contains its time and a MAC, so clients
+ * without a key cannot fill any memory. Safe for use by many threads.
+ */
+final class Challenges {
+
+  private static final Duration VALID = Duration.ofMinutes(30);
+
+  private final byte[] secret = Salts.draw();
+  private final InstantSource steady;
+  private final Instant start;
+
+  Challenges(InstantSource steady) {
+    this.steady = steady;
+    this.start = steady.instant();
+  }
+
+  String next() {
+    return withMac(Long.toString(Duration.between(start, steady.instant()).toNanos()));
+  }
+
+  boolean isValid(String challenge) {
+    String nanos = challenge.split("\\.", 2)[0];
+    return MessageDigest.isEqual(
+            withMac(nanos).getBytes(StandardCharsets.UTF_8),
+            challenge.getBytes(StandardCharsets.UTF_8))
+        && steady.instant().isBefore(start.plusNanos(Long.parseLong(nanos)).plus(VALID));
+  }
+
+  private String withMac(String nanos) {
+    return nanos + "." + HexFormat.of().formatHex(Hashes.hmacSha256(secret, nanos));
+  }
+}

@@ -1,0 +1,189 @@
+package io.sealift.agent.site;
+
+import io.sealift.api.Reason;
+import io.sealift.api.RefusedException;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.digest.DiskDigest;
+import io.sealift.protocol.AgentMessage;
+import io.sealift.ticket.CoordinatorTime;
+import io.sealift.ticket.TextSigner;
+import io.sealift.view.HostApi.Alone;
+import io.sealift.view.HostApi.Greeting;
+import io.sealift.view.HostApi.ImageChoice;
+import io.sealift.view.HostApi.SiteImages;
+import io.sealift.view.HostKey;
+import io.sealift.view.HostProof;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Decides from the newest view what a host may do. Each method refuses with a {@link
+ * RefusedException}. Safe for use by many threads.
+ */
+public final class HostAccess {
+
+  /** Coordinators announce their time every ten seconds. */
+  private static final Duration ALONE_AFTER = Duration.ofSeconds(25);
+
+  private final RegionId region;
+  private final CoordinatorTime time;
+  private final InstantSource steady;
+  private final Challenges challenges;
+  private final Set<String> usedKeys = ConcurrentHashMap.newKeySet();
+
+  private volatile Optional<SiteView> view = Optional.empty();
+  private volatile Optional<TextSigner> signer = Optional.empty();
+  private volatile Optional<Instant> joinedAt = Optional.empty();
+  private volatile boolean isCaughtUp;
+
+  /** {@code steady} must not jump. */
+  public HostAccess(RegionId region, CoordinatorTime time, InstantSource steady) {
+    this.region = region;
+    this.time = time;
+    this.steady = steady;
+    this.challenges = new Challenges(steady);
+  }
+
+  public RegionId region() {
+    return region;
+  }
+
+  public Greeting greet(String certificateSha256) {
+    String signature = Greeting.sign(signer.orElseThrow(this::noView), region, certificateSha256);
+    return new Greeting(certificateSha256, signature, challenges.next(), alone());
+  }
+
+  /** Returns the access key that has signed the proof. {@link #require} checks its rights. */
+  public HostKey authenticate(HostProof proof) {
+    SiteView newest = view.orElseThrow(this::noView);
+    if (!challenges.isValid(proof.challenge())) {
+      throw new RefusedException(
+          Reason.UNAUTHENTICATED, "", "the challenge has expired, or is from another agent");
+    }
+    HostKey key =
+        newest
+            .accessKey(proof.accessKeyId())
+            .filter(found -> proof.isSignedBy(found, region))
+            .orElseThrow(HostAccess::unknownKey);
+    usedKeys.add(key.accessKeyId());
+    return key;
+  }
+
+  /** An authenticated key as the newest view has it. */
+  record Rights(SiteView view, HostKey key) {}
+
+  Rights require(HostKey caller) {
+    SiteView newest = view.orElseThrow(this::noView);
+    HostKey key =
+        newest
+            .accessKey(caller.accessKeyId())
+            .filter(found -> found.publicKey().equals(caller.publicKey()))
+            .orElseThrow(HostAccess::unknownKey);
+    if (key.expiresAt().filter(end -> !time.now().isBefore(end)).isPresent()) {
+      throw new RefusedException(Reason.EXPIRED_ACCESS_KEY, "", key.expiresAt().get());
+    }
+    newest.head().maxOfflineSeconds().ifPresent(this::requireContact);
+    return new Rights(newest, key);
+  }
+
+  private void requireContact(long maxSeconds) {
+    // A restarted site cannot know how long it was off.
+    Optional<Duration> silence = time.silence().filter(any -> isCaughtUp);
+    if (silence.isEmpty()) {
+      throw RefusedException.unavailable(
+          "",
+          "region %s has a --max-offline limit, and has not reached the head office since its agent started"
+              .formatted(region));
+    }
+    if (silence.get().compareTo(ALONE_AFTER) > 0 && silence.get().toSeconds() >= maxSeconds) {
+      throw RefusedException.unavailable(
+          "",
+          "region %s has not reached the head office since %s, which is longer than its --max-offline limit"
+              .formatted(region, lastHeard()));
+    }
+  }
+
+  public SiteImages find(HostKey caller, ImageChoice choice) {
+    Rights now = require(caller);
+    return new SiteImages(now.view().find(now.key(), choice), now.key().transfer(), alone());
+  }
+
+  /** Returns the digest that the snapshot must have. Cheap, so that transfers can repeat it. */
+  public DiskDigest requireReadable(HostKey caller, SnapshotId snapshot) {
+    Rights now = require(caller);
+    return now.view().requireReadable(now.key(), snapshot);
+  }
+
+  /** An agent that has just joined is not alone: the next announcement may take ten seconds. */
+  public Optional<Alone> alone() {
+    boolean hasContact =
+        time.silence()
+            .or(() -> joinedAt.map(at -> Duration.between(at, steady.instant())))
+            .filter(silence -> silence.compareTo(ALONE_AFTER) <= 0)
+            .isPresent();
+    return hasContact ? Optional.empty() : Optional.of(new Alone(lastHeard()));
+  }
+
+  /** Returns 0 while the site is not alone. */
+  public long secondsAlone() {
+    return alone().map(site -> Duration.between(site.since(), time.now()).toSeconds()).orElse(0L);
+  }
+
+  private Instant lastHeard() {
+    return time.estimate().heardAt().truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  /** Also for a wrong signature, so that nobody learns which access keys exist. */
+  private static RefusedException unknownKey() {
+    return new RefusedException(Reason.UNKNOWN_ACCESS_KEY, "");
+  }
+
+  private RefusedException noView() {
+    return RefusedException.unavailable(
+        "",
+        "region %s has not received its images and access keys from the head office yet"
+            .formatted(region));
+  }
+
+  Optional<SiteView> view() {
+    return view;
+  }
+
+  CoordinatorTime time() {
+    return time;
+  }
+
+  void serve(SiteView newest) {
+    view = Optional.of(newest);
+  }
+
+  void signWith(TextSigner lasting) {
+    signer = Optional.of(lasting);
+  }
+
+  void joined() {
+    joinedAt = Optional.of(steady.instant());
+  }
+
+  boolean hasJoined() {
+    return joinedAt.isPresent();
+  }
+
+  void caughtUp() {
+    isCaughtUp = true;
+  }
+
+  /** Returns as many of the used keys as fit into a report, and forgets them. */
+  List<String> takeUsedKeys() {
+    List<String> taken = usedKeys.stream().limit(AgentMessage.ViewApplied.MAX_ACCESS_KEYS).toList();
+    taken.forEach(usedKeys::remove);
+    return taken;
+  }
+}

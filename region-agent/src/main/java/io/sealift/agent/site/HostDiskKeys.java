@@ -1,0 +1,146 @@
+package io.sealift.agent.site;
+
+import io.sealift.agent.envelope.DataKey;
+import io.sealift.agent.kms.DataKeyPair;
+import io.sealift.agent.kms.EncryptionContext;
+import io.sealift.agent.kms.KeyWork;
+import io.sealift.agent.kms.Kms;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.api.KeyJson;
+import io.sealift.api.Reason;
+import io.sealift.api.RefusedException;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.TraceParent;
+import io.sealift.protocol.KeyState;
+import io.sealift.view.HostApi.DiskKey;
+import io.sealift.view.HostApi.DiskPassphrase;
+import io.sealift.view.HostApi.NewDiskKey;
+import io.sealift.view.HostKey;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Creates and unwraps the passphrases of VMs' disks. Both the view and the key ring must show the
+ * key as enabled, because either of them may be the older one. Safe for use by many threads.
+ */
+public record HostDiskKeys(HostAccess access, Kms kms) {
+
+  private static final String SERVICE = "service";
+
+  public DiskPassphrase create(HostKey caller, NewDiskKey wanted, TraceParent trace) {
+    List<KeyJson> keys = keysFor(caller, wanted.owner(), wanted.family());
+    KeyReference key = resolve(keys, caller.account(), wanted.key());
+    EncryptionContext context =
+        EncryptionContext.ofPassphrase(
+            access.region(), caller.account(), wanted.diskId(), wanted.owner(), wanted.family());
+    try (DataKeyPair pair = kms(caller, trace).generateDataKey(key, caller.account(), context)) {
+      DiskKey wrapped =
+          new DiskKey(wanted.diskId(), wanted.owner(), wanted.family(), pair.wrapped());
+      return passphrase(pair.dataKey(), wrapped, keys);
+    } catch (KmsException e) {
+      throw refused(e, RefusedException.conflict("key", String.valueOf(e.getMessage())));
+    }
+  }
+
+  /** The disk's image may be deleted. */
+  public DiskPassphrase unwrap(HostKey caller, DiskKey disk, TraceParent trace) {
+    List<KeyJson> keys = keysFor(caller, disk.owner(), disk.family());
+    // After a restore of the head office, the ring may have a key that the view lacks.
+    Optional<KeyJson> key = byId(keys, disk.wrappedKey().keyId().value());
+    if (key.flatMap(KeyJson::owner).filter(owner -> !owner.equals(caller.account())).isPresent()) {
+      throw noKey(disk.wrappedKey().keyId().value());
+    }
+    key.ifPresent(HostDiskKeys::requireEnabled);
+    EncryptionContext context =
+        EncryptionContext.ofPassphrase(
+            access.region(), caller.account(), disk.diskId(), disk.owner(), disk.family());
+    try (DataKey plain = kms(caller, trace).unwrap(disk.wrappedKey(), context)) {
+      return passphrase(plain, disk, keys);
+    } catch (KmsException e) {
+      throw refused(e, new RefusedException(Reason.MALFORMED_CIPHERTEXT, "wrappedKey"));
+    }
+  }
+
+  /** Returns the region's keys, if the caller may use disks of this image. */
+  private List<KeyJson> keysFor(HostKey caller, AccountId owner, String family) {
+    HostAccess.Rights rights = access.require(caller);
+    if (!family.matches("[^/]{1,256}")) {
+      throw RefusedException.invalid("family", "must be the name of an image");
+    }
+    if (!rights.key().covers(owner, family)) {
+      throw new RefusedException(
+          Reason.OUT_OF_SCOPE, "", "use " + String.join(", ", rights.key().images()));
+    }
+    return rights.view().keys();
+  }
+
+  private static KeyReference resolve(List<KeyJson> keys, AccountId account, String given) {
+    if (given.equals(SERVICE) || given.equals(KeyReference.SERVICE.value())) {
+      return KeyReference.SERVICE;
+    }
+    if (given.equals("default")) {
+      throw RefusedException.invalid("key", "must be one of your keys, or service");
+    }
+    List<KeyJson> own =
+        keys.stream().filter(key -> key.owner().equals(Optional.of(account))).toList();
+    String alias = given.startsWith("alias/") ? given : "alias/" + given;
+    KeyJson key =
+        byId(own, given)
+            .or(() -> own.stream().filter(each -> each.aliases().contains(alias)).findFirst())
+            .orElseThrow(() -> noKey(given));
+    requireEnabled(key);
+    return KeyReference.of(key.keyId());
+  }
+
+  private static Optional<KeyJson> byId(List<KeyJson> keys, String id) {
+    return keys.stream().filter(key -> key.keyId().value().equals(id)).findFirst();
+  }
+
+  private static void requireEnabled(KeyJson key) {
+    if (!key.state().is(KeyState.ENABLED)) {
+      String state =
+          (key.state().is(KeyState.PENDING_DELETION)
+                  ? KeyState.PENDING_DELETION
+                  : KeyState.DISABLED)
+              .words();
+      throw new RefusedException(Reason.KEY_NOT_ENABLED, "key", key.name(), state);
+    }
+  }
+
+  private static RefusedException noKey(String given) {
+    return new RefusedException(Reason.NO_SUCH_KEY, "key", "there is no key " + given);
+  }
+
+  private Kms kms(HostKey caller, TraceParent trace) {
+    return kms.on(
+        new KeyWork(
+            "vm-disk",
+            Optional.of(caller.account()),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(trace)));
+  }
+
+  private static DiskPassphrase passphrase(DataKey plain, DiskKey wrapped, List<KeyJson> keys) {
+    String id = wrapped.wrappedKey().keyId().value();
+    return new DiskPassphrase(
+        plain.withBytes(Base64.getEncoder()::encodeToString),
+        byId(keys, id).map(KeyJson::name).orElse(id),
+        wrapped);
+  }
+
+  private RefusedException refused(KmsException failure, RefusedException notFound) {
+    return switch (failure.code()) {
+      case KEY_DISABLED -> new RefusedException(Reason.KEY_DISABLED, "key");
+      case KEY_PENDING_DELETION -> new RefusedException(Reason.KEY_PENDING_DELETION, "key");
+      case KEY_NOT_FOUND, KEY_FOREIGN -> notFound;
+      default ->
+          RefusedException.unavailable(
+              "",
+              "the keys of region %s cannot be used now; see its agent's log"
+                  .formatted(access.region()));
+    };
+  }
+}

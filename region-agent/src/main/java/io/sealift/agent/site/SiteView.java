@@ -1,0 +1,88 @@
+package io.sealift.agent.site;
+
+import io.sealift.agent.site.IndexedPage.Entry;
+import io.sealift.api.ImageJson;
+import io.sealift.api.KeyJson;
+import io.sealift.api.Reason;
+import io.sealift.api.Refusal;
+import io.sealift.api.RefusedException;
+import io.sealift.copy.SnapshotId;
+import io.sealift.digest.DiskDigest;
+import io.sealift.view.HostApi.ImageChoice;
+import io.sealift.view.HostKey;
+import io.sealift.view.SignedImage;
+import io.sealift.view.ViewMessage.ViewHead;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** One whole view of a site, with indexes. It never changes. */
+final class SiteView {
+
+  private final ViewHead head;
+  private final Map<Integer, IndexedPage> pages;
+  private final Map<String, HostKey> accessKeys = new HashMap<>();
+  private final List<KeyJson> keys = new ArrayList<>();
+  private final List<Entry> images = new ArrayList<>();
+  private final Map<SnapshotId, List<Entry>> bySnapshot = new HashMap<>();
+
+  SiteView(ViewHead head, Map<Integer, IndexedPage> pages) {
+    this.head = head;
+    this.pages = Map.copyOf(pages);
+    for (IndexedPage each : pages.values()) {
+      each.page().accessKeys().forEach(key -> accessKeys.put(key.accessKeyId(), key));
+      keys.addAll(each.page().keys());
+      images.addAll(each.images());
+    }
+    for (Entry image : images) {
+      for (ImageJson.ImageDisk disk : image.disks()) {
+        bySnapshot.computeIfAbsent(disk.snapshotId(), id -> new ArrayList<>(1)).add(image);
+      }
+    }
+  }
+
+  ViewHead head() {
+    return head;
+  }
+
+  Map<Integer, IndexedPage> pages() {
+    return pages;
+  }
+
+  Optional<HostKey> accessKey(String id) {
+    return Optional.ofNullable(accessKeys.get(id));
+  }
+
+  List<KeyJson> keys() {
+    return keys;
+  }
+
+  List<SignedImage> find(HostKey key, ImageChoice choice) {
+    return images.stream()
+        .filter(image -> choice.family().map(image.family()::equals).orElse(true))
+        .filter(image -> choice.imageId().map(image.ids()::contains).orElse(true))
+        .filter(image -> image.isVisibleTo(key))
+        .map(image -> image.text().image())
+        .toList();
+  }
+
+  /** Returns the digest of a snapshot, if the key may read one of the images that have it. */
+  DiskDigest requireReadable(HostKey key, SnapshotId snapshot) {
+    Refusal refusal = Refusal.of(Reason.NO_SUCH_SNAPSHOT, "", snapshot);
+    for (Entry image : bySnapshot.getOrDefault(snapshot, List.of())) {
+      if (image.isVisibleTo(key)) {
+        if (image.refusal().isEmpty()) {
+          return image.disks().stream()
+              .filter(disk -> disk.snapshotId().equals(snapshot))
+              .findFirst()
+              .orElseThrow()
+              .digest();
+        }
+        refusal = image.refusal().get();
+      }
+    }
+    throw new RefusedException(refusal);
+  }
+}

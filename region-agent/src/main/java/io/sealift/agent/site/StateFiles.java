@@ -1,0 +1,180 @@
+package io.sealift.agent.site;
+
+import io.sealift.agent.envelope.DataKey;
+import io.sealift.agent.envelope.Salts;
+import io.sealift.agent.envelope.SealedMessage;
+import io.sealift.agent.kms.DataKeyPair;
+import io.sealift.agent.kms.EncryptionContext;
+import io.sealift.agent.kms.Kms;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.KeyRingId;
+import io.sealift.file.AtomicFile;
+import io.sealift.file.Directories;
+import io.sealift.protocol.JsonMessageCodec;
+import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.WrappedKey;
+import io.sealift.signature.Hashes;
+import io.sealift.ticket.CoordinatorTime;
+import io.sealift.ticket.TextSigner;
+import io.sealift.view.ViewMessage;
+import io.sealift.view.ViewMessage.ViewHead;
+import io.sealift.view.ViewMessage.ViewPage;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * An agent's saved state, as {@code docs/formats.md} describes it. It is encrypted under the
+ * region's key ring, so a writer of the store cannot plant an access key. Each page has its own
+ * file, so a change writes little. Used by one thread at a time.
+ */
+final class StateFiles implements AutoCloseable {
+
+  private static final String KEY = "key.json";
+  private static final String HEAD = "head";
+  private static final String TIME = "time";
+  private static final String PAGE = "page-";
+
+  /** Every account may use the region's default key, and the wrapped key does not name it. */
+  private static final AccountId CALLER = new AccountId("agent");
+
+  private static final JsonMessageCodec<StateKey> KEYS = JsonMessageCodec.of(StateKey.class);
+  private static final JsonMessageCodec<ViewMessage> VIEWS =
+      JsonMessageCodec.lenient(ViewMessage.class);
+  private static final JsonMessageCodec<CoordinatorTime.Estimate> TIMES =
+      JsonMessageCodec.lenient(CoordinatorTime.Estimate.class);
+
+  /** The only file that is not encrypted. */
+  record StateKey(KeyRingId ringId, WrappedKey wrappedKey) {}
+
+  private final Path directory;
+  private final KeyRingId ringId;
+  private final DataKey key;
+  private final Set<String> savedPages = new HashSet<>();
+
+  private StateFiles(Path directory, KeyRingId ringId, DataKey key) {
+    this.directory = directory;
+    this.ringId = ringId;
+    this.key = key;
+  }
+
+  /** Empty if the agent has saved nothing yet. */
+  static Optional<StateKey> readKey(Path directory) throws IOException, MessageFormatException {
+    Path file = directory.resolve(KEY);
+    return Files.exists(file)
+        ? Optional.of(KEYS.decode(Files.readAllBytes(file)))
+        : Optional.empty();
+  }
+
+  static StateFiles open(Path directory, StateKey saved, Kms kms, EncryptionContext context)
+      throws KmsException {
+    return new StateFiles(directory, saved.ringId(), kms.unwrap(saved.wrappedKey(), context));
+  }
+
+  /** Replaces any earlier state. */
+  static StateFiles create(Path directory, KeyRingId ringId, Kms kms, EncryptionContext context)
+      throws KmsException, IOException {
+    try (DataKeyPair pair = kms.generateDataKey(KeyReference.DEFAULT, CALLER, context)) {
+      if (!Files.exists(directory)) {
+        // Not its parents: they are missing if the store is no longer mounted.
+        Files.createDirectory(directory);
+        Directories.sync(Directories.of(directory));
+      }
+      delete(directory, name -> true);
+      AtomicFile.writePrivate(
+          directory.resolve(KEY), KEYS.encode(new StateKey(ringId, pair.wrapped())));
+      return new StateFiles(directory, ringId, pair.dataKey().copy().orElseThrow());
+    }
+  }
+
+  boolean exists() {
+    return Files.exists(directory.resolve(KEY));
+  }
+
+  KeyRingId ringId() {
+    return ringId;
+  }
+
+  TextSigner signer() {
+    return key.signer();
+  }
+
+  /** Empty before the first view. */
+  Optional<SiteView> readView() throws IOException, MessageFormatException {
+    if (!Files.exists(directory.resolve(HEAD))) {
+      return Optional.empty();
+    }
+    ViewHead head = (ViewHead) VIEWS.decode(read(HEAD));
+    Map<Integer, IndexedPage> pages = new HashMap<>();
+    for (Map.Entry<Integer, String> page : head.pages().entrySet()) {
+      String name = pageName(page.getKey(), page.getValue());
+      pages.put(page.getKey(), IndexedPage.of((ViewPage) VIEWS.decode(read(name))));
+      savedPages.add(name);
+    }
+    return Optional.of(new SiteView(head, pages));
+  }
+
+  /** Writes the head after its pages, so a power cut leaves either the old view or the new one. */
+  void save(SiteView view) throws IOException {
+    Set<String> names = new HashSet<>();
+    for (IndexedPage each : view.pages().values()) {
+      String name = pageName(each.page().number(), each.page().id());
+      names.add(name);
+      if (!savedPages.contains(name)) {
+        write(name, VIEWS.encode(each.page()));
+        savedPages.add(name);
+      }
+    }
+    write(HEAD, VIEWS.encode(view.head()));
+    savedPages.retainAll(names);
+    delete(directory, name -> name.startsWith(PAGE) && !names.contains(name));
+  }
+
+  CoordinatorTime.Estimate readTime() throws IOException, MessageFormatException {
+    return TIMES.decode(read(TIME));
+  }
+
+  void save(CoordinatorTime.Estimate time) throws IOException {
+    write(TIME, TIMES.encode(time));
+  }
+
+  private static String pageName(int number, String id) {
+    return PAGE + number + "-" + Hashes.sha256Hex(id.getBytes(StandardCharsets.UTF_8));
+  }
+
+  // The name is authenticated, so no file can take the place of another.
+  private void write(String name, byte[] plain) throws IOException {
+    AtomicFile.writePrivate(
+        directory.resolve(name), SealedMessage.seal(key, name, Salts.draw(), plain));
+  }
+
+  private byte[] read(String name) throws IOException {
+    return SealedMessage.open(key, name, Files.readAllBytes(directory.resolve(name)))
+        .orElseThrow(() -> new IOException("file %s was altered".formatted(name)));
+  }
+
+  private static void delete(Path directory, Predicate<String> names) throws IOException {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+      for (Path file : files) {
+        if (names.test(String.valueOf(file.getFileName()))) {
+          Files.delete(file);
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    key.close();
+  }
+}

@@ -1,0 +1,61 @@
+package io.sealift.agent.site;
+
+import io.sealift.view.ViewMessage;
+import io.sealift.view.ViewMessage.ViewHead;
+import io.sealift.view.ViewMessage.ViewPage;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Assembles pages and heads into views. Guarded by its owner's lock. */
+final class ViewAssembler {
+
+  private final Map<Integer, IndexedPage> received = new HashMap<>();
+  private Optional<ViewHead> waiting = Optional.empty();
+  private Optional<SiteView> view = Optional.empty();
+
+  void add(ViewMessage message) {
+    if (message instanceof ViewPage page) {
+      received.put(
+          page.number(), known(page.number(), page.id()).orElseGet(() -> IndexedPage.of(page)));
+    } else if (message instanceof ViewHead head) {
+      waiting = Optional.of(head);
+    }
+  }
+
+  /** Applies the last head, unless it lacks a page or is older. Returns the newest whole view. */
+  Optional<SiteView> assemble() {
+    waiting
+        .filter(head -> view.filter(own -> head.isOlderThan(own.head())).isEmpty())
+        .ifPresent(this::apply);
+    return view;
+  }
+
+  private void apply(ViewHead head) {
+    Map<Integer, IndexedPage> pages = new HashMap<>();
+    head.pages()
+        .forEach((number, id) -> known(number, id).ifPresent(page -> pages.put(number, page)));
+    if (pages.size() == head.pages().size()) {
+      view = Optional.of(new SiteView(head, pages));
+      waiting = Optional.empty();
+    }
+  }
+
+  /** Continues from a saved view, unless there is a view already. */
+  void restore(SiteView saved) {
+    view = view.or(() -> Optional.of(saved));
+  }
+
+  Optional<SiteView> view() {
+    return view;
+  }
+
+  private Optional<IndexedPage> known(int number, String id) {
+    return Stream.concat(
+            Stream.ofNullable(received.get(number)),
+            view.map(own -> own.pages().get(number)).stream())
+        .filter(each -> each.page().id().equals(id))
+        .findFirst();
+  }
+}

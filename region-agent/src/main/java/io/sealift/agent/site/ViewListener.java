@@ -1,0 +1,62 @@
+package io.sealift.agent.site;
+
+import io.sealift.kafka.RecordHandler;
+import io.sealift.protocol.JsonMessageCodec;
+import io.sealift.protocol.MessageFormatException;
+import io.sealift.view.ViewMessage;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Applies the messages of a region's view topic. If the topic is lost, the last view stays. */
+final class ViewListener implements RecordHandler {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(ViewListener.class);
+
+  private final JsonMessageCodec<ViewMessage> codec = JsonMessageCodec.lenient(ViewMessage.class);
+  private final ViewAssembler assembler = new ViewAssembler();
+  private final HostAccess access;
+  private final Runnable report;
+  private boolean isCaughtUp;
+
+  /** {@code report} runs after each new view. It must not wait. */
+  ViewListener(HostAccess access, Runnable report) {
+    this.access = access;
+    this.report = report;
+  }
+
+  synchronized void restore(SiteView saved) {
+    assembler.restore(saved);
+    assembler.view().ifPresent(access::serve);
+  }
+
+  @Override
+  public synchronized void handle(ConsumerRecord<String, byte[]> record) {
+    try {
+      assembler.add(codec.decode(Objects.requireNonNullElse(record.value(), new byte[0])));
+    } catch (MessageFormatException e) {
+      LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("part of the view skipped");
+    }
+    // Until then, a head may be one that compaction has not removed yet.
+    if (isCaughtUp) {
+      apply();
+    }
+  }
+
+  @Override
+  public synchronized void caughtUp() {
+    isCaughtUp = true;
+    apply();
+    access.caughtUp();
+  }
+
+  private void apply() {
+    Optional<SiteView> view = assembler.assemble();
+    if (!view.equals(access.view())) {
+      view.ifPresent(access::serve);
+      report.run();
+    }
+  }
+}
