@@ -102,6 +102,7 @@ class AttackIT {
     NameAttacks names = new NameAttacks(scene);
     RequestAttacks requests = new RequestAttacks(scene);
     TicketAttacks tickets = new TicketAttacks(scene);
+    ProofAttacks proofs = new ProofAttacks(scene);
     RightsAttacks rights = new RightsAttacks(scene);
     FileAttacks files = new FileAttacks(scene, work.resolve("files"));
     return Stream.of(
@@ -122,6 +123,8 @@ class AttackIT {
         new Kind("requests that hide another", requests::byFraming),
         new Kind("half requests", requests::byHalfRequests),
         new Kind("forged and stolen tickets", tickets::byDownload),
+        new Kind("forged and replayed proofs of hosts", proofs::byForgedProofs),
+        new Kind("hosts beyond their rights", proofs::beyondTheirRights),
         new Kind("uploads", tickets::byUpload),
         new Kind("an import beyond the quota", quotas::byAHugeImport),
         new Kind("jobs and usage of other accounts", quotas::asAnAdministrator),

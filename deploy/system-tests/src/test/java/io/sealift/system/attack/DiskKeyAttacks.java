@@ -1,23 +1,33 @@
 package io.sealift.system.attack;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.coordinator.api.agent.CiphertextBlob;
+import io.sealift.protocol.KeyUse;
 import io.sealift.system.cluster.ClusterClient;
+import io.sealift.view.HostApi;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
 /** Tries to unwrap the passphrase of another's disk, and other things in place of a passphrase. */
 record DiskKeyAttacks(Scene scene) {
-  private static Call unwrap(User user, JsonNode wrapped) {
-    return user.rest("POST", "/v1/disk-keys/unwrap", wrapped.toString());
+  private static Call unwrap(SiteAgent agent, User user, JsonNode wrapped) {
+    return agent.post(user, HostApi.UNWRAP_DISK_KEY, wrapped);
   }
 
-  private Call create(User user, String key) {
-    return user.rest(
-        "POST",
-        scene.fill("/v1/images/{image}/disk-keys"),
-        ClusterClient.object().put("diskId", new UUID(0, 1).toString()).put("key", key).toString());
+  private Call create(SiteAgent agent, User user, String key) {
+    return agent.post(
+        user,
+        HostApi.CREATE_DISK_KEY,
+        ClusterClient.object()
+            .put("diskId", new UUID(0, 1).toString())
+            .put("owner", scene.alice.account())
+            .put("family", scene.name("name"))
+            .put("key", key));
   }
 
   void onPassphrases(Tally tally) throws Exception {
@@ -25,34 +35,53 @@ record DiskKeyAttacks(Scene scene) {
         scene.limited(scene.alice, "{'allow':'PULL','regions':['{region}'],'images':['{name}']}");
     User otherName = scene.limited(scene.alice, "{'allow':'PULL','images':['another']}");
     User otherRegion = scene.limited(scene.alice, "{'allow':'PULL','regions':['{other}']}");
+    SiteAgent agent = SiteAgent.of(scene, scene.name("region"));
+    SiteAgent otherAgent = SiteAgent.of(scene, scene.name("other"));
+    tally.attack("another account's key", create(agent, scene.bob, scene.name("key")), 404);
+    tally.attack("the region's default key", create(agent, host, "default"), 400);
     for (String key : List.of("service", scene.name("key"))) {
-      ObjectNode wrapped = create(host, key).send().json().withObjectProperty("wrapped");
-      tally.control("its own passphrase", unwrap(host, wrapped));
+      ObjectNode wrapped = create(agent, host, key).send().json().withObjectProperty("wrapped");
+      tally.control("its own passphrase", unwrap(agent, host, wrapped));
+      tally.attack("a new one for another name", create(agent, otherName, key), 403);
+      tally.attack("a new one in another region", create(agent, otherRegion, key), 401);
       for (User user : List.of(otherName, otherRegion, scene.bob)) {
-        tally.attack("a new passphrase", create(user, key), 404);
-        tally.attack("a stolen key file", unwrap(user, wrapped), 400, 403, 404);
+        tally.attack("a stolen key file", unwrap(agent, user, wrapped), 400, 401, 403, 404);
       }
       tally.attack(
-          "another name", unwrap(otherName, wrapped.deepCopy().put("family", "another")), 400);
-      tally.attack(
-          "another region",
-          unwrap(otherRegion, wrapped.deepCopy().put("region", scene.name("other"))),
+          "another name",
+          unwrap(agent, otherName, wrapped.deepCopy().put("family", "another")),
           400);
+      tally.attack("another region", unwrap(otherAgent, otherRegion, wrapped), 400);
       for (Map.Entry<String, String> field :
-          scene
-              .map("owner={bob} family=a/b ciphertextBlob={blob} diskId=" + new UUID(0, 2))
-              .entrySet()) {
+          scene.map("owner={bob} family=a/b diskId=" + new UUID(0, 2)).entrySet()) {
         tally.attack(
             "another " + field.getKey(),
-            unwrap(scene.alice, wrapped.deepCopy().put(field.getKey(), field.getValue())),
+            unwrap(agent, scene.alice, wrapped.deepCopy().put(field.getKey(), field.getValue())),
             400);
       }
-      tally.attack(
-          "KMS Decrypt",
-          scene.alice.rpc(
-              "kms", "Decrypt", Map.of("CiphertextBlob", wrapped.path("ciphertextBlob").asText())),
-          400,
-          404);
+      throughKms(tally, agent, wrapped);
     }
+  }
+
+  /** Neither interface opens the ciphertexts of the other one. */
+  private void throughKms(Tally tally, SiteAgent agent, ObjectNode wrapped) throws Exception {
+    KeyUse.Sealed sealed = CiphertextBlob.parse(scene.name("blob"));
+    ObjectNode planted = wrapped.deepCopy();
+    planted
+        .putObject("wrappedKey")
+        .put("keyId", sealed.keyId().value())
+        .put("keyVersion", sealed.keyVersion())
+        .put("blob", sealed.blob());
+    tally.attack("a ciphertext of KMS Encrypt", unwrap(agent, scene.alice, planted), 400);
+
+    JsonNode key = wrapped.required("wrappedKey");
+    String text =
+        "sealift.1.%s.%s.%s"
+            .formatted(
+                key.path("keyId").asText(), key.path("keyVersion"), key.path("blob").asText());
+    String blob = Base64.getEncoder().encodeToString(text.getBytes(US_ASCII));
+    tally.control("the form of a ciphertext", () -> CiphertextBlob.keyOf(blob).isPresent());
+    tally.attack(
+        "KMS Decrypt", scene.alice.rpc("kms", "Decrypt", Map.of("CiphertextBlob", blob)), 400, 404);
   }
 }

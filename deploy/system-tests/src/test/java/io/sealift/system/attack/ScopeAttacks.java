@@ -1,5 +1,6 @@
 package io.sealift.system.attack;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -34,9 +35,9 @@ record ScopeAttacks(Scene scene) {
       Pattern.compile(
           String.join(
               "|",
-              "GET /v1/(regions|problems|families|lookup|images|images/\\{imageId}(/read)?)",
+              "GET /v1/(regions|problems|families|lookup|images|sites|images/\\{imageId})",
               "POST /v1/(tokens|sign-in-links|images/\\{imageId}/(download|read|mismatch))",
-              "POST /v1/(disk-keys/unwrap|images/\\{imageId}/(disk-keys|holds))",
+              "POST /v1/images/\\{imageId}/holds",
               "DELETE /v1/images/\\{imageId}/holds/.*",
               "\\w+ /v1/sessions/.*",
               "ecs:Describe(Regions|Images|ImageFromFamily)"));
@@ -158,7 +159,6 @@ record ScopeAttacks(Scene scene) {
         user.rest("GET", scene.fill("/v1/lookup?image={name}&region={region}"), ""),
         user.rest("POST", scene.fill("/v1/images/{image}/download"), ""),
         user.rest("POST", scene.fill("/v1/images/{image}/read"), ""),
-        user.rest("GET", scene.fill("/v1/images/{image}/read"), ""),
         user.rpc("ecs", "DescribeImages", scene.map("RegionId={region}")),
         user.rpc("ecs", "DescribeImages", scene.map("RegionId={region} ImageId={image}")),
         user.rpc(

@@ -238,6 +238,15 @@ class AccessRulesIT {
   }
 
   @Test
+  void anAgentReadsOnlyItsOwnViewAndWritesNone() {
+    String own = Topics.views(new RegionId(NORTH));
+    assertThatCode(() -> read(AGENT, own)).doesNotThrowAnyException();
+    assertThatThrownBy(() -> read(AGENT, Topics.views(new RegionId(SOUTH))))
+        .isInstanceOf(TopicAuthorizationException.class);
+    assertThatThrownBy(() -> write(AGENT, own)).isInstanceOf(TopicAuthorizationException.class);
+  }
+
+  @Test
   void anAgentJoinsNoOtherRegionsGroup() {
     try (KafkaShareConsumer<String, byte[]> consumer =
         new KafkaShareConsumer<>(as(AGENT).shareConsumer(OTHER_GROUP))) {

@@ -6,15 +6,24 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.api.ApiRoute;
 import io.sealift.api.Empty;
+import io.sealift.api.ImageApi;
+import io.sealift.api.ImageJson;
+import io.sealift.api.Open;
+import io.sealift.api.RegionApi;
 import io.sealift.api.SiteApi;
+import io.sealift.api.SitesJson;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.RestFailure;
+import io.sealift.client.site.Sites;
+import io.sealift.copy.ImageId;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
 import io.sealift.system.process.Terminal;
 import io.sealift.tls.TrustedAuthorities;
+import io.sealift.view.HostApi;
+import io.sealift.view.HostApi.DiskPassphrase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpClient;
@@ -111,6 +120,7 @@ public final class ClusterClient {
 
   /** Exports an image, well or not. */
   Terminal.Ended export(String imageId, String region, Path output) {
+    awaitSites();
     return run("image", "export", "--json", "--region", region, "--output=" + output, imageId);
   }
 
@@ -328,14 +338,29 @@ public final class ClusterClient {
         .until(() -> get(path), operation -> !operation.path("state").asText().equals("RUNNING"));
   }
 
-  /** Returns a new passphrase for a VM's disk, with its wrapped form. */
-  JsonNode diskKey(String imageId) throws IOException, InterruptedException {
-    return post(
-        "/v1/images/%s/disk-keys".formatted(imageId),
-        object().put("diskId", new UUID(0, 1).toString()));
+  /** Returns a new passphrase for a VM's disk, with its wrapped form. It has the image's key. */
+  DiskPassphrase diskKey(String imageId) throws IOException, InterruptedException {
+    ImageJson image = rest.call(ImageApi.GET_IMAGE.of(new ImageId(imageId)));
+    String key = image.keyId().map(Open::text).orElse("service");
+    return sites()
+        .call(
+            image.region().value(),
+            HostApi.CREATE_DISK_KEY,
+            new HostApi.NewDiskKey(new UUID(0, 1), image.owner(), image.family(), key));
   }
 
-  void assertUnwraps(JsonNode diskKey) throws IOException, InterruptedException {
-    assertThat(post("/v1/disk-keys/unwrap", diskKey.path("wrapped"))).isEqualTo(diskKey);
+  void assertUnwraps(String region, DiskPassphrase diskKey)
+      throws IOException, InterruptedException {
+    assertThat(sites().call(region, HostApi.UNWRAP_DISK_KEY, diskKey.wrapped()).passphrase())
+        .isEqualTo(diskKey.passphrase());
+  }
+
+  private Sites sites() {
+    return new Sites(rest, Map.of(), note -> {});
+  }
+
+  /** Waits until the running agents have applied all changes, as commands do after a change. */
+  public SitesJson awaitSites() {
+    return unchecked(() -> rest.call(RegionApi.LIST_SITES));
   }
 }

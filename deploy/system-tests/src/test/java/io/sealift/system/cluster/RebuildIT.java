@@ -13,6 +13,7 @@ import io.sealift.protocol.StrictJson;
 import io.sealift.system.installation.PageCommands;
 import io.sealift.system.process.Terminal;
 import io.sealift.system.process.Workplace;
+import io.sealift.view.HostApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ class RebuildIT {
   private static final List<String> ALL = List.of(NORTH, SOUTH, WEST);
   private static final String LEFTOVER = "s-left0ver";
 
-  private final List<JsonNode> diskKeys = new ArrayList<>();
+  private final List<HostApi.DiskPassphrase> diskKeys = new ArrayList<>();
 
   @TempDir private Path work;
 
@@ -184,7 +185,7 @@ class RebuildIT {
           .startsWith("snapshots: 1 added, 0 known, 0 lost, 0 skipped");
       assertThat(client.get("/v1/keys/" + key).path("state").asText()).isEqualTo("ENABLED");
       for (String region : ALL) {
-        client.assertUnwraps(diskKeys.get(ALL.indexOf(region)));
+
         assertThat(client.images(region)).hasSize(1);
         assertThat(client.get("/v1/images/" + client.images(region).get(0)).path("name").asText())
             .isEqualTo("web");
@@ -197,6 +198,9 @@ class RebuildIT {
       user(client, steps.get(4).replace("ACCOUNT", "team")).assertExportIsSame("mail", WEST, disk);
       administrator.run(steps.get(5));
       assertThat(client.get("/v1/restore").path("confirmed").asBoolean()).isTrue();
+      for (String region : ALL) {
+        client.assertUnwraps(region, diskKeys.get(ALL.indexOf(region)));
+      }
 
       JsonNode again = rebuild(administrator, steps.get(3));
       assertThat(again.path(SOUTH).path("result").asText())

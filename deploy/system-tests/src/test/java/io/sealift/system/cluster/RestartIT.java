@@ -238,6 +238,8 @@ class RestartIT {
               Topics.agents(new RegionId(SOUTH)),
               Topics.addresses(new RegionId(NORTH)),
               Topics.addresses(new RegionId(SOUTH)),
+              Topics.views(new RegionId(NORTH)),
+              Topics.views(new RegionId(SOUTH)),
               Topics.ARCHIVE,
               Topics.COMMANDS,
               Topics.COPY_REQUESTS,
@@ -260,6 +262,7 @@ class RestartIT {
                 Topics.reports(new RegionId(SOUTH)),
                 Topics.agents(new RegionId(SOUTH)),
                 Topics.addresses(new RegionId(SOUTH)),
+                Topics.views(new RegionId(SOUTH)),
                 Topics.JOB_EVENTS));
     awaitReady();
 

@@ -19,6 +19,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -195,7 +196,7 @@ class ServeIT {
   }
 
   @Test
-  void readsWaitForAnAgentAndACoordinator() throws Exception {
+  void readsWaitForAnAgentThatReturnsAtAnotherAddress() throws Exception {
     String url = owner.importImage(SOUTH, "outage", disk) + "/outage.raw";
     awaitStatus(url, 206);
     cluster.stopAgent(SOUTH, 1);
@@ -251,7 +252,14 @@ class ServeIT {
           .client()
           .post("/v1/accounts/shop/keys/%s/disable".formatted(host.settings().accessKey().id()));
 
-      urls.forEach(url -> awaitStatus(url, 403));
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(10))
+          .untilAsserted(
+              () ->
+                  assertThat(urls)
+                      .allSatisfy(
+                          url ->
+                              assertThat(page(url, 0).get().statusCode()).as(url).isEqualTo(403)));
     }
     owner.awaitOperation(owner.post("/v1/keys/%s/enable".formatted(key)));
     awaitStatus(locked, 206);

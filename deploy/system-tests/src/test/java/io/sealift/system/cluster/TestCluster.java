@@ -76,6 +76,9 @@ public final class TestCluster implements AutoCloseable {
   /** For agents that start from now on. */
   Duration stallTimeout = RegionAgentSettings.Limits.DEFAULT.stallTimeout();
 
+  /** Whether they may start without joining the cluster, as after a power cut. */
+  boolean startsAlone;
+
   /** The regions whose agents use a bucket from their next start on. */
   final Map<String, BucketSettings> buckets = new ConcurrentHashMap<>();
 
@@ -270,7 +273,9 @@ public final class TestCluster implements AutoCloseable {
                 AuditSettings.IN_LOG.kept()));
     try {
       RegionAgent agent =
-          RegionAgent.start(settings, telemetry, reports.getOrDefault(region, real -> real));
+          startsAlone
+              ? RegionAgent.startAlone(settings, telemetry, line -> {}, line -> {})
+              : RegionAgent.start(settings, telemetry, reports.getOrDefault(region, real -> real));
       agents.put(agentName(region, number), new RunningAgent(agent, telemetry));
     } catch (StoreException | KmsException e) {
       throw new IOException("cannot start the agent of " + region, e);

@@ -18,8 +18,10 @@ class ComposeAccessIT {
                 "tls-agent-north",
                 "read:sealift.copy-tasks.north",
                 "read:sealift.copy-tasks.south",
+                "read:sealift.views.north",
+                "read:sealift.views.south",
                 "read:sealift.journal"))
-        .containsExactly("read:sealift.copy-tasks.north");
+        .containsExactly("read:sealift.copy-tasks.north", "read:sealift.views.north");
   }
 
   @Test

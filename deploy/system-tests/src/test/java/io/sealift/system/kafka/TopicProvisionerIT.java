@@ -70,6 +70,8 @@ class TopicProvisionerIT {
               "sealift.agents.south",
               "sealift.addresses.north",
               "sealift.addresses.south",
+              "sealift.views.north",
+              "sealift.views.south",
               "sealift.archive",
               "sealift.journal",
               "sealift.job-events",
