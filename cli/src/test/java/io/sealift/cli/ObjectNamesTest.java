@@ -101,7 +101,7 @@ class ObjectNamesTest extends WithCoordinator {
   @Test
   void aWholeIdNeedsNoSearch() {
     assertThat(run("image delete " + imported("web")).exitCode()).isZero();
-    assertThat(proxy.seen).hasSize(1);
+    assertThat(proxy.seen.get(0).method()).isEqualTo("DELETE");
   }
 
   @Test

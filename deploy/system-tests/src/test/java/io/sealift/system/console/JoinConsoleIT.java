@@ -72,6 +72,7 @@ class JoinConsoleIT {
     user.page().fill("#links-rate", "20");
     user.button("Add a window").click();
     user.page().fill("#links-zone", "Europe/Berlin");
+    user.page().fill("#links-offline", "1.5");
     user.examine("region-settings");
     user.button("Save").click();
     user.page().getByText("north (hub)").waitFor();
@@ -80,6 +81,7 @@ class JoinConsoleIT {
     JsonNode south =
         sites.terminal().here("region", "set", "south", "--during", "sun=off").at("/regions/0");
     assertThat(south.path("via").asText()).isEqualTo("north");
+    assertThat(south.path("maxOfflineSeconds").asLong()).isEqualTo(5400);
     assertThat(south.at("/calendar/maxBytesPerSecond").asLong()).isEqualTo(20 << 20);
     assertThat(south.at("/calendar/zone").asText()).isEqualTo("Europe/Berlin");
     user.page().getByText("sun: Off").waitFor();
