@@ -7,6 +7,7 @@ import io.sealift.api.AccountApi;
 import io.sealift.api.ApiRoute;
 import io.sealift.api.BandwidthCalendar;
 import io.sealift.api.ErrorJson;
+import io.sealift.api.HoldApi;
 import io.sealift.api.ImageApi;
 import io.sealift.api.JobApi;
 import io.sealift.api.JobKind;
@@ -21,7 +22,6 @@ import io.sealift.api.SiteApi;
 import io.sealift.api.TargetJson;
 import io.sealift.api.TransferApi;
 import io.sealift.api.VersionApi;
-import io.sealift.api.VmDiskApi;
 import io.sealift.api.WeeklyHours;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
@@ -54,7 +54,7 @@ class ApiJsonTest {
           SiteApi.class,
           TransferApi.class,
           VersionApi.class,
-          VmDiskApi.class);
+          HoldApi.class);
 
   private record Sample(
       Open<JobState> state,

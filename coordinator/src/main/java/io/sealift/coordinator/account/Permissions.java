@@ -1,6 +1,7 @@
 package io.sealift.coordinator.account;
 
 import io.sealift.api.AccountApi;
+import io.sealift.api.HoldApi;
 import io.sealift.api.ImageApi;
 import io.sealift.api.ImportRequest;
 import io.sealift.api.JobApi;
@@ -12,7 +13,6 @@ import io.sealift.api.RefusedException;
 import io.sealift.api.RegionApi;
 import io.sealift.api.TransferApi;
 import io.sealift.api.VersionApi;
-import io.sealift.api.VmDiskApi;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.ClusterState;
@@ -49,10 +49,8 @@ public final class Permissions {
           TransferApi.DOWNLOAD_IMAGE.toString(),
           TransferApi.READ_IMAGE.toString(),
           TransferApi.REPORT_MISMATCH.toString(),
-          VmDiskApi.ADD_HOLD.toString(),
-          VmDiskApi.REMOVE_HOLD.toString(),
-          VmDiskApi.CREATE_DISK_KEY.toString(),
-          VmDiskApi.UNWRAP_DISK_KEY.toString(),
+          HoldApi.ADD_HOLD.toString(),
+          HoldApi.REMOVE_HOLD.toString(),
           "ecs:DescribeRegions",
           "ecs:DescribeImages",
           "ecs:DescribeImageFromFamily");
@@ -139,11 +137,6 @@ public final class Permissions {
         scope ->
             scope.regions().isEmpty()
                 || scope.regions().stream().map(RegionId::value).anyMatch(region::equals));
-  }
-
-  /** Refuses a name or a region outside the scope. The name needs no image. */
-  public static void requireName(Identity caller, FamilyId family, RegionId region) {
-    require(caller, scope -> caller.covers(family) && caller.covers(region));
   }
 
   /** The older version must be in the scope, too: an import shows which blocks that version has. */

@@ -23,6 +23,7 @@ import io.sealift.coordinator.api.rest.CertificatesResource;
 import io.sealift.coordinator.api.rest.DownloadsResource;
 import io.sealift.coordinator.api.rest.FamiliesResource;
 import io.sealift.coordinator.api.rest.HealthResource;
+import io.sealift.coordinator.api.rest.HoldsResource;
 import io.sealift.coordinator.api.rest.ImagesResource;
 import io.sealift.coordinator.api.rest.ImportsResource;
 import io.sealift.coordinator.api.rest.JobsResource;
@@ -45,7 +46,6 @@ import io.sealift.coordinator.api.rest.SitesResource;
 import io.sealift.coordinator.api.rest.SnapshotsResource;
 import io.sealift.coordinator.api.rest.TokensResource;
 import io.sealift.coordinator.api.rest.TransferOffers;
-import io.sealift.coordinator.api.rest.VmDisksResource;
 import io.sealift.coordinator.problem.ProblemList;
 import io.sealift.coordinator.view.CatalogReader;
 import io.sealift.coordinator.view.ClusterView;
@@ -217,7 +217,7 @@ public final class ApiServer implements AutoCloseable {
     new ImagesResource(services.view(), catalog, commands, services.clock()).addTo(routes);
     new DownloadsResource(services.view(), commands, offers, services.clock()).addTo(routes);
     new SharesResource(services.view(), commands).addTo(routes);
-    new VmDisksResource(services.view(), commands, new AgentKeyUses(calls)).addTo(routes);
+    new HoldsResource(commands).addTo(routes);
     KeyTrials keyTrials = new KeyTrials(new AgentKeyTrials(calls));
     JobLookup allJobs = new JobLookup(services.view(), services.archive(), jobs, services.clock());
     new JobsResource(

@@ -8,7 +8,6 @@ import io.sealift.coordinator.command.CatalogCommand.Existing;
 import io.sealift.coordinator.command.CatalogCommand.ProtectKey;
 import io.sealift.coordinator.command.CatalogCommand.PutAlias;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.copy.AccountId;
@@ -143,45 +142,6 @@ public final class KeyRules {
     if (state.work().isChanging(keyId)) {
       throw RefusedException.conflict(
           "keyId", "another change of key " + keyId + " is still running, or waits for an agent");
-    }
-  }
-
-  /**
-   * Returns the key that wraps the passphrase of a VM's disk: the chosen one, or else the image's.
-   * The service key takes the place of the default key.
-   */
-  public static KeyReference forDisk(
-      ClusterState state, AccountId account, Image image, Optional<String> chosen) {
-    if (chosen.isEmpty() && image.isEncrypted() && !image.account().equals(account)) {
-      throw RefusedException.invalid(
-          "key",
-          "the key of this shared image belongs to its owner; choose one of your keys, or service,"
-              + " with --key");
-    }
-    KeyReference key =
-        chosen
-            .map(
-                name ->
-                    new AccountResources(state, account).requireKey("key", image.region(), name))
-            .orElse(image.keyReference());
-    if (chosen.isPresent() && key.equals(KeyReference.DEFAULT)) {
-      throw RefusedException.invalid("key", "must be one of your keys, or service");
-    }
-    return key.isCustomerKey() ? key : KeyReference.SERVICE;
-  }
-
-  /**
-   * Refuses to unwrap with a key that is foreign, deleted or not enabled. A region checks again.
-   */
-  public static void requireUnwrapping(ClusterState state, AccountId account, KeyId id) {
-    if (state.key(id).filter(key -> !key.isShownTo(account)).isPresent()) {
-      throw AccountResources.noKey("keyId", id.value());
-    }
-    KeyReference key = KeyReference.of(id);
-    Optional<KeyState> unusable = state.unusable(key);
-    if (unusable.isPresent()) {
-      throw new RefusedException(
-          Reason.KEY_NOT_ENABLED, "keyId", KeyAlias.nameOf(state, key), unusable.get().words());
     }
   }
 

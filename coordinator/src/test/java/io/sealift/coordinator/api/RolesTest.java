@@ -31,8 +31,6 @@ final class RolesTest {
           "POST /v1/shares/drop",
           "POST /v1/images/:imageId/holds",
           "DELETE /v1/images/:imageId/holds/:holdId",
-          "POST /v1/images/:imageId/disk-keys",
-          "POST /v1/disk-keys/unwrap",
           "POST /v1/images/:imageId/download",
           "POST /v1/images/:imageId/read",
           "POST /v1/images/:imageId/mismatch",

@@ -1,10 +1,10 @@
 package io.sealift.cli.command.vm;
 
+import io.sealift.api.HoldApi;
+import io.sealift.api.HoldApi.HoldAdded;
+import io.sealift.api.HoldApi.NewHold;
 import io.sealift.api.ImageApi;
 import io.sealift.api.ImageJson.ImageHold;
-import io.sealift.api.VmDiskApi;
-import io.sealift.api.VmDiskApi.HoldAdded;
-import io.sealift.api.VmDiskApi.NewHold;
 import io.sealift.client.ApiClient;
 import io.sealift.client.HostName;
 import io.sealift.client.RestFailure;
@@ -19,7 +19,7 @@ record DiskHolds(ApiClient client) {
   /** A repetition adds no second hold. */
   HoldAdded add(VmDiskFile disk) throws IOException, InterruptedException {
     return client.call(
-        VmDiskApi.ADD_HOLD.of(disk.content().imageId()),
+        HoldApi.ADD_HOLD.of(disk.content().imageId()),
         new NewHold(disk.content().diskId().toString(), host(), disk.place().toString()));
   }
 
@@ -63,7 +63,7 @@ record DiskHolds(ApiClient client) {
   }
 
   void remove(String imageId, String holdId) throws IOException, InterruptedException {
-    client.call(VmDiskApi.REMOVE_HOLD.of(imageId, holdId));
+    client.call(HoldApi.REMOVE_HOLD.of(imageId, holdId));
   }
 
   private static String host() throws IOException {

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.sealift.api.RefusedException;
 import io.sealift.copy.KeyId;
 import io.sealift.protocol.KeyUse;
-import io.sealift.protocol.WrappedKey;
 import java.util.Base64;
 import java.util.Optional;
 
@@ -38,16 +37,6 @@ public final class CiphertextBlob {
         throw invalid();
       }
       return new KeyUse.Sealed(new KeyId(parts[2]), Integer.parseInt(parts[3]), parts[4]);
-    } catch (IllegalArgumentException e) {
-      throw invalid();
-    }
-  }
-
-  /** Like {@link #parse}, for a wrapped passphrase. */
-  public static WrappedKey parseKey(String blob) {
-    KeyUse.Sealed sealed = parse(blob);
-    try {
-      return new WrappedKey(sealed.keyId(), sealed.keyVersion(), sealed.blob());
     } catch (IllegalArgumentException e) {
       throw invalid();
     }

@@ -1,0 +1,56 @@
+package io.sealift.coordinator.api.rest;
+
+import io.sealift.api.HoldApi;
+import io.sealift.api.HoldApi.HoldAdded;
+import io.sealift.api.HoldApi.NewHold;
+import io.sealift.api.RefusedException;
+import io.sealift.coordinator.api.http.Call;
+import io.sealift.coordinator.api.http.Commands;
+import io.sealift.coordinator.api.http.Response;
+import io.sealift.coordinator.api.http.Routes;
+import io.sealift.coordinator.command.CatalogCommand;
+import io.sealift.copy.ImageId;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+
+/** The holds by which linked disks keep their images. */
+public record HoldsResource(Commands commands) {
+  private static final String ID = "imageId";
+  private static final Pattern DISK_ID =
+      Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+
+  public void addTo(Routes routes) {
+    routes
+        .forViewersToo(HoldApi.ADD_HOLD, this::addHold)
+        .deleteForViewersToo(HoldApi.REMOVE_HOLD, this::removeHold);
+  }
+
+  /**
+   * Keeps an own image from deletion and retention. Repeating the request returns the same hold.
+   */
+  private CompletionStage<Response> addHold(Call call) {
+    ImageId id = call.id(ID, ImageId::new);
+    NewHold body = call.body(NewHold.class);
+    return commands.send(
+        call,
+        new CatalogCommand.AddHold(id, diskId(body.diskId()), body.host(), body.path()),
+        hold -> Response.ok(new HoldAdded(hold)));
+  }
+
+  /** Removes a hold. The cluster cannot check whether its disk still needs the image. */
+  private CompletionStage<Response> removeHold(Call call) {
+    return commands.send(
+        call,
+        new CatalogCommand.RemoveHold(
+            call.id(ID, ImageId::new), call.id("holdId", String::valueOf)),
+        hold -> Response.empty());
+  }
+
+  private static UUID diskId(String text) {
+    if (!DISK_ID.matcher(text).matches()) {
+      throw RefusedException.invalid("diskId", "must be a UUID in lower case");
+    }
+    return UUID.fromString(text);
+  }
+}
