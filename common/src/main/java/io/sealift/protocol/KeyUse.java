@@ -6,7 +6,6 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import java.util.Optional;
-import java.util.UUID;
 
 /**
  * A coordinator's request to use a key for an account: the body of {@code POST /v1/key-uses}. Its
@@ -21,8 +20,8 @@ public sealed interface KeyUse {
   int MAX_PLAIN_BYTES = 6 << 10;
 
   /**
-   * The account that uses the key. It must own the key, except that trials and passphrases also
-   * accept the region's own keys.
+   * The account that uses the key. It must own the key, except that trials also accept the region's
+   * own keys.
    */
   AccountId account();
 
@@ -47,17 +46,6 @@ public sealed interface KeyUse {
    * contains only the key's id and version.
    */
   record Try(AccountId account, KeyReference key) implements KeyUse {}
-
-  /** Creates the passphrase of a VM's disk, and wraps it. */
-  record NewPassphrase(AccountId account, KeyReference key, VmDisk disk) implements KeyUse {}
-
-  /**
-   * Unwraps the result of {@link NewPassphrase} for the same account and disk, and nothing else.
-   */
-  record OpenPassphrase(AccountId account, WrappedKey wrapped, VmDisk disk) implements KeyUse {}
-
-  /** A VM's disk, with the owner and the name of the image that it was made from. */
-  record VmDisk(UUID diskId, AccountId owner, String family) {}
 
   /** Sealed bytes, and the key version that sealed them. */
   record Sealed(KeyId keyId, int keyVersion, String blob) {}
