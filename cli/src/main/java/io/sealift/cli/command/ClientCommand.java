@@ -52,7 +52,7 @@ public abstract class ClientCommand extends TerminalCommand {
   }
 
   /** The sites that this host has saved for the client's access key. */
-  protected final Sites sites(ApiClient client) {
+  protected final Sites hostSites(ApiClient client) {
     return new Sites(client, environment(), this::note);
   }
 

@@ -2,6 +2,8 @@ package io.sealift.site;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sealift.ticket.TextVerifier;
+import io.sealift.ticket.TextSigner;
 import io.sealift.cipher.AeadCipher;
 import io.sealift.cipher.AeadEngine;
 import io.sealift.client.ClientSettings;
@@ -47,7 +49,7 @@ final class ClassTraining {
 
   /** The records of other commands, and the classes that a refused transfer does not reach. */
   private static final String FURTHER_CLASSES =
-      "io/sealift/(api|copy|cipher|delta|disk|http|client/disk|client/transfer)/[\\w$]+\\.class";
+      "io/sealift/(api|copy|cipher|delta|disk|http|view|client/disk|client/site|client/transfer)/[\\w$]+\\.class";
 
   private ClassTraining() {}
 
@@ -65,6 +67,8 @@ final class ClassTraining {
     } finally {
       Directories.delete(directory);
     }
+    TextSigner signer = new TextSigner(List.of(new byte[1]));
+    var unused = TextVerifier.of(signer.verifier().encoded()).verifies("", "", signer.sign("", ""));
     AeadEngine.best().create(new byte[AeadCipher.KEY_LENGTH]).close();
     for (String jar : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
       if (jar.matches(".*sealift-[^/]*\\.jar")) {

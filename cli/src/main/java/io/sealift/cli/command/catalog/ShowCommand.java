@@ -35,7 +35,7 @@ public final class ShowCommand extends ClientCommand {
     Sites.AtOffice<Record, CommandFailure> atOffice = () -> object.find(client, kind).answer();
     Record found =
         kind == ObjectFinder.Kind.IMAGE
-            ? sites(client)
+            ? hostSites(client)
                 .askOfficeFirst(object.region(), site -> site.show(object.name()), atOffice)
             : atOffice.ask();
     Details details;

@@ -92,7 +92,7 @@ public final class ImageExport extends ClientCommand {
       throw new CommandFailure(
           ExitCode.USAGE, "--json: not with --output -, which writes the disk to standard output");
     }
-    Sites sites = sites(client);
+    Sites sites = hostSites(client);
     ImageFound named =
         sites.ask(image.region(), site -> site.readable(image.name()), () -> image.image(client));
     noteVersion(named);

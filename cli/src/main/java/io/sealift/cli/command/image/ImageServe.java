@@ -92,7 +92,7 @@ public final class ImageServe extends ClientCommand {
     if (socketGroup != null && socket == null) {
       throw new CommandFailure(ExitCode.USAGE, "--socket-group: needs --socket");
     }
-    Sites sites = sites(client.withTimeout(Backoff.REQUEST.longest()));
+    Sites sites = hostSites(client.withTimeout(Backoff.REQUEST.longest()));
     Choice choice = awaitChoice(sites);
     String where = choice.region();
     choice.image().ifPresent(this::noteVersion);

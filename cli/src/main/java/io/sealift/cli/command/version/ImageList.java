@@ -77,7 +77,7 @@ public final class ImageList extends ClientCommand {
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     List<Part> parts =
-        sites(client)
+        hostSites(client)
             .askOfficeFirst(
                 Optional.ofNullable(region), this::read, () -> read(client, printout.asJson()));
     List<Object> json = new ArrayList<>();

@@ -82,7 +82,7 @@ public final class DiskCreate extends ClientCommand {
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     checkOptions();
-    Sites sites = sites(client);
+    Sites sites = hostSites(client);
     ImageFound found =
         sites.ask(source.region(), site -> site.readable(source.name()), () -> find(client));
     noteVersion(found);

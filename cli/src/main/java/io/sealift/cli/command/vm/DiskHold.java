@@ -68,7 +68,7 @@ public final class DiskHold extends ClientCommand {
           "%s now has other bytes than those that %s was created from; nothing was changed"
               .formatted(disk.content().image(), disk.path()));
     }
-    new VmDiskWriter(disk.path(), disk.passphrase(sites(client)))
+    new VmDiskWriter(disk.path(), disk.passphrase(hostSites(client)))
         .relink(BackingFile.at(socket, image, number).export());
     VmDiskFile moved = disk.moveTo(image);
     if (!moved.content().imageId().equals(disk.content().imageId())) {

@@ -25,7 +25,7 @@ public final class DiskKeyCommand extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     String passphrase =
         VmDiskFile.read(file)
-            .passphrase(sites(client))
+            .passphrase(hostSites(client))
             .orElseThrow(
                 () ->
                     new CommandFailure(
