@@ -2,13 +2,13 @@ package io.sealift.site;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sealift.ticket.TextVerifier;
-import io.sealift.ticket.TextSigner;
 import io.sealift.cipher.AeadCipher;
 import io.sealift.cipher.AeadEngine;
 import io.sealift.client.ClientSettings;
 import io.sealift.file.Directories;
 import io.sealift.kafka.Principals;
+import io.sealift.ticket.TextSigner;
+import io.sealift.ticket.TextVerifier;
 import io.sealift.tls.CertificateFiles;
 import io.sealift.tls.CertificateTrust;
 import io.sealift.tls.TlsCertificate;

@@ -1,7 +1,7 @@
 package io.sealift.cli.command.vm;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.api.ImageJson;
-import io.sealift.client.ApiJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
@@ -13,6 +13,8 @@ import io.sealift.disk.layout.Qcow2Layout;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.CompanionFile;
 import io.sealift.file.Directories;
+import io.sealift.protocol.JsonMessageCodec;
+import io.sealift.protocol.MessageFormatException;
 import io.sealift.view.HostApi;
 import io.sealift.view.HostApi.DiskKey;
 import java.io.IOException;
@@ -32,6 +34,7 @@ import java.util.UUID;
  */
 record VmDiskFile(Path path, KeyFile content) {
 
+  private static final JsonMessageCodec<KeyFile> CODEC = JsonMessageCodec.lenient(KeyFile.class);
   private static final int MAX_KEY_FILE_BYTES = 16 << 10;
 
   /**
@@ -40,6 +43,7 @@ record VmDiskFile(Path path, KeyFile content) {
    * @param digest of a linked disk's backing file
    * @param wrapped the wrapped passphrase, as the site gave it; empty for a plain disk
    */
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   record KeyFile(
       UUID diskId,
       ImageId imageId,
@@ -61,19 +65,15 @@ record VmDiskFile(Path path, KeyFile content) {
   /** Reads the key file of a disk. The disk itself may be missing or unreadable. */
   static VmDiskFile read(Path disk) throws IOException, CommandFailure {
     Path file = keyFileOf(disk);
-    byte[] json;
     try (InputStream input = Files.newInputStream(file)) {
-      json = input.readNBytes(MAX_KEY_FILE_BYTES);
+      return new VmDiskFile(disk, CODEC.decode(input.readNBytes(MAX_KEY_FILE_BYTES)));
     } catch (NoSuchFileException e) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND,
           "no such file: %s; 'disk create' writes it, and it must stay next to the disk"
               .formatted(file),
           e);
-    }
-    try {
-      return new VmDiskFile(disk, ApiJson.decode(json, KeyFile.class));
-    } catch (IOException e) {
+    } catch (MessageFormatException e) {
       throw new CommandFailure(
           ExitCode.REFUSED,
           "%s is not the key file of a disk: %s".formatted(file, e.getMessage()),
@@ -85,7 +85,7 @@ record VmDiskFile(Path path, KeyFile content) {
   boolean createKeyFile() throws IOException {
     return AtomicFile.create(
         keyFileOf(path),
-        ApiJson.encode(content),
+        CODEC.encode(content),
         PosixFilePermissions.asFileAttribute(AtomicFile.PRIVATE));
   }
 
@@ -99,7 +99,7 @@ record VmDiskFile(Path path, KeyFile content) {
             image.region().value(),
             content.digest(),
             content.wrapped());
-    AtomicFile.writePrivate(keyFileOf(path), ApiJson.encode(moved));
+    AtomicFile.writePrivate(keyFileOf(path), CODEC.encode(moved));
     return new VmDiskFile(path, moved);
   }
 
