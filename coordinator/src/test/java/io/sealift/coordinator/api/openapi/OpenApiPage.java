@@ -61,7 +61,7 @@ public final class OpenApiPage {
     }
   }
 
-  /** Adds an answer for each status that {@code EndpointHandler} gives to a code. */
+  /** Adds an answer for each status that a code of {@code Refusal} has. */
   private void addErrors() {
     ObjectNode error = schemas.of(sources.type("io.sealift.api.ErrorJson").asType());
     ObjectNode answers = document.withObjectProperty("components").putObject("responses");
@@ -84,7 +84,7 @@ public final class OpenApiPage {
         }
         return null;
       }
-    }.scan(sources.trees().getTree(sources.type(HTTP + "EndpointHandler")), null);
+    }.scan(sources.trees().getTree(sources.type("io.sealift.api.Refusal.Code")), null);
   }
 
   private static String camelCase(String constant) {
