@@ -9,6 +9,7 @@ import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.AgentMessage.ViewApplied;
 import io.sealift.protocol.AgentRegistry;
+import io.sealift.schedule.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -126,6 +127,14 @@ public final class KnownViews {
         && !hasApplied(region, view.viewId(), now);
   }
 
+  /** A site that never confirms must not delay every command. */
+  private synchronized boolean isWorthWaiting(RegionId region, Instant now) {
+    return isAwaited(region, now)
+        && behind(region, now)
+            .filter(site -> site.since().plus(Backoff.VIEW.after(2)).isAfter(now))
+            .isPresent();
+  }
+
   public synchronized SiteJson site(RegionId region, Instant now) {
     List<ViewApplied> known = new ArrayList<>(reports.getOrDefault(region, Map.of()).values());
     Collections.reverse(known);
@@ -168,7 +177,7 @@ public final class KnownViews {
   public void answer(long asked, Instant now) {
     for (Question question : open) {
       if (question.number() <= asked
-          && question.regions().stream().noneMatch(region -> isAwaited(region, now))) {
+          && question.regions().stream().noneMatch(region -> isWorthWaiting(region, now))) {
         question.answer().complete(null);
       }
     }

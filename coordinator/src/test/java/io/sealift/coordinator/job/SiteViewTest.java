@@ -286,6 +286,19 @@ class SiteViewTest {
   }
 
   @Test
+  void aSiteThatNeverConfirmsDelaysNoLaterCaller() {
+    publish();
+    cluster.now = cluster.now.plusSeconds(11);
+    agentRuns();
+
+    CompletableFuture<Void> applied = known.applied(Set.of(SOUTH)).toCompletableFuture();
+    publish();
+
+    assertThat(applied).isCompleted();
+    assertThat(behind()).contains("its agents have not confirmed the changes yet");
+  }
+
+  @Test
   void aSiteKeepsItsViewUntilARestoreIsConfirmedAndItsStoreIsKnown() {
     publish();
     ViewHead before = head();
