@@ -34,6 +34,14 @@ public final class SteadyClient<C> {
   /** A producer with these properties, which must not be transactional. */
   public static <V extends @Nullable Object> SteadyClient<KafkaProducer<String, V>> producer(
       Map<String, Object> properties) {
+    SteadyClient<KafkaProducer<String, V>> producer = lazyProducer(properties);
+    var unused = producer.get();
+    return producer;
+  }
+
+  /** The same, but it looks up the brokers' names only at its first use. */
+  public static <V extends @Nullable Object> SteadyClient<KafkaProducer<String, V>> lazyProducer(
+      Map<String, Object> properties) {
     return new SteadyClient<>(
         () -> new KafkaProducer<>(properties), KafkaProducer::close, WallClock.SYSTEM);
   }

@@ -26,10 +26,12 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Reads all partitions of its topics, without a consumer group. It reads committed records from the
@@ -49,6 +51,7 @@ public final class TopicReader implements AutoCloseable {
   private static final Duration IDLE_POLL = Duration.ofSeconds(2);
   private static final int RECORDS_PER_POLL = 5_000;
   private static final int CHOSEN_BY_SYSTEM = -1;
+  private static final int LOGGED_FAILURES = 5;
   private static final long LOOK_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final Map<String, Object> consumerProperties;
@@ -233,9 +236,11 @@ public final class TopicReader implements AutoCloseable {
       } catch (KafkaException e) {
         health.report(part, e.toString());
         failures = before.equals(positions) ? failures + 1 : 1;
-        long backoffMillis = Backoff.CONNECTION.after(failures).toMillis();
+        Backoff backoff =
+            e instanceof AuthorizationException ? Backoff.REFUSAL : Backoff.CONNECTION;
+        long backoffMillis = backoff.after(failures).toMillis();
         LOGGER
-            .atWarn()
+            .atLevel(failures <= LOGGED_FAILURES ? Level.WARN : Level.DEBUG)
             .addKeyValue("topics", topics)
             .addKeyValue("reason", e.toString())
             .addKeyValue("retryMillis", backoffMillis)

@@ -19,7 +19,7 @@ public enum Backoff {
   /** A connection to an agent or to Kafka has failed. */
   CONNECTION(Duration.ofMillis(250), Duration.ofSeconds(2)),
 
-  /** Kafka has refused a starting role. That can last for months, as for a removed region. */
+  /** Kafka has refused a role. That can last for months, as for a removed region. */
   REFUSAL(Duration.ofMillis(250), Duration.ofSeconds(8)),
   /** The engine joins its group again. The pause does not grow, because all work waits. */
   ENGINE(Duration.ofSeconds(1), Duration.ofSeconds(1)),

@@ -58,7 +58,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 10_000);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 10_000);
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 30_000);
-    this.producer = SteadyClient.producer(properties);
+    this.producer = SteadyClient.lazyProducer(properties);
   }
 
   @Override

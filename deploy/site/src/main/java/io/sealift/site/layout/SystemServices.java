@@ -184,7 +184,7 @@ public record SystemServices(MachineLayout layout) {
     printout.line(
         roles.size() == 1
             ? "Start the agent, or restart it if it runs:"
-            : "Start these processes in this order, and keep them running:");
+            : "Start these processes, and keep them running:");
     List<String> commands = roles.stream().map(role -> command(program, role)).toList();
     commands.forEach(command -> printout.line("  " + command));
     return commands;

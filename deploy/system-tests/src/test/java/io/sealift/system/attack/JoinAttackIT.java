@@ -268,8 +268,11 @@ class JoinAttackIT {
                     yesterday,
                     LIFETIME));
     SealiftProcess refused = sites.launch("south", AGENT);
-    assertThat(refused.awaitExit()).isNotZero();
-    assertThat(refused.err()).contains("expired on", "sealift join").hasLineCount(1);
+    Awaitility.await()
+        .atMost(ClusterClient.TIMEOUT)
+        .untilAsserted(() -> assertThat(refused.out()).contains("expired on", "sealift join"));
+    assertThat(refused.out()).doesNotContain("region agent ready");
+    sites.stop("south", AGENT);
 
     sites.terminal().here(sites.on("south", sites.add("south")));
     sites.start("south", AGENT);
