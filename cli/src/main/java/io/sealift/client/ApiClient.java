@@ -233,6 +233,7 @@ public final class ApiClient {
     if (isStopped.getAsBoolean()) {
       throw unconnected(new ConnectException("the cluster is stopped"));
     }
+    long began = System.nanoTime();
     List<Map.Entry<String, String>> parameters = List.copyOf(query.entrySet());
     URI uri = URI.create(settings.endpoint().resolve(path) + queryText(parameters));
     Map<String, String> headers = new TreeMap<>();
@@ -249,11 +250,11 @@ public final class ApiClient {
             date,
             UUID.randomUUID().toString()));
     HttpCall call = new HttpCall(method, uri, headers, trust, proxies, timeout);
+    Duration limit = outage.connectLimit(Duration.ofNanos(System.nanoTime() - began));
     HttpCall.Answer answer;
     try {
       answer =
-          (outage.isReached() ? call : call.connectingWithin(outage.connectLimit()))
-              .send(body, MAX_ANSWER_BYTES);
+          (outage.isReached() ? call : call.connectingWithin(limit)).send(body, MAX_ANSWER_BYTES);
     } catch (IOException e) {
       if (call.isConnected()) {
         outage.reached();

@@ -16,6 +16,8 @@ final class Outage {
   /** Enough for three round trips of 600 ms and a lost packet. */
   private static final Duration SHORTEST_ATTEMPT = Duration.ofSeconds(3);
 
+  private static final int BUSY_FACTOR = 20;
+
   private final long createdNanos = System.nanoTime();
   private final Consumer<String> notes;
   private final AtomicBoolean away = new AtomicBoolean();
@@ -36,9 +38,16 @@ final class Outage {
     return reached;
   }
 
-  /** How long a connection may take while the coordinator is not known to run. */
-  Duration connectLimit() {
-    return Collections.max(List.of(SHORTEST_ATTEMPT, FIRST_CONTACT.minus(age())));
+  /**
+   * How long a connection may take while the coordinator is not known to run. The first TLS
+   * handshake also needs this machine's processor, so a busy machine gets more time.
+   *
+   * @param preparation how long this machine took to prepare the request; under 0.1 s if it is idle
+   */
+  Duration connectLimit(Duration preparation) {
+    return Collections.max(
+        List.of(
+            SHORTEST_ATTEMPT, FIRST_CONTACT.minus(age()), preparation.multipliedBy(BUSY_FACTOR)));
   }
 
   /** Whether a pause and another request still fit into the time for the first contact. */
