@@ -49,6 +49,19 @@ public record AuditEntry(
       Optional<String> role,
       Optional<String> accessKeyId,
       Optional<String> address) {
+    private static final int KEY_ID_CHARACTERS = 23;
+    private static final int SHOWN_CHARACTERS = 8;
+
+    /**
+     * Shortens a text that is longer than an id. It may be the secret, because users confuse the
+     * two.
+     */
+    public static String claim(String accessKeyId) {
+      return accessKeyId.length() <= KEY_ID_CHARACTERS
+          ? accessKeyId
+          : accessKeyId.substring(0, SHOWN_CHARACTERS) + "...";
+    }
+
     /** For an entry that names only its account. */
     public static Who of(Optional<String> account) {
       return new Who(account, Optional.empty(), Optional.empty(), Optional.empty());

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.view.ViewMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +36,8 @@ class GoldenMessageTest {
           "manifest-page.after",
           "manifests-read.last",
           "store-offered.store",
+          "view-applied.viewId",
+          "view-head.maxOfflineSeconds",
           "region-directive.bytesPerSecond",
           "region-directive.via",
           "key-ring-checked.givenUpAt",
@@ -67,6 +70,7 @@ class GoldenMessageTest {
             of(ReportMessage.class, TestMessages.progress()),
             of(DirectiveMessage.class, TestMessages.control()),
             of(AgentMessage.class, TestMessages.agents()),
+            of(ViewMessage.class, TestMessages.views()),
             of(CopyRequest.class, TestMessages.requests()),
             of(JobEventMessage.class, TestMessages.events()))
         .flatMap(stream -> stream)
@@ -121,7 +125,11 @@ class GoldenMessageTest {
   void everyTypeOfEveryFamilyHasAGoldenFile() throws IOException {
     List<String> named =
         Stream.of(
-                TaskMessage.class, ReportMessage.class, DirectiveMessage.class, AgentMessage.class)
+                TaskMessage.class,
+                ReportMessage.class,
+                DirectiveMessage.class,
+                AgentMessage.class,
+                ViewMessage.class)
             .flatMap(StrictJson::typesOf)
             .map(type -> StrictJson.nameOf(type) + ".v1.json")
             .toList();

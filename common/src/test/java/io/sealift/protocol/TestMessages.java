@@ -1,5 +1,7 @@
 package io.sealift.protocol;
 
+import io.sealift.api.KeyJson;
+import io.sealift.api.Open;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
@@ -17,6 +19,9 @@ import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StoreId;
 import io.sealift.copy.TaskId;
 import io.sealift.digest.DiskDigest;
+import io.sealift.view.HostKey;
+import io.sealift.view.SignedImage;
+import io.sealift.view.ViewMessage;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -230,7 +235,41 @@ final class TestMessages {
                     Optional.of("no answer"),
                     0,
                     Optional.of(65_536L)))),
+        new AgentMessage.ViewApplied(
+            AGENT,
+            SOUTH,
+            new Endpoint("10.0.0.7", 7102),
+            "c2lnbg==",
+            Optional.of("ab12"),
+            List.of("ak-1")),
         new AgentMessage.StoreOffered(AGENT, SOUTH, Optional.of(STORE), NOON));
+  }
+
+  static List<ViewMessage> views() {
+    AccountId acme = new AccountId("acme");
+    return List.of(
+        new ViewMessage.ViewPage(
+            7,
+            "cd34",
+            List.of(
+                new HostKey("ak-1", acme, "c2lnbg==", List.of("web"), Optional.of(NOON), "auto")),
+            List.of(
+                new KeyJson(
+                    new KeyId(KeyId.PREFIX + "1"),
+                    "vms",
+                    SOUTH,
+                    Open.of(KeyState.ENABLED),
+                    1,
+                    Optional.empty(),
+                    List.of("alias/vms"),
+                    "",
+                    NOON,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.of(acme))),
+            List.of(new ViewMessage.SharedText(List.of(acme), new SignedImage("{}", "c2lnbmVk")))),
+        new ViewMessage.ViewHead("journal-1", 42, "ab12", Map.of(7, "cd34"), Optional.of(3600L)));
   }
 
   static List<CopyRequest> requests() {

@@ -19,6 +19,29 @@ class CoordinatorTimeTest {
   }
 
   @Test
+  void aSavedTimeRunsOnAndNeverGoesBackButIsNotCertain() {
+    Instant saved = NOW.minusSeconds(9_000);
+    time.resume(new CoordinatorTime.Estimate(saved.minusSeconds(60), saved));
+    time.resume(new CoordinatorTime.Estimate(saved.minusSeconds(90), saved.minusSeconds(90)));
+    now = NOW.plusSeconds(5);
+
+    assertThat(time.estimate())
+        .isEqualTo(new CoordinatorTime.Estimate(saved.minusSeconds(60), saved.plusSeconds(5)));
+    assertThat(time.silence()).isEmpty();
+    assertThat(time.certain()).isEqualTo(Instant.EPOCH);
+  }
+
+  @Test
+  void anAnnouncementOverridesASavedTime() {
+    time.heard(NOW);
+    time.resume(new CoordinatorTime.Estimate(Instant.MAX, Instant.MAX));
+    now = NOW.plusSeconds(5);
+
+    assertThat(time.now()).isEqualTo(now);
+    assertThat(time.silence()).contains(Duration.ofSeconds(5));
+  }
+
+  @Test
   void aClockThatIsAheadIsPutRight() {
     time.heard(NOW);
     now = NOW.plusSeconds(60);

@@ -1,6 +1,5 @@
 package io.sealift.agent;
 
-import java.util.Objects;
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.attempt.AttemptMetrics;
 import io.sealift.agent.attempt.Reporter;
@@ -26,13 +25,11 @@ import io.sealift.agent.server.BlockServer;
 import io.sealift.agent.server.ControlServer;
 import io.sealift.agent.server.DownloadHandler;
 import io.sealift.agent.server.Futures;
-import io.sealift.agent.server.HostHandler;
 import io.sealift.agent.server.ManagementPort;
 import io.sealift.agent.server.ManagementServer;
 import io.sealift.agent.server.OwnAddress;
 import io.sealift.agent.server.UploadHandler;
 import io.sealift.agent.server.UserTransfers;
-import io.sealift.agent.site.HostService;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.OlderSnapshots;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
@@ -75,6 +72,7 @@ import io.vertx.core.VertxOptions;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
@@ -122,14 +120,11 @@ final class AgentServices implements AutoCloseable {
   private final Endpoint blockEndpoint;
   private final Endpoint controlEndpoint;
 
-  /** The parts that the agent creates before its services. */
-  record Dependencies(Kms kms, Reporter reporter, HostHandler hosts) {}
-
   /** Locks the store and opens the ports. */
   AgentServices(
       RegionAgentSettings settings,
       OpenedStore opened,
-      Dependencies parts,
+      AgentDependencies parts,
       Telemetry telemetry,
       BooleanSupplier ready)
       throws StoreException {
@@ -148,7 +143,7 @@ final class AgentServices implements AutoCloseable {
     this.certificate = ClientCertificates.create(settings.agentId(), clock);
     this.blockClient =
         new BlockClient(signer, BlockConnection.Timeouts.DEFAULT, telemetry.registry());
-    
+
     this.suspicions =
         (id, segment) ->
             reporter.hint(new DamageSuspected(settings.agentId(), settings.region(), id, segment));
@@ -201,12 +196,12 @@ final class AgentServices implements AutoCloseable {
   }
 
   private Sources otherRegions() {
-SourceClient client = new SourceClient(signer, grantKeys, certificate.keyManagers());
-GrantedKeys granted = new GrantedKeys(sources, client, grantedKeys);
-return new Sources(sources, granted, new SourceManifests(sources, client), blockClient, links);
-}
+    SourceClient client = new SourceClient(signer, grantKeys, certificate.keyManagers());
+    GrantedKeys granted = new GrantedKeys(sources, client, grantedKeys);
+    return new Sources(sources, granted, new SourceManifests(sources, client), blockClient, links);
+  }
 
-private UserTransfers transfers(
+  private UserTransfers transfers(
       AnnouncementHandler announcements,
       UnfinishedSnapshots unfinished,
       CommittedSnapshots snapshots,
@@ -328,12 +323,8 @@ private UserTransfers transfers(
     return admission;
   }
 
-  HostService.StateOwner stateOwner() {
-    return new HostService.StateOwner(
-        new AgentName(settings.region(), settings.agentId()),
-        admission.identity().storeId(),
-        StoreLock.stateDirectory(settings.storeDirectory(), settings.agentId()),
-        controlEndpoint);
+  Endpoint controlEndpoint() {
+    return controlEndpoint;
   }
 
   Endpoint managementEndpoint() {
@@ -349,7 +340,8 @@ private UserTransfers transfers(
         settings.agentId(),
         settings.region(),
         admission.identity(),
-        Objects.requireNonNullElse(getClass().getPackage().getImplementationVersion(), "development"),
+        Objects.requireNonNullElse(
+            getClass().getPackage().getImplementationVersion(), "development"),
         blockEndpoint,
         controlEndpoint,
         certificate.sha256(),
@@ -365,8 +357,6 @@ private UserTransfers transfers(
         keyProtection,
         clock.instant());
   }
-
-
 
   private StoreSpace space() {
     try {

@@ -1,8 +1,5 @@
 package io.sealift.agent;
 
-import io.sealift.agent.site.HostAccess;
-import io.sealift.agent.server.HostHandler;
-
 import io.sealift.agent.attempt.Reporter;
 import io.sealift.agent.intake.KafkaReporter;
 import io.sealift.agent.kms.Kms;
@@ -11,9 +8,13 @@ import io.sealift.agent.kms.MonitoredKms;
 import io.sealift.agent.kms.local.KeyRingPlace;
 import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.kms.local.RegionKeyRing;
+import io.sealift.agent.server.HostHandler;
+import io.sealift.agent.site.HostAccess;
 import io.sealift.agent.site.HostService;
 import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.file.StoreLock;
 import io.sealift.audit.AuditTrail;
+import io.sealift.copy.AgentName;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.kafka.KafkaHealth;
 import io.sealift.protocol.Endpoint;
@@ -99,10 +100,12 @@ public final class RegionAgent implements AutoCloseable {
             new SecureRandom());
     this.keyRingWatch =
         new KeyRingWatch(settings, keyRing, knownKeys, reporter::hint, entry::isEmpty);
-    
+
     HostAccess access = new HostAccess(settings.region(), time, new SteadyClock());
- this.services = servicesOrClose(settings, telemetry, reports.apply(reporter), access);
- this.hosts = new HostService(services.stateOwner(), access, keyRing.keyService(), knownKeys, reporter::report);
+    this.services = servicesOrClose(settings, telemetry, reports.apply(reporter), access);
+    this.hosts =
+        new HostService(
+            stateOwner(settings), access, keyRing.keyService(), knownKeys, reporter::report);
     if (services.slots() < settings.limits().slots()) {
       LOGGER
           .atWarn()
@@ -115,13 +118,17 @@ public final class RegionAgent implements AutoCloseable {
   }
 
   private AgentServices servicesOrClose(
-      RegionAgentSettings settings, Telemetry telemetry, Reporter reports, HostAccess access) throws StoreException {
+      RegionAgentSettings settings, Telemetry telemetry, Reporter reports, HostAccess access)
+      throws StoreException {
     boolean made = false;
     try {
 
       Kms kms = keyService(settings, telemetry);
-      var parts = new AgentServices.Dependencies(kms, reports, new HostHandler(access, kms, audit, telemetry.registry()));
- AgentServices wired = new AgentServices(settings, entry.opened(), parts, telemetry, status::isReady);
+      var parts =
+          new AgentDependencies(
+              kms, reports, new HostHandler(access, kms, audit, telemetry.registry()));
+      AgentServices wired =
+          new AgentServices(settings, entry.opened(), parts, telemetry, status::isReady);
       made = true;
       return wired;
     } finally {
@@ -130,6 +137,14 @@ public final class RegionAgent implements AutoCloseable {
         reporter.close();
       }
     }
+  }
+
+  private HostService.StateOwner stateOwner(RegionAgentSettings settings) {
+    return new HostService.StateOwner(
+        new AgentName(settings.region(), settings.agentId()),
+        services.admission().identity().storeId(),
+        StoreLock.stateDirectory(settings.storeDirectory(), settings.agentId()),
+        services.controlEndpoint());
   }
 
   private Kms keyService(RegionAgentSettings settings, Telemetry telemetry) {

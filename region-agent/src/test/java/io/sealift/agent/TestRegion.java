@@ -33,6 +33,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /** One region with one agent, without Kafka: tasks are handed in and reports are kept. */
@@ -47,6 +48,8 @@ final class TestRegion implements AutoCloseable {
   final Kms kms;
   private final AuditTrail audit;
   final AgentServices services;
+  final HostAccess access;
+  final List<String> auditLines = new CopyOnWriteArrayList<>();
 
   /** Trusts the agent's certificate. */
   final HttpClient client;
@@ -60,8 +63,8 @@ final class TestRegion implements AutoCloseable {
     this.directory = root.resolve(name);
     Kms local = LoneKms.ring(place, region, Clock.systemUTC()).keyService();
     this.audit =
-        AuditTrail.open(
-            AuditSettings.IN_LOG,
+        new AuditTrail(
+            new AuditTrail.Destinations(auditLines::add),
             name,
             telemetry.registry(),
             new RandomIdSource(),
@@ -82,11 +85,11 @@ final class TestRegion implements AutoCloseable {
             new RegionAgentSettings.Management("127.0.0.1", Optional.empty()),
             AuditSettings.IN_LOG);
     OpenedStore store = OpenedStore.at(settings.storeLocation(), settings);
-    HostAccess access =
+    this.access =
         new HostAccess(
             region, new CoordinatorTime(Clock.systemUTC(), new SteadyClock()), new SteadyClock());
     var parts =
-        new AgentServices.Dependencies(
+        new AgentDependencies(
             kms, reporter, new HostHandler(access, kms, audit, telemetry.registry()));
     this.services = new AgentServices(settings, store, parts, telemetry, () -> true);
     this.client =

@@ -22,10 +22,6 @@ import java.util.TreeMap;
  * denied, or if an administrator looks at other accounts. Used by one thread at a time.
  */
 public final class RequestAudit {
-  // A longer text is shortened, because it may be the secret: users confuse the two, and secrets
-  // are longer than ids.
-  private static final int KEY_ID_CHARACTERS = 23;
-  private static final int SHOWN_CHARACTERS = 8;
 
   private final AuditTrail trail;
   private final String requestId;
@@ -149,19 +145,13 @@ public final class RequestAudit {
     }
   }
 
-  private static String claim(String accessKeyId) {
-    return accessKeyId.length() <= KEY_ID_CHARACTERS
-        ? accessKeyId
-        : accessKeyId.substring(0, SHOWN_CHARACTERS) + "...";
-  }
-
   private AuditEntry entry(Outcome outcome, Optional<String> code) {
     versions.ifPresent(all -> all.forEach(things::add));
     return new AuditEntry(
         new Who(
             account,
             role,
-            account.isPresent() ? accessKeyId : accessKeyId.map(RequestAudit::claim),
+            account.isPresent() ? accessKeyId : accessKeyId.map(AuditEntry.Who::claim),
             address),
         new What(
             action,

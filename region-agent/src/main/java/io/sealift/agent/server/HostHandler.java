@@ -215,7 +215,9 @@ public final class HostHandler {
           new Who(
               caller.map(key -> key.account().value()),
               Optional.empty(),
-              proof.map(HostProof::accessKeyId),
+              caller
+                  .map(HostKey::accessKeyId)
+                  .or(() -> proof.map(HostProof::accessKeyId).map(Who::claim)),
               address());
       What what =
           AuditEntryWhatBuilder.builder()

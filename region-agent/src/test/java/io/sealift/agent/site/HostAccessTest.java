@@ -1,0 +1,158 @@
+package io.sealift.agent.site;
+
+import static io.sealift.agent.site.TestViews.ACME;
+import static io.sealift.agent.site.TestViews.HOST;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.api.Reason;
+import io.sealift.api.Refusal;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.AgentMessage.ViewApplied;
+import io.sealift.signature.AccessKey;
+import io.sealift.view.HostApi;
+import io.sealift.view.HostApi.DiskKey;
+import io.sealift.view.HostApi.ImageChoice;
+import io.sealift.view.HostApi.NewDiskKey;
+import io.sealift.view.HostProof;
+import io.sealift.view.ViewMessage.SharedText;
+import io.sealift.view.ViewMessage.ViewPage;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a view allows a host, and for how long. */
+class HostAccessTest extends WithHostService {
+
+  @Test
+  void aKeyExpiresByTheTimeThatTheAgentHasRunAlsoAcrossRestarts() throws Exception {
+    apply(1, keys(TestViews.key(HOST, ACME, Optional.of(NOON.plusSeconds(100)))), IMAGES);
+    steady = steady.plusSeconds(60);
+    restart();
+
+    assertThat(read()).isEqualTo(DIGEST);
+    steady = steady.plusSeconds(40);
+    isRefused(Reason.EXPIRED_ACCESS_KEY, this::read);
+  }
+
+  @Test
+  void aSiteIsAloneAfter25SecondsAndRefusesAfterItsLimit() {
+    maxOffline = Optional.of(60L);
+    apply(1, KEYS, IMAGES);
+
+    steady = steady.plusSeconds(25);
+    assertThat(access.alone()).isEmpty();
+    steady = steady.plusSeconds(34);
+    assertThat(access.find(caller(), ALL).alone()).contains(new HostApi.Alone(NOON));
+    assertThat(access.secondsAlone()).isEqualTo(59);
+    steady = steady.plusSeconds(1);
+    isRefused(Reason.UNAVAILABLE, this::read);
+    time.heard(NOON.plusSeconds(60));
+    assertThat(read()).isEqualTo(DIGEST);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void withALimitARestartedSiteNeedsACoordinatorAndTheEndOfItsTopic(boolean hearsFirst)
+      throws Exception {
+    maxOffline = Optional.of(3_600L);
+    apply(1, KEYS, IMAGES);
+    restart();
+    Runnable hear = () -> time.heard(NOON);
+    Runnable catchUp = service.listener()::caughtUp;
+
+    (hearsFirst ? hear : catchUp).run();
+    isRefused(Reason.UNAVAILABLE, this::read);
+    (hearsFirst ? catchUp : hear).run();
+    assertThat(read()).isEqualTo(DIGEST);
+  }
+
+  @Test
+  void aProofNeedsTheSecretTheRegionAndARecentChallengeOfThisProcess() throws Exception {
+    apply(1, KEYS);
+    HostProof beforeRestart = proof(HOST);
+    restart();
+    HostProof proof = proof(HOST);
+
+    isRefused(
+        Reason.UNKNOWN_ACCESS_KEY,
+        () -> access.authenticate(proof(new AccessKey(HOST.id(), "wrong"))));
+    isRefused(
+        Reason.UNKNOWN_ACCESS_KEY,
+        () -> access.authenticate(HostProof.of(HOST, new RegionId("south"), proof.challenge())));
+    isRefused(Reason.UNAUTHENTICATED, () -> access.authenticate(beforeRestart));
+    isRefused(Reason.UNAUTHENTICATED, () -> access.authenticate(HostProof.of(HOST, NORTH, "x")));
+    steady = steady.plus(Duration.ofMinutes(30));
+    isRefused(Reason.UNAUTHENTICATED, () -> access.authenticate(proof));
+  }
+
+  @Test
+  void aSnapshotIsReadThroughAnyImageThatAllowsIt() {
+    SharedText refused =
+        TestViews.image("db", DISK, DIGEST, Optional.of(Refusal.of(Reason.KEY_DISABLED, "")));
+    ViewPage images = TestViews.page(1, List.of(), List.of(), refused, WEB);
+
+    apply(1, KEYS, images);
+    assertThat(read()).isEqualTo(DIGEST);
+    assertThat(
+            access
+                .find(
+                    caller(),
+                    new ImageChoice(Optional.empty(), Optional.of(new ImageId("m-olddb"))))
+                .images())
+        .containsExactly(refused.image());
+    assertThat(
+            access.find(caller(), new ImageChoice(Optional.of("web"), Optional.empty())).images())
+        .containsExactly(WEB.image());
+    apply(2, keys(TestViews.host("db")), images);
+    isRefused(Reason.KEY_DISABLED, this::read);
+    apply(3, keys(TestViews.key(HOST, new AccountId("other"), Optional.empty())), images);
+    isRefused(Reason.NO_SUCH_SNAPSHOT, this::read);
+    assertThat(access.find(caller(), ALL).images()).isEmpty();
+  }
+
+  @Test
+  void aReportNamesTheKeysThatWereUsedSinceTheLastOne() {
+    apply(1, KEYS, IMAGES);
+    read();
+
+    apply(2, KEYS);
+    assertThat(reports).flatMap(ViewApplied::usedAccessKeys).containsExactly(HOST.id());
+  }
+
+  @Test
+  void aDiskKeyOpensOnlyForItsAccountDiskAndScope() {
+    AccessKey other = new AccessKey("ak-2", "another secret");
+    apply(
+        1,
+        keys(
+            TestViews.host("web"), TestViews.key(other, new AccountId("other"), Optional.empty())));
+    HostDiskKeys keys = new HostDiskKeys(access, ring.keyService());
+    UUID id = new UUID(0, 1);
+    DiskKey disk =
+        keys.create(caller(), new NewDiskKey(id, ACME, "web", "service"), TRACE).wrapped();
+
+    isRefused(
+        Reason.MALFORMED_CIPHERTEXT,
+        () -> keys.unwrap(access.authenticate(proof(other)), disk, TRACE));
+    isRefused(
+        Reason.MALFORMED_CIPHERTEXT,
+        () ->
+            keys.unwrap(
+                caller(), new DiskKey(new UUID(0, 2), ACME, "web", disk.wrappedKey()), TRACE));
+    isRefused(
+        Reason.OUT_OF_SCOPE,
+        () -> keys.unwrap(caller(), new DiskKey(id, ACME, "db", disk.wrappedKey()), TRACE));
+    isRefused(
+        Reason.OUT_OF_SCOPE,
+        () -> keys.create(caller(), new NewDiskKey(id, ACME, "db", "service"), TRACE));
+    isRefused(
+        Reason.INVALID,
+        () -> keys.create(caller(), new NewDiskKey(id, ACME, "web", "default"), TRACE));
+  }
+}

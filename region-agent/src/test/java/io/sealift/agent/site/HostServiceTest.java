@@ -1,0 +1,184 @@
+package io.sealift.agent.site;
+
+import static io.sealift.agent.site.TestViews.ACME;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.sealift.api.Reason;
+import io.sealift.copy.StoreId;
+import io.sealift.protocol.KeyDescription;
+import io.sealift.view.HostApi;
+import io.sealift.view.HostApi.DiskPassphrase;
+import io.sealift.view.HostApi.NewDiskKey;
+import io.sealift.view.SignedImage;
+import io.sealift.view.ViewMessage;
+import io.sealift.view.ViewMessage.SharedText;
+import io.sealift.view.ViewMessage.ViewPage;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How an agent applies a view, and keeps it across restarts. */
+class HostServiceTest extends WithHostService {
+
+  @Test
+  void beforeTheFirstViewHostsMustWait() {
+    assertThat(lastReport().viewId()).isEmpty();
+    isRefused(Reason.UNAVAILABLE, this::read);
+  }
+
+  @Test
+  void aRestartedAgentServesWithoutADirectiveUnderItsOldKey() throws Exception {
+    apply(1, KEYS, IMAGES);
+    NewDiskKey wanted = new NewDiskKey(new UUID(0, 1), ACME, "web", "service");
+    DiskPassphrase made =
+        new HostDiskKeys(access, ring.keyService()).create(caller(), wanted, TRACE);
+
+    assertThat(restart()).isTrue();
+
+    assertThat(read()).isEqualTo(DIGEST);
+    assertThat(access.greet("ab").isOf(NORTH, lastReport().publicKey())).isTrue();
+    assertThat(access.alone()).contains(new HostApi.Alone(NOON));
+    HostDiskKeys diskKeys = new HostDiskKeys(access, ring.keyService());
+    assertThat(diskKeys.unwrap(caller(), made.wrapped(), TRACE).passphrase())
+        .isEqualTo(made.passphrase());
+    assertThat(diskKeys.create(caller(), wanted, TRACE).passphrase())
+        .hasSize(44)
+        .isNotEqualTo(made.passphrase());
+  }
+
+  @Test
+  void aWrongClockRotatesNoKeyWhileTheSiteIsAlone() throws Exception {
+    apply(1, KEYS);
+    List<KeyDescription> before = ring.keyService().list();
+
+    restart();
+    steady = steady.plus(Duration.ofDays(4_000));
+
+    assertThat(ring.keyService().list()).isEqualTo(before);
+    assertThat(known.ring().mayRotate()).isFalse();
+    assertThat(time.certain()).isEqualTo(Instant.EPOCH);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"key.json", "head", "time", "page-0", "page-1"})
+  void anAlteredFileIsIgnoredAndReplacedAfterTheJoin(String name) throws Exception {
+    apply(1, KEYS, IMAGES);
+    service.close();
+    try (Stream<Path> files = Files.list(state())) {
+      Path file =
+          files
+              .filter(each -> each.getFileName().toString().startsWith(name))
+              .findAny()
+              .orElseThrow();
+      byte[] bytes = Files.readAllBytes(file);
+      bytes[bytes.length - 9] ^= 1;
+      Files.write(file, bytes);
+    }
+
+    assertThat(start()).isFalse();
+    assertThat(restart()).isFalse();
+    join();
+    apply(2, KEYS, IMAGES);
+    assertThat(restart()).isTrue();
+  }
+
+  @Test
+  void theStateOfAnotherStoreIsIgnored() throws Exception {
+    apply(1, KEYS);
+    store = new StoreId("st-2");
+
+    assertThat(restart()).isFalse();
+  }
+
+  @Test
+  void onlyThePagesOfTheViewStayAndNoneIsPlain() throws Exception {
+    apply(1, KEYS, IMAGES);
+    apply(2, keys(TestViews.host("web")), IMAGES);
+    service.close();
+
+    try (Stream<Path> files = Files.list(state())) {
+      assertThat(files)
+          .hasSize(5)
+          .allSatisfy(
+              file ->
+                  assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
+                      .doesNotContain("acme"));
+    }
+  }
+
+  @Test
+  void aWithdrawalThatCannotBeSavedTakesEffectAndIsReportedOnlyWhenItIsSaved() throws Exception {
+    apply(1, KEYS, IMAGES);
+    Path obstacle = Files.createDirectories(state().resolve("head.new/full"));
+
+    send(2, IMAGES);
+    service.joined();
+
+    isRefused(Reason.UNKNOWN_ACCESS_KEY, this::read);
+    assertThat(lastReport().viewId()).contains("view-1");
+    Files.delete(obstacle);
+    await().until(() -> lastReport().viewId().equals(Optional.of("view-2")));
+  }
+
+  @Test
+  void aHeadWaitsForItsPagesAndTakesOthersFromTheSavedView() throws Exception {
+    apply(1, KEYS, IMAGES);
+    restart();
+    join();
+    ViewPage narrower = keys(TestViews.host("db"));
+
+    TestViews.send(service.listener(), TestViews.head(2, maxOffline, narrower, IMAGES));
+    assertThat(read()).isEqualTo(DIGEST);
+    TestViews.send(service.listener(), narrower);
+    isRefused(Reason.NO_SUCH_SNAPSHOT, this::read);
+  }
+
+  @Test
+  void anOlderHeadCountsOnlyFromAnotherJournal() {
+    apply(5, IMAGES);
+
+    send(4, KEYS, IMAGES);
+    isRefused(Reason.UNKNOWN_ACCESS_KEY, this::read);
+    TestViews.send(
+        service.listener(),
+        new ViewMessage.ViewHead(
+            "journal-2", 1, "restored", Map.of(0, KEYS.id(), 1, IMAGES.id()), maxOffline));
+    assertThat(read()).isEqualTo(DIGEST);
+  }
+
+  @Test
+  void atTheStartOnlyTheLastHeadCounts() throws Exception {
+    apply(1, IMAGES);
+    restart();
+
+    send(2, KEYS, IMAGES);
+    isRefused(Reason.UNKNOWN_ACCESS_KEY, this::read);
+    send(3, IMAGES);
+    service.listener().caughtUp();
+    assertThat(access.view().orElseThrow().head().revision()).isEqualTo(3);
+  }
+
+  @Test
+  void malformedRecordsAndALostTopicLeaveTheView() {
+    SharedText broken = new SharedText(List.of(ACME), new SignedImage("{}", ""));
+    apply(1, KEYS, TestViews.page(1, List.of(), List.of(), broken, WEB));
+
+    service.listener().handle(new ConsumerRecord<>("views", 0, 0, "head", new byte[] {'{'}));
+    service.listener().handle(new ConsumerRecord<>("views", 0, 0, "head", null));
+    service.listener().recordsLost("views");
+
+    assertThat(access.find(caller(), ALL).images()).containsExactly(WEB.image());
+  }
+}

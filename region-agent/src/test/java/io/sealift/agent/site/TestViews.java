@@ -1,0 +1,115 @@
+package io.sealift.agent.site;
+
+import io.sealift.api.ImageJson;
+import io.sealift.api.ImageJsonBuilder;
+import io.sealift.api.ImageStatus;
+import io.sealift.api.KeyJson;
+import io.sealift.api.Open;
+import io.sealift.api.Refusal;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.ImageId;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.digest.DiskDigest;
+import io.sealift.kafka.RecordHandler;
+import io.sealift.protocol.JsonMessageCodec;
+import io.sealift.protocol.StrictJson;
+import io.sealift.signature.AccessKey;
+import io.sealift.signature.Hashes;
+import io.sealift.ticket.TextSigner;
+import io.sealift.view.HostKey;
+import io.sealift.view.HostProof;
+import io.sealift.view.SignedImage;
+import io.sealift.view.SiteImage;
+import io.sealift.view.ViewMessage;
+import io.sealift.view.ViewMessage.SharedText;
+import io.sealift.view.ViewMessage.ViewHead;
+import io.sealift.view.ViewMessage.ViewPage;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+/** Builds the messages of views. */
+public final class TestViews {
+
+  public static final AccountId ACME = new AccountId("acme");
+  public static final AccessKey HOST = new AccessKey("ak-1", "the secret of the host");
+
+  private static final TextSigner COORDINATOR = new TextSigner(List.of(new byte[32]));
+
+  private TestViews() {}
+
+  public static HostKey key(
+      AccessKey key, AccountId account, Optional<Instant> expiresAt, String... scope) {
+    return new HostKey(
+        key.id(), account, HostProof.publicKeyOf(key.secret()), List.of(scope), expiresAt, "auto");
+  }
+
+  public static HostKey host(String... scope) {
+    return key(HOST, ACME, Optional.empty(), scope);
+  }
+
+  /** Its id is {@code m-FAMILY}, and it replaces {@code m-oldFAMILY}. */
+  public static SharedText image(
+      String family, SnapshotId snapshot, DiskDigest digest, Optional<Refusal> refusal) {
+    ImageJson image =
+        ImageJsonBuilder.builder()
+            .imageId(new ImageId("m-" + family))
+            .region(new RegionId("north"))
+            .owner(ACME)
+            .sharedWith(List.of())
+            .name(family)
+            .family(family)
+            .version(1)
+            .status(Open.of(ImageStatus.AVAILABLE))
+            .disks(List.of(new ImageJson.ImageDisk(snapshot, 1, 1, digest)))
+            .tags(Map.of())
+            .createdAt(Instant.EPOCH)
+            .build();
+    SiteImage site =
+        new SiteImage(
+            image,
+            List.of(),
+            new Open<>("RELEASED"),
+            true,
+            Optional.empty(),
+            List.of(new ImageId("m-old" + family)),
+            refusal);
+    return new SharedText(List.of(ACME), SignedImage.of(site, COORDINATOR));
+  }
+
+  public static ViewPage page(
+      int number, List<HostKey> accessKeys, List<KeyJson> keys, SharedText... images) {
+    String id = Hashes.sha256Hex(StrictJson.bytes(List.of(accessKeys, keys, List.of(images))));
+    return new ViewPage(number, id, accessKeys, keys, List.of(images));
+  }
+
+  /** Its id is {@code view-REVISION}. */
+  public static ViewHead head(long revision, Optional<Long> maxOffline, ViewPage... pages) {
+    return new ViewHead(
+        "journal-1",
+        revision,
+        "view-" + revision,
+        Stream.of(pages).collect(Collectors.toMap(ViewPage::number, ViewPage::id)),
+        maxOffline);
+  }
+
+  public static void send(RecordHandler listener, ViewMessage... messages) {
+    for (ViewMessage message : messages) {
+      byte[] value = JsonMessageCodec.of(ViewMessage.class).encode(message);
+      listener.handle(new ConsumerRecord<>("views", 0, 0, message.key(), value));
+    }
+  }
+
+  /** Lets an agent without saved state serve a view of one page. */
+  public static void serve(HostAccess access, Optional<Long> maxOffline, ViewPage page) {
+    access.signWith(new TextSigner(List.of(new byte[1])));
+    ViewListener listener = new ViewListener(access, () -> {});
+    send(listener, page, head(1, maxOffline, page));
+    listener.caughtUp();
+  }
+}

@@ -1,0 +1,152 @@
+package io.sealift.agent.site;
+
+import static io.sealift.agent.site.TestViews.HOST;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+import io.sealift.agent.kms.local.KeyRingPlace;
+import io.sealift.agent.kms.local.KnownKeys;
+import io.sealift.agent.kms.local.RegionKeyRing;
+import io.sealift.api.Reason;
+import io.sealift.api.RefusedException;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.AgentName;
+import io.sealift.copy.RandomIdSource;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.copy.StoreId;
+import io.sealift.copy.TraceParent;
+import io.sealift.digest.DiskDigest;
+import io.sealift.protocol.AgentMessage.ViewApplied;
+import io.sealift.protocol.Endpoint;
+import io.sealift.signature.AccessKey;
+import io.sealift.telemetry.Traces;
+import io.sealift.ticket.CoordinatorTime;
+import io.sealift.view.HostApi.ImageChoice;
+import io.sealift.view.HostKey;
+import io.sealift.view.HostProof;
+import io.sealift.view.ViewMessage.SharedText;
+import io.sealift.view.ViewMessage.ViewPage;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An agent that has joined, with a real key ring, and a wall clock that is years ahead. */
+@SuppressWarnings("NullAway.Init") // start() sets the fields.
+abstract class WithHostService {
+
+  static final RegionId NORTH = new RegionId("north");
+  static final Instant NOON = Instant.parse("2026-01-02T12:00:00Z");
+  static final SnapshotId DISK = new SnapshotId("s-1");
+  static final DiskDigest DIGEST = DiskDigest.of(new byte[32]);
+  static final SharedText WEB = TestViews.image("web", DISK, DIGEST, Optional.empty());
+  static final ViewPage IMAGES = TestViews.page(1, List.of(), List.of(), WEB);
+  static final ViewPage KEYS = keys(TestViews.host());
+  static final ImageChoice ALL = new ImageChoice(Optional.empty(), Optional.empty());
+  static final TraceParent TRACE = new Traces().begin();
+
+  @TempDir Path directory;
+
+  final List<ViewApplied> reports = new CopyOnWriteArrayList<>();
+  volatile Instant steady = Instant.EPOCH;
+  StoreId store = new StoreId("st-1");
+  Optional<Long> maxOffline = Optional.empty();
+  KnownKeys known;
+  RegionKeyRing ring;
+  CoordinatorTime time;
+  HostAccess access;
+  HostService service;
+
+  @BeforeEach
+  void startAndJoin() throws Exception {
+    assertThat(start()).isFalse();
+    join();
+  }
+
+  @AfterEach
+  void stop() {
+    service.close();
+  }
+
+  final boolean start() throws Exception {
+    known = new KnownKeys(NORTH);
+    time = new CoordinatorTime(() -> NOON.plus(Duration.ofDays(4_000)), () -> steady);
+    ring =
+        new RegionKeyRing(
+            KeyRingPlace.in(directory.resolve("keys")),
+            known,
+            time::now,
+            time::certain,
+            new SecureRandom());
+    access = new HostAccess(NORTH, time, () -> steady);
+    var owner =
+        new HostService.StateOwner(
+            new AgentName(NORTH, new AgentId("agent-1")),
+            store,
+            state(),
+            new Endpoint("north.example", 7102));
+    service = new HostService(owner, access, ring.keyService(), known, reports::add);
+    return service.resume();
+  }
+
+  Path state() {
+    return directory.resolve("state");
+  }
+
+  boolean restart() throws Exception {
+    service.close();
+    return start();
+  }
+
+  void join() throws Exception {
+    time.heard(NOON);
+    known.heard(ring.createAlone(new RandomIdSource()));
+    service.joined();
+    service.listener().caughtUp();
+  }
+
+  static ViewPage keys(HostKey... keys) {
+    return TestViews.page(0, List.of(keys), List.of());
+  }
+
+  void send(long revision, ViewPage... pages) {
+    TestViews.send(service.listener(), pages);
+    TestViews.send(service.listener(), TestViews.head(revision, maxOffline, pages));
+  }
+
+  void apply(long revision, ViewPage... pages) {
+    send(revision, pages);
+    await().until(() -> lastReport().viewId().equals(Optional.of("view-" + revision)));
+  }
+
+  ViewApplied lastReport() {
+    return reports.get(reports.size() - 1);
+  }
+
+  HostProof proof(AccessKey key) {
+    return HostProof.of(key, NORTH, access.greet("ab").challenge());
+  }
+
+  HostKey caller() {
+    return access.authenticate(proof(HOST));
+  }
+
+  DiskDigest read() {
+    return access.requireReadable(caller(), DISK);
+  }
+
+  static void isRefused(Reason reason, ThrowingCallable call) {
+    assertThatExceptionOfType(RefusedException.class)
+        .isThrownBy(call)
+        .satisfies(refused -> assertThat(refused.refusal().reason()).isEqualTo(reason));
+  }
+}
