@@ -7,6 +7,7 @@ import io.sealift.copy.AttemptId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -208,9 +209,10 @@ public sealed interface ReportMessage extends RegionMessage {
    * @param problem one line: why the agent cannot use its ring at all
    * @param stopping whether the agent does not start because of the problem
    * @param backup empty if the agent cannot use its ring
-   * @param hasSnapshots whether the store has any. An agent checks it only at its start, or if its
-   *     region has no ring
+   * @param hasSnapshots whether the store has any. Any report may be the first one that a new
+   *     journal gets
    */
+  @RecordBuilder
   record KeyRingChecked(
       AgentId agentId,
       RegionId region,
@@ -220,7 +222,7 @@ public sealed interface ReportMessage extends RegionMessage {
       boolean stopping,
       Optional<BackupCoverage> backup,
       boolean hasSnapshots)
-      implements ReportMessage {
+      implements ReportMessage, ReportMessageKeyRingCheckedBuilder.With {
     private static final int MAX_PROBLEM = 1_000;
 
     public KeyRingChecked {

@@ -76,7 +76,7 @@ final class KeyRingWatch implements AutoCloseable {
     while (true) {
       boolean decided = known.ring().ringId().isPresent();
       KeyRingChecked report = checkWithRetries();
-      reporter.accept(report);
+      send(report);
       if (report.problem().isPresent()) {
         throw new KmsException(FailureCode.KEY_SERVICE_UNAVAILABLE, report.problem().get());
       }
@@ -159,7 +159,7 @@ final class KeyRingWatch implements AutoCloseable {
         || !accepted.inOrder()
         || accepted.ringId().isEmpty()
         || checks % QUIET_CHECKS == 0) {
-      reporter.accept(report);
+      send(report);
       reportedBackup = report.backup();
     }
     if (!problem.equals(logged)) {
@@ -174,6 +174,11 @@ final class KeyRingWatch implements AutoCloseable {
               LOGGER.atInfo().addKeyValue("region", settings.region()).log("key ring is in order"));
       logged = problem;
     }
+  }
+
+  /** Looks at the store only now, because a bucket would get a request with each check. */
+  private void send(KeyRingChecked report) {
+    reporter.accept(report.withHasSnapshots(!storeIsEmpty.getAsBoolean()));
   }
 
   /** Throws only in an outage. */
@@ -219,7 +224,7 @@ final class KeyRingWatch implements AutoCloseable {
         problem,
         starting && problem.isPresent(),
         backup,
-        (starting || accepted.ringId().isEmpty()) && !storeIsEmpty.getAsBoolean());
+        false);
   }
 
   /** Only the region's own ring opens its snapshots, also if the journal knows nothing of them. */

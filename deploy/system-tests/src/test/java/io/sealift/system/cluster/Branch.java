@@ -10,7 +10,6 @@ import io.sealift.signature.AccessKey;
 import io.sealift.site.broker.FreePort;
 import io.sealift.tls.CertificateFiles;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,18 +23,16 @@ import org.awaitility.Awaitility;
  * only through a link that a test can cut.
  */
 final class Branch implements AutoCloseable {
-  /** A cut link refuses nothing: packets vanish. */
-  private static final Relay.Line SILENT =
-      (client, server) -> client.getInputStream().transferTo(OutputStream.nullOutputStream());
 
   private final Path work;
-  private final Relay toKafka;
-  private final Relay toCoordinator;
+
   private final TestCluster cluster;
   private final RegionAgentSettings.Ports ports;
+  private Relay toKafka;
+  private Relay toCoordinator;
 
   /** Gives the south's agent the relay as its first address of Kafka. */
-  private record LinkedKafka(ClearKafka kafka, Relay link) implements TestKafka {
+  private record LinkedKafka(ClearKafka kafka, int port) implements TestKafka {
     @Override
     public String bootstrapServers() {
       return kafka.bootstrapServers();
@@ -44,7 +41,7 @@ final class Branch implements AutoCloseable {
     @Override
     public KafkaSettings clientOf(String principal) {
       return principal.equals(Principals.agent(new RegionId(SOUTH)))
-          ? KafkaSettings.of(Relay.HOST + ":" + link.port())
+          ? KafkaSettings.of(Relay.HOST + ":" + port)
           : kafka.clientOf(principal);
     }
 
@@ -68,7 +65,7 @@ final class Branch implements AutoCloseable {
     this.work = work;
     ClearKafka kafka = new ClearKafka(work.resolve("kafka"));
     toKafka = new Relay(URI.create("kafka://" + kafka.bootstrapServers()).getPort());
-    cluster = TestCluster.startOn(new LinkedKafka(kafka, toKafka), work.resolve("cluster"));
+    cluster = TestCluster.startOn(new LinkedKafka(kafka, toKafka.port()), work.resolve("cluster"));
     toCoordinator = new Relay(cluster.endpoint().getPort());
     int blockPort = FreePort.any();
     // As at a real site, the agent has the same address after a restart.
@@ -104,17 +101,13 @@ final class Branch implements AutoCloseable {
 
   /** The agent keeps the connections that it has to Kafka, until its next restart. */
   void cutLink() {
-    for (Relay relay : List.of(toKafka, toCoordinator)) {
-      relay.use(SILENT);
-      relay.disconnect();
-    }
+    toKafka.close();
+    toCoordinator.close();
   }
 
-  void restoreLink() {
-    for (Relay relay : List.of(toKafka, toCoordinator)) {
-      relay.use(relay::forward);
-      relay.disconnect();
-    }
+  void restoreLink() throws IOException {
+    toKafka = new Relay(toKafka.port());
+    toCoordinator = new Relay(toCoordinator.port());
   }
 
   /** Returns when the agent serves hosts, whether or not it can join the cluster. */
@@ -141,9 +134,7 @@ final class Branch implements AutoCloseable {
 
   @Override
   public void close() {
-    try (toKafka;
-        toCoordinator) {
-      cluster.close();
-    }
+    cluster.close();
+    cutLink();
   }
 }

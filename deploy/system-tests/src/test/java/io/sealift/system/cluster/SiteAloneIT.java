@@ -268,8 +268,8 @@ class SiteAloneIT {
     Terminal.Ended status = assertTimeout(Duration.ofSeconds(5), () -> host.run("status"));
     Terminal.Ended hold = assertTimeout(Duration.ofSeconds(5), () -> host.run(linked));
 
-    assertFails(status, "no cluster answers");
-    assertThat(status.err()).hasLineCount(1);
+    assertThat(status.exitCode()).isNotZero();
+    assertThat(status.err()).contains("no cluster answers").hasLineCount(1);
     assertFails(hold, "a hold needs the head office");
     assertThat(file).doesNotExist();
   }
