@@ -73,6 +73,16 @@ public final class Directories {
         });
   }
 
+  /** Returns the directory's entries, sorted. Empty if there is no such directory. */
+  public static List<Path> list(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.sorted().toList();
+    }
+  }
+
   /** Deletes the directory with its content, if it exists. */
   public static void delete(Path directory) throws IOException {
     if (!Files.exists(directory)) {

@@ -24,6 +24,7 @@ import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -68,6 +69,11 @@ public final class StrictJson {
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("cannot write a %s as JSON".formatted(value.getClass()), e);
     }
+  }
+
+  /** Like {@link #bytes}, as a text. */
+  public static String text(Object value) {
+    return new String(bytes(value), StandardCharsets.UTF_8);
   }
 
   private static JsonMapper build() {

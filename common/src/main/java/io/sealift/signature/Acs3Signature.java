@@ -54,11 +54,6 @@ public final class Acs3Signature {
     return Hashes.equal(sign(secret, canonicalRequest), given);
   }
 
-  /** Returns the SHA-256 of a body, for the header {@code x-acs-content-sha256}. */
-  public static String contentSha256(byte[] body) {
-    return Hashes.sha256Hex(body);
-  }
-
   /**
    * Returns the headers to add to a request, including {@code Authorization}. The request must
    * already have a {@code host} header.
@@ -68,7 +63,7 @@ public final class Acs3Signature {
     TreeMap<String, String> added = new TreeMap<>();
     added.put("x-acs-date", date);
     added.put("x-acs-signature-nonce", nonce);
-    added.put("x-acs-content-sha256", contentSha256(body));
+    added.put("x-acs-content-sha256", Hashes.sha256Hex(body));
     TreeMap<String, String> all = new TreeMap<>(request.headers());
     all.putAll(added);
     SignedRequest complete =

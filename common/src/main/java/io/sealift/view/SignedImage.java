@@ -1,10 +1,8 @@
 package io.sealift.view;
 
-
 import io.sealift.protocol.StrictJson;
 import io.sealift.ticket.TextSigner;
 import io.sealift.ticket.TextVerifier;
-import java.nio.charset.StandardCharsets;
 
 /**
  * A {@link SiteImage} with a coordinator's signature. An agent passes it on to hosts. It can
@@ -16,7 +14,7 @@ public record SignedImage(String text, String signature) {
   private static final String PURPOSE = "sealift/1/site-image";
 
   public static SignedImage of(SiteImage image, TextSigner signer) {
-    String text = new String(StrictJson.bytes(image), StandardCharsets.UTF_8);
+    String text = StrictJson.text(image);
     return new SignedImage(text, signer.sign(PURPOSE, text));
   }
 

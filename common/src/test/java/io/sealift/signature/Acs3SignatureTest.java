@@ -146,6 +146,6 @@ class Acs3SignatureTest {
             "x-acs-version", "2014-05-26",
             "x-acs-date", date,
             "x-acs-signature-nonce", nonce,
-            "x-acs-content-sha256", Acs3Signature.contentSha256(NO_BODY)));
+            "x-acs-content-sha256", Hashes.sha256Hex(NO_BODY)));
   }
 }

@@ -98,12 +98,12 @@ public record CoordinatorSettings(
           ConfigType.integer(1, 9),
           "3",
           "Replicas of each topic. With 1, all data is on a single broker.");
-  private static final ByteSize DEFAULT_RESERVE = ByteSize.parse("256MiB");
+
   private static final ConfigKey<ByteSize> DISK_RESERVE =
       ConfigKey.withDefault(
           "kafka.disk-reserve",
           ConfigType.size(ByteSize.parse("0B"), ByteSize.parse("1TiB")),
-          DEFAULT_RESERVE.toString(),
+          "256MiB",
           "New copies and imports are refused while a broker's disk has less free space.");
   private static final ConfigKey<Path> DATA =
       ConfigKey.required(
@@ -241,40 +241,6 @@ public record CoordinatorSettings(
 
   public CoordinatorSettings {
     regions = Set.copyOf(regions);
-  }
-
-  /** Creates settings with the defaults for all other components. */
-  @SuppressWarnings("checkstyle:ParameterNumber") // All components without a default.
-  public CoordinatorSettings(
-      Optional<String> coordinatorId,
-      Set<RegionId> regions,
-      KafkaSettings kafka,
-      Path dataDirectory,
-      String bindHost,
-      int port,
-      int maxTargets,
-      int runningPerRegion,
-      int replicationFactor) {
-    this(
-        coordinatorId,
-        regions,
-        kafka,
-        dataDirectory,
-        bindHost,
-        port,
-        Optional.empty(),
-        MetricsAddress.LOCAL,
-        maxTargets,
-        runningPerRegion,
-        replicationFactor,
-        DEFAULT_RESERVE,
-        ARCHIVE_AFTER,
-        CatalogPolicy.DEFAULTS,
-        OldSignature.ACCEPTED,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        AuditSettings.IN_LOG);
   }
 
   ApiSettings api() {

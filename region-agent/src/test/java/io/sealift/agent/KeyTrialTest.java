@@ -6,7 +6,7 @@ import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.protocol.KeyUse;
 import io.sealift.protocol.StrictJson;
-import io.sealift.signature.Acs3Signature;
+import io.sealift.signature.Hashes;
 import io.sealift.ticket.TransferTicket;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -42,9 +42,7 @@ class KeyTrialTest {
     String ticket =
         cluster.signer.sign(
             new TransferTicket.UseKey(
-                cluster.north.region,
-                Acs3Signature.contentSha256(body),
-                Instant.now().plusSeconds(60)));
+                cluster.north.region, Hashes.sha256Hex(body), Instant.now().plusSeconds(60)));
     return TestCluster.call(
         cluster.north,
         TestCluster.request(cluster.north, "/v1/key-uses", ticket)

@@ -13,16 +13,20 @@ public interface Advised {
   Optional<Remedy> remedy();
 
   /** For code that can throw only an {@link IOException}. */
-  final class IoFailure extends IOException implements Advised {
+  class IoFailure extends IOException implements Advised {
     private final String text;
-    private final transient Remedy remedy;
+    private final transient Optional<Remedy> remedy;
 
     public IoFailure(String text, Remedy remedy) {
       this(text, remedy, null);
     }
 
     public IoFailure(String text, Remedy remedy, @Nullable Throwable cause) {
-      super(remedy.after(text), cause);
+      this(text, Optional.of(remedy), cause);
+    }
+
+    protected IoFailure(String text, Optional<Remedy> remedy, @Nullable Throwable cause) {
+      super(remedy.map(command -> command.after(text)).orElse(text), cause);
       this.text = text;
       this.remedy = remedy;
     }
@@ -34,7 +38,7 @@ public interface Advised {
 
     @Override
     public Optional<Remedy> remedy() {
-      return Optional.of(remedy);
+      return remedy;
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.sealift.disk.image;
 
+import static io.sealift.disk.image.VmdkInspection.refuseIf;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -95,11 +97,5 @@ final class VmdkDescriptor {
   private static String value(String line) {
     int equals = line.indexOf('=');
     return equals < 0 ? "" : line.substring(equals + 1).strip().replace("\"", "");
-  }
-
-  private static void refuseIf(boolean wrong, String reason) throws ImageRefusedException {
-    if (wrong) {
-      throw new ImageRefusedException("vmdk: " + reason);
-    }
   }
 }

@@ -156,7 +156,7 @@ final class VmdkInspection {
     }
   }
 
-  private static void refuseIf(boolean wrong, String reason) throws ImageRefusedException {
+  static void refuseIf(boolean wrong, String reason) throws ImageRefusedException {
     if (wrong) {
       throw new ImageRefusedException("vmdk: " + reason);
     }

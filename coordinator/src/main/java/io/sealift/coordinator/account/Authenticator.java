@@ -9,6 +9,7 @@ import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.Hex;
 import io.sealift.signature.Acs3Signature;
 import io.sealift.signature.Acs3Signature.Authorization;
+import io.sealift.signature.Hashes;
 import io.sealift.signature.RpcSignature;
 import io.sealift.signature.SignedRequest;
 import java.time.Duration;
@@ -217,8 +218,7 @@ public final class Authenticator {
   }
 
   public boolean bodyMatches(SignedRequest head, byte[] body) {
-    return Acs3Signature.contentSha256(body)
-        .equals(head.headers().getOrDefault("x-acs-content-sha256", ""));
+    return Hashes.sha256Hex(body).equals(head.headers().getOrDefault("x-acs-content-sha256", ""));
   }
 
   private static void requireComplete(

@@ -8,7 +8,6 @@ import io.sealift.coordinator.alibaba.rpc.RpcActions;
 import io.sealift.coordinator.alibaba.rpc.RpcAuthenticator;
 import io.sealift.coordinator.alibaba.rpc.RpcServer;
 import io.sealift.coordinator.api.agent.AgentCalls;
-import io.sealift.coordinator.api.agent.AgentKeyTrials;
 import io.sealift.coordinator.api.agent.AgentKeyUses;
 import io.sealift.coordinator.api.agent.AgentUploads;
 import io.sealift.coordinator.api.console.ConsoleServer;
@@ -191,7 +190,7 @@ public final class ApiServer implements AutoCloseable {
             new KmsServices(
                 services.view(),
                 services.operations(),
-                new AgentKeyUses(calls),
+                new AgentKeyUses(calls)::use,
                 settings.kmsRegion()));
     return new RpcServer(
         pipeline,
@@ -218,7 +217,7 @@ public final class ApiServer implements AutoCloseable {
     new DownloadsResource(services.view(), commands, offers, services.clock()).addTo(routes);
     new SharesResource(services.view(), commands).addTo(routes);
     new HoldsResource(commands).addTo(routes);
-    KeyTrials keyTrials = new KeyTrials(new AgentKeyTrials(calls));
+    KeyTrials keyTrials = new KeyTrials(new AgentKeyUses(calls)::tryOut);
     JobLookup allJobs = new JobLookup(services.view(), services.archive(), jobs, services.clock());
     new JobsResource(
             services.view(), services.operations(), allJobs, commands, services.dryRun(), keyTrials)

@@ -28,23 +28,6 @@ public record ApiSettings(
     Optional<RegionId> kmsRegion,
     Optional<TlsCertificate> certificate)
     implements ApiSettingsBuilder.With {
-  private static final int MAX_PORT = 65_535;
-
-  public ApiSettings {
-    if (port < 0 || port > MAX_PORT) {
-      throw new IllegalArgumentException("port must be 0 to 65535: " + port);
-    }
-    if (limits.connections() < 1 || maxEventStreams < 1) {
-      throw new IllegalArgumentException(
-          "limits of connections and event streams must be 1 or more: %d, %d"
-              .formatted(limits.connections(), maxEventStreams));
-    }
-    if (limits.head().toMillis() < 1 || limits.idle().toMillis() < 1) {
-      throw new IllegalArgumentException(
-          "deadlines must be a millisecond or more: %s, %s"
-              .formatted(limits.head(), limits.idle()));
-    }
-  }
 
   public ApiSettings(
       String bindHost,

@@ -5,7 +5,6 @@ import io.sealift.copy.RegionId;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -21,22 +20,16 @@ public record RemovedRegions(Path directory) {
   private static final Pattern NAME = Pattern.compile("([a-z0-9-]+)\\.(\\d{1,10})");
 
   public List<Region> read() throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.list(directory)) {
-      return files
-          .sorted()
-          .map(file -> NAME.matcher(String.valueOf(file.getFileName())))
-          .filter(Matcher::matches)
-          .map(
-              name ->
-                  new Region(
-                      new RegionId(name.group(1)),
-                      Integer.parseInt(name.group(2)),
-                      Region.Status.REMOVED))
-          .toList();
-    }
+    return Directories.list(directory).stream()
+        .map(file -> NAME.matcher(String.valueOf(file.getFileName())))
+        .filter(Matcher::matches)
+        .map(
+            name ->
+                new Region(
+                    new RegionId(name.group(1)),
+                    Integer.parseInt(name.group(2)),
+                    Region.Status.REMOVED))
+        .toList();
   }
 
   /** Returns the removed regions, and then the configured ones. */

@@ -1,6 +1,5 @@
 package io.sealift.agent.envelope;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.copy.Hex;
@@ -48,12 +47,7 @@ public final class ManifestCodec {
       throw new IllegalArgumentException(
           "manifest may name at most %d segments".formatted(MAX_SEGMENTS));
     }
-    byte[] body;
-    try {
-      body = StrictJson.mapper().writeValueAsBytes(Body.of(manifest));
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("cannot encode the manifest of " + manifest.snapshotId(), e);
-    }
+    byte[] body = StrictJson.bytes(Body.of(manifest));
     byte[] hmac = UnverifiedManifest.hmac(dataKey, manifest.context(), body);
     byte[] file = Arrays.copyOf(START, START.length + body.length + AFTER_BODY);
     System.arraycopy(body, 0, file, START.length, body.length);

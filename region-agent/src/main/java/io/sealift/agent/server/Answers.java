@@ -1,6 +1,5 @@
 package io.sealift.agent.server;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.kms.KmsException;
@@ -20,7 +19,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -89,11 +87,8 @@ final class Answers {
     if (problem instanceof HttpRefusalException refusal) {
       refuse(refusal);
     } else if (problem instanceof RefusedException host) {
-      byte[] body = StrictJson.bytes(ErrorJson.of(host.refusal(), trace.traceId()));
-      end(
-          host.refusal().code().status(),
-          "application/json",
-          new String(body, StandardCharsets.UTF_8));
+      String body = StrictJson.text(ErrorJson.of(host.refusal(), trace.traceId()));
+      end(host.refusal().code().status(), "application/json", body);
     } else if (problem instanceof KmsException key) {
       refuse(403, key.code(), key);
     } else if (problem instanceof StoreException store) {
@@ -127,19 +122,16 @@ final class Answers {
   }
 
   private void refuse(int status, FailureCode code, Throwable problem) {
-    try {
-      String body =
-          StrictJson.mapper().writeValueAsString(Map.of("code", code, "message", message(problem)));
-      LOGGER
-          .atInfo()
-          .addKeyValue("path", request.path())
-          .addKeyValue("failureCode", code)
-          .addKeyValue("reason", problem.getMessage())
-          .log("request refused");
-      end(status, "application/json", body);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("cannot encode a refusal", e);
-    }
+    LOGGER
+        .atInfo()
+        .addKeyValue("path", request.path())
+        .addKeyValue("failureCode", code)
+        .addKeyValue("reason", problem.getMessage())
+        .log("request refused");
+    end(
+        status,
+        "application/json",
+        StrictJson.text(Map.of("code", code, "message", message(problem))));
   }
 
   private static String message(Throwable problem) {

@@ -1,6 +1,5 @@
 package io.sealift.agent.server;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sealift.agent.certificate.ClientCertificates;
 import io.sealift.agent.grant.SourceClient;
 import io.sealift.agent.kms.Kms;
@@ -88,18 +87,22 @@ public final class ControlServer extends HttpPort {
       answers.refuse(new HttpRefusalException(400, "a query is not allowed here"));
     } else if (path.equals(SourceClient.GRANTS) && request.method().equals(HttpMethod.POST)) {
       // This request and the next have no body. One that is sent anyway is dropped unread.
-      answers.jsonOf(() -> json(handlers.grants.handle(request, answers.trace())));
+      answers.jsonOf(() -> StrictJson.text(handlers.grants.handle(request, answers.trace())));
     } else if (path.startsWith(SourceClient.MANIFESTS) && request.method().equals(HttpMethod.GET)) {
       answers.jsonOf(() -> handlers.manifests.handle(request));
     } else if (path.equals(KeyUseHandler.PATH) && request.method().equals(HttpMethod.POST)) {
       answerShort(
-          request, answers, body -> json(handlers.keyUses.handle(request, body, answers.trace())));
+          request,
+          answers,
+          body -> StrictJson.text(handlers.keyUses.handle(request, body, answers.trace())));
 
     } else if (HostHandler.matches(HostApi.GREET, request)) {
-      answers.jsonOf(() -> json(handlers.hosts.greet(certificateSha256)));
+      answers.jsonOf(() -> StrictJson.text(handlers.hosts.greet(certificateSha256)));
     } else if (HostHandler.isPost(request)) {
       answerShort(
-          request, answers, body -> json(handlers.hosts.answer(request, body, answers.trace())));
+          request,
+          answers,
+          body -> StrictJson.text(handlers.hosts.answer(request, body, answers.trace())));
     } else if (AnnouncementHandler.handles(request) || AnnouncementHandler.opensSession(request)) {
       receiveShort(request, answers, body -> transfers.announce(request, body, answers, blockPort));
     } else if (!transfers.describe(request, answers)) {
@@ -134,9 +137,5 @@ public final class ControlServer extends HttpPort {
     if (!length.matches("[0-9]{1,6}") || Integer.parseInt(length) > MAX_BODY_BYTES) {
       throw new HttpRefusalException(413, "the body must have a length of at most 96 KiB");
     }
-  }
-
-  static String json(Object value) throws JsonProcessingException {
-    return StrictJson.mapper().writeValueAsString(value);
   }
 }

@@ -12,6 +12,7 @@ import io.sealift.delta.ReadRequest;
 import io.sealift.delta.SealedChannel;
 import io.sealift.protocol.BlockBitmap;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.StrictJson;
 import io.sealift.telemetry.TraceScope;
 import io.sealift.telemetry.Traces;
 import io.sealift.ticket.TransferTicket;
@@ -68,7 +69,7 @@ public final class UserTransfers implements AutoCloseable {
 
   void announce(HttpServerRequest request, byte[] body, Answers answers, Endpoint blockPort) {
     answers.jsonOf(
-        () -> ControlServer.json(announcements.accept(request, body, answers.trace(), blockPort)));
+        () -> StrictJson.text(announcements.accept(request, body, answers.trace(), blockPort)));
   }
 
   /**
@@ -178,8 +179,7 @@ public final class UserTransfers implements AutoCloseable {
                     ticket,
                     answers,
                     () ->
-                        answers.json(
-                            ControlServer.json(downloads.segments(ticket, answers.trace()))),
+                        answers.json(StrictJson.text(downloads.segments(ticket, answers.trace()))),
                     () -> {}))
         .onFailure(answers::fail);
     return true;

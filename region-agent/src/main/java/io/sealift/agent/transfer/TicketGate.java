@@ -7,7 +7,7 @@ import io.sealift.copy.StopSignal;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.BlockBitmap;
 import io.sealift.protocol.StrictJson;
-import io.sealift.signature.Acs3Signature;
+import io.sealift.signature.Hashes;
 import io.sealift.ticket.TicketRefusedException;
 import io.sealift.ticket.TicketVerifier;
 import io.sealift.ticket.TransferTicket;
@@ -38,7 +38,7 @@ public record TicketGate(
 
   /** Reads a JSON body. A ticket for a body allows only the one with this hash. */
   public static <T> T body(String sha256, byte[] body, Class<T> type) throws HttpRefusalException {
-    if (!sha256.equals(Acs3Signature.contentSha256(body))) {
+    if (!sha256.equals(Hashes.sha256Hex(body))) {
       throw new HttpRefusalException(401, "ticket is for something else");
     }
     try {

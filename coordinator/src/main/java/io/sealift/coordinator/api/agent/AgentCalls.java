@@ -1,12 +1,13 @@
 package io.sealift.coordinator.api.agent;
 
 import io.sealift.api.RefusedException;
+import io.sealift.coordinator.api.http.RequestPipeline;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.TraceParent;
 import io.sealift.http.LimitedBody;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
-import io.sealift.signature.Acs3Signature;
+import io.sealift.signature.Hashes;
 import io.sealift.ticket.TicketSigner;
 import io.sealift.ticket.TransferTicket;
 import io.sealift.tls.PinnedClients;
@@ -58,7 +59,7 @@ public final class AgentCalls {
     String ticket =
         tickets.sign(
             new TransferTicket.UseKey(
-                region, Acs3Signature.contentSha256(body), tickets.now().plus(TICKET_VALIDITY)));
+                region, Hashes.sha256Hex(body), tickets.now().plus(TICKET_VALIDITY)));
     return post(agent.get(), trace, "/v1/key-uses", timeout, ticket, body);
   }
 
@@ -93,8 +94,7 @@ public final class AgentCalls {
     if (response != null) {
       return response;
     }
-    Throwable cause = problem instanceof CompletionException ? problem.getCause() : problem;
-    if (cause instanceof IOException) {
+    if (RequestPipeline.rootOf(problem) instanceof IOException) {
       throw unavailable(region);
     }
     throw new CompletionException(problem);

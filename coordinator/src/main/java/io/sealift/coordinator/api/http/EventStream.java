@@ -5,7 +5,6 @@ import io.sealift.coordinator.api.http.Response.Position;
 import io.sealift.protocol.StrictJson;
 import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerResponse;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -81,7 +80,7 @@ final class EventStream {
 
   private static Frame frame(Event event) {
     // JSON escapes line breaks, so one data line is enough.
-    String data = new String(StrictJson.bytes(event.data()), StandardCharsets.UTF_8);
+    String data = StrictJson.text(event.data());
     return new Frame("event: " + event.name() + "\ndata: " + data + "\n\n", event.position());
   }
 

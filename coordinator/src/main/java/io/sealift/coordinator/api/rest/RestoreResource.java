@@ -13,15 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/restore}, for administrators: the steps after the restore of a backup. */
-public final class RestoreResource {
-
-  private final ClusterView view;
-  private final Commands commands;
-
-  public RestoreResource(ClusterView view, Commands commands) {
-    this.view = view;
-    this.commands = commands;
-  }
+public record RestoreResource(ClusterView view, Commands commands) {
 
   public void addTo(Routes routes) {
     routes

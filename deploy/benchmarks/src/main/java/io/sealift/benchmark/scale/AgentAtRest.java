@@ -3,6 +3,7 @@ package io.sealift.benchmark.scale;
 import com.sun.management.OperatingSystemMXBean;
 import io.sealift.benchmark.product.BenchAgent;
 import io.sealift.benchmark.product.BenchCluster;
+import io.sealift.file.Directories;
 import io.sealift.kafka.KafkaSettings;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -13,7 +14,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Measures the processor time of an agent without any work, in a region with many images. Runs in
@@ -33,14 +33,8 @@ final class AgentAtRest {
   /** Adds old snapshots to a region's store. They share the files of the first one. */
   static void fill(Path region, int snapshots) throws IOException {
     Path all = region.resolve("store/snapshots");
-    Path first;
-    try (Stream<Path> present = Files.list(all)) {
-      first = present.findFirst().orElseThrow();
-    }
-    List<Path> files;
-    try (Stream<Path> present = Files.list(first)) {
-      files = present.toList();
-    }
+    Path first = Directories.list(all).get(0);
+    List<Path> files = Directories.list(first);
     String name = first.getFileName().toString();
     for (int i = 1; i < snapshots; i++) {
       String counter = Integer.toString(1_000_000 + i);

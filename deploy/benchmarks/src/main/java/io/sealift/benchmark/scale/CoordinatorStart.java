@@ -5,18 +5,18 @@ import io.sealift.api.AccountApi.NewResourceGroup;
 import io.sealift.benchmark.product.BenchCluster;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
+import io.sealift.config.ConfigException;
 import io.sealift.coordinator.Coordinator;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.copy.RandomIdSource;
-import io.sealift.kafka.KafkaSettings;
 import io.sealift.telemetry.Telemetry;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -34,7 +34,7 @@ final class CoordinatorStart {
 
   /** Needs the addresses of Kafka and the coordinator's data directory. */
   public static void main(String[] arguments)
-      throws IOException, InterruptedException, TimeoutException {
+      throws IOException, InterruptedException, TimeoutException, ConfigException {
     CoordinatorSettings settings = settings(arguments[0], Path.of(arguments[1]));
     long start = System.nanoTime();
     try (Telemetry telemetry = new Telemetry();
@@ -47,17 +47,21 @@ final class CoordinatorStart {
     }
   }
 
-  static CoordinatorSettings settings(String kafka, Path directory) {
-    return new CoordinatorSettings(
-        Optional.empty(),
-        Set.of(BenchCluster.SOURCE, BenchCluster.TARGET),
-        KafkaSettings.of(kafka),
-        directory,
-        HOST,
-        0,
-        1,
-        1,
-        1);
+  static CoordinatorSettings settings(String kafka, Path directory) throws ConfigException {
+    return CoordinatorSettings.of(
+        CoordinatorSettings.read(
+            Optional.empty(),
+            Map.of(
+                "SEALIFT_REGIONS",
+                BenchCluster.SOURCE + "," + BenchCluster.TARGET,
+                "SEALIFT_KAFKA_BOOTSTRAP_SERVERS",
+                kafka,
+                "SEALIFT_KAFKA_REPLICATION_FACTOR",
+                "1",
+                "SEALIFT_COORDINATOR_DATA_DIRECTORY",
+                directory.toString(),
+                "SEALIFT_COORDINATOR_PORT",
+                "0")));
   }
 
   /** Sends a request, and returns when the engine has decided it. */

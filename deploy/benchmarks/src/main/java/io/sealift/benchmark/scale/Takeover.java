@@ -1,5 +1,6 @@
 package io.sealift.benchmark.scale;
 
+import io.sealift.config.ConfigException;
 import io.sealift.coordinator.Coordinator;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.telemetry.Telemetry;
@@ -27,7 +28,7 @@ final class Takeover {
    * seconds, from the earliest time at which Kafka can have noticed the owner's death.
    */
   public static void main(String[] arguments)
-      throws IOException, InterruptedException, TimeoutException {
+      throws IOException, InterruptedException, TimeoutException, ConfigException {
     Path owner = Path.of(arguments[1]);
     Path standby = Files.createTempDirectory(owner.resolveSibling(""), "standby");
     for (String file : List.of("secrets.key", "administrator.env")) {

@@ -99,12 +99,7 @@ public record MachineLayout(Path settings, Path data) {
 
   /** A new file system has only {@code lost+found}. */
   private static boolean isEmpty(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return true;
-    }
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.allMatch(file -> file.endsWith("lost+found"));
-    }
+    return Directories.list(directory).stream().allMatch(file -> file.endsWith("lost+found"));
   }
 
   /** Lets the services read and renew their certificates. */

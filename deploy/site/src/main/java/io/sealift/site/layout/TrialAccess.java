@@ -24,7 +24,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Decides whether a command may use the directory of a trial cluster, and locks it. The directory
@@ -204,12 +203,7 @@ public record TrialAccess(TrialLayout trial) {
 
   /** Follows no link. */
   private static List<Path> entries(Path directory) throws IOException {
-    if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.toList();
-    }
+    return Files.isSymbolicLink(directory) ? List.of() : Directories.list(directory);
   }
 
   /** Like {@link #tryLock}, but fails if a cluster runs there. */

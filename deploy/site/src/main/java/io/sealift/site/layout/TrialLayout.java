@@ -3,6 +3,7 @@ package io.sealift.site.layout;
 import io.sealift.client.ClientSettings;
 import io.sealift.copy.RegionId;
 import io.sealift.file.DataFormat;
+import io.sealift.file.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,12 +56,7 @@ public record TrialLayout(Path root) {
   }
 
   private List<Path> directories() throws IOException {
-    if (!Files.isDirectory(sites())) {
-      return List.of();
-    }
-    try (Stream<Path> all = Files.list(sites())) {
-      return all.filter(site -> !site.endsWith("lost+found")).sorted().toList();
-    }
+    return Directories.list(sites()).stream().filter(site -> !site.endsWith("lost+found")).toList();
   }
 
   /** Whether a site has settings or a store. A store may be mounted before the first start. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.coordinator.Coordinator;
-import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.signature.AccessKey;
@@ -55,16 +54,11 @@ class CoordinatorIdentityIT {
   private Coordinator start(String data, Optional<String> id, Telemetry telemetry)
       throws Exception {
     return Coordinator.start(
-        new CoordinatorSettings(
+        LoneCoordinator.settings(
             id,
             Set.of(new RegionId("north")),
             KafkaSettings.of(kafka.bootstrapServers()),
-            directory.resolve(data),
-            "127.0.0.1",
-            0,
-            5,
-            5,
-            1),
+            directory.resolve(data)),
         telemetry);
   }
 

@@ -11,7 +11,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.RestFailure;
 import io.sealift.coordinator.Coordinator;
-import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.signature.AccessKey;
@@ -43,16 +42,11 @@ class KafkaGoneIT {
 
   private Coordinator start(Telemetry telemetry) throws Exception {
     return Coordinator.start(
-        new CoordinatorSettings(
+        LoneCoordinator.settings(
             Optional.empty(),
             Set.of(new RegionId(REGION)),
             KafkaSettings.of(kafka.bootstrapServers()),
-            data,
-            "127.0.0.1",
-            0,
-            5,
-            5,
-            1),
+            data),
         telemetry);
   }
 

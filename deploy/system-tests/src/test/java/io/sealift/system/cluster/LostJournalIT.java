@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.coordinator.Coordinator;
-import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Topics;
@@ -33,8 +32,7 @@ class LostJournalIT {
 
   private Coordinator start(KafkaSettings kafka, Telemetry telemetry) throws Exception {
     return Coordinator.start(
-        new CoordinatorSettings(
-            Optional.empty(), REGIONS, kafka, directory.resolve("data"), "127.0.0.1", 0, 5, 5, 1),
+        LoneCoordinator.settings(Optional.empty(), REGIONS, kafka, directory.resolve("data")),
         telemetry);
   }
 

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * The backups of one part, in one directory. Several processes may write at once. A backup is
@@ -51,7 +50,7 @@ public record BackupSeries(Path root, String part) {
   /** Returns the series that have a backup, by name. */
   public static List<BackupSeries> in(Path root) throws IOException {
     List<BackupSeries> found = new ArrayList<>();
-    for (Path directory : entries(root)) {
+    for (Path directory : Directories.list(root)) {
       BackupSeries series = new BackupSeries(root, String.valueOf(directory.getFileName()));
       // Other users own some directories, for example lost+found.
       if (Files.isReadable(directory) && !series.list().isEmpty()) {
@@ -67,7 +66,7 @@ public record BackupSeries(Path root, String part) {
 
   /** Returns the backups, newest first. */
   public List<Backup> list() throws IOException {
-    return entries(directory()).stream()
+    return Directories.list(directory()).stream()
         .filter(Files::isRegularFile)
         .flatMap(file -> Backup.of(file).stream())
         .sorted(Comparator.comparing(Backup::at).reversed())
@@ -188,20 +187,11 @@ public record BackupSeries(Path root, String part) {
         Files.deleteIfExists(backup.file());
       }
     }
-    for (Path file : entries(directory())) {
+    for (Path file : Directories.list(directory())) {
       if (String.valueOf(file.getFileName()).startsWith(UNFINISHED)
           && Instant.ofEpochMilli(file.toFile().lastModified()).plus(ABANDONED).isBefore(now)) {
         Files.deleteIfExists(file);
       }
-    }
-  }
-
-  private static List<Path> entries(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.sorted().toList();
     }
   }
 }
