@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 
 /** Moves the wall clocks of single processes. It needs a C compiler. */
-final class WallClocks {
+public final class WallClocks {
   private static final Path SOURCE =
       Path.of("src", "test", "resources", "fault", "wall-clock.c").toAbsolutePath();
 
@@ -21,7 +21,7 @@ final class WallClocks {
   private final boolean possible;
 
   /** Clocks that are kept in this directory. */
-  WallClocks(Path directory) {
+  public WallClocks(Path directory) {
     this.directory = directory;
     library = directory.resolve("wall-clock.so");
     possible =
@@ -37,12 +37,12 @@ final class WallClocks {
             == 0;
   }
 
-  boolean arePossible() {
+  public boolean arePossible() {
     return possible;
   }
 
   /** What the process must be started with. */
-  Map<String, String> environment(String process) {
+  public Map<String, String> environment(String process) {
     if (!possible) {
       return Map.of();
     }
@@ -53,7 +53,7 @@ final class WallClocks {
   }
 
   /** From now on the process's clock is so much ahead. */
-  void set(String process, Duration ahead) {
+  public void set(String process, Duration ahead) {
     ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder());
     try {
       // In place, because the process maps the file into its memory.

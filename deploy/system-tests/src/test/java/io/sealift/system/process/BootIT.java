@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.protocol.StrictJson;
+import io.sealift.system.installation.Debian;
 import io.sealift.system.installation.PageCommands;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,16 +23,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Boots a real Debian with the recipes of docs/start-a-vm.md, and imports it again with that of
- * docs/files.md. QEMU emulates the processor.
+ * docs/files.md. QEMU emulates the processor. {@code TwoSitesIT} runs the recipe for QEMU with an
+ * independent disk.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BootIT {
   private static final Path START_A_VM = Path.of("../../docs/start-a-vm.md");
   private static final Path FILES = Path.of("../../docs/files.md");
   private static final String READY = "nbd+unix://";
-
-  /** The exit code of {@code build-guest} without a package mirror. */
-  private static final int NO_DEBIAN = 77;
 
   private Optional<RunningCluster> cluster = Optional.empty();
   private Path image;
@@ -48,16 +46,8 @@ class BootIT {
 
   @BeforeAll
   void start(@TempDir Path work) {
-    assumeInstalled("qemu-system-x86_64", "qemu-img", "mmdebstrap", "mke2fs", "jq");
-    assumeTrue(System.getProperty("user.name").equals("root"), "only root can build the guest");
-    image = work.resolve("web.raw");
-    Path script = Path.of("src/test/resources/guest/build-guest").toAbsolutePath();
-    try (SealiftProcess build =
-        SealiftProcess.startShell(work, Map.of(), "'" + script + "' web.raw")) {
-      int exitCode = build.awaitExit(Duration.ofMinutes(15));
-      assumeTrue(exitCode != NO_DEBIAN, "no Debian can be created here: " + build.err());
-      assertThat(exitCode).as(build.err()).isZero();
-    }
+    assumeInstalled("qemu-system-x86_64", "qemu-img", "jq");
+    image = Debian.guestDisk();
     cluster = Optional.of(new RunningCluster(work.resolve("cluster"), work, "north,south"));
     terminal = cluster.get().terminal();
   }
@@ -73,24 +63,12 @@ class BootIT {
         new Workplace(
             directory, Map.of("SEALIFT_DIR", cluster.orElseThrow().directory().toString()));
     guest = new Guest(directory);
-    terminal.here("image", "import", image.toString(), "--region", "north");
+    terminal.here("image", "import", image.toString(), "--region", "north", "--name", "web");
   }
 
   @AfterEach
   void deleteImage() {
     terminal.runHere("image", "delete", "web", "--all-versions", "--force");
-  }
-
-  @Test
-  void qemuStartsAnIndependentDisk() throws IOException {
-    terminal.here("image", "copy", "web", "--to", "south", "--wait");
-    List<String> recipe = PageCommands.of(START_A_VM, "QEMU");
-    host.run(recipe.subList(0, 1));
-    String start = String.join("\n", recipe.subList(1, recipe.size())).replace("-accel kvm ", "");
-    try (SealiftProcess qemu = host.start(start + guest.qemuOptions())) {
-      guest.awaitBoot(qemu);
-    }
-    assertNoPlainText();
   }
 
   @Test

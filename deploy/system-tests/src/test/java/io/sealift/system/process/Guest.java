@@ -15,13 +15,13 @@ import org.awaitility.Awaitility;
  * The serial ports of a VM from {@code build-guest}: a file with its console, and a socket with its
  * shell.
  */
-record Guest(Path directory) {
+public record Guest(Path directory) {
   /** Text in a file of the image. */
-  static final String TEXT = "SEALIFT-TEXT-OF-THE-IMAGE";
+  public static final String TEXT = "SEALIFT-TEXT-OF-THE-IMAGE";
 
   private static final String UP = "SEALIFT-GUEST-UP";
 
-  String qemuOptions() {
+  public String qemuOptions() {
     return " -serial file:console -serial unix:shell,server=on,wait=off";
   }
 
@@ -31,7 +31,7 @@ record Guest(Path directory) {
   }
 
   /** Afterwards, the shell is in memory, and answers without the disk. */
-  void awaitBoot() throws IOException {
+  public void awaitBoot() throws IOException {
     await(UP);
     run("true");
   }
