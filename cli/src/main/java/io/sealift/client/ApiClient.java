@@ -233,7 +233,6 @@ public final class ApiClient {
     if (isStopped.getAsBoolean()) {
       throw unconnected(new ConnectException("the cluster is stopped"));
     }
-    long began = System.nanoTime();
     List<Map.Entry<String, String>> parameters = List.copyOf(query.entrySet());
     URI uri = URI.create(settings.endpoint().resolve(path) + queryText(parameters));
     Map<String, String> headers = new TreeMap<>();
@@ -250,11 +249,13 @@ public final class ApiClient {
             date,
             UUID.randomUUID().toString()));
     HttpCall call = new HttpCall(method, uri, headers, trust, proxies, timeout);
-    Duration limit = outage.connectLimit(Duration.ofNanos(System.nanoTime() - began));
+    if (!outage.isReached()) {
+      Duration limit = outage.connectLimit();
+      call.reachingWithin(limit).connectingWithin(limit.multipliedBy(Outage.load()));
+    }
     HttpCall.Answer answer;
     try {
-      answer =
-          (outage.isReached() ? call : call.connectingWithin(limit)).send(body, MAX_ANSWER_BYTES);
+      answer = call.send(body, MAX_ANSWER_BYTES);
     } catch (IOException e) {
       if (call.isConnected()) {
         outage.reached();

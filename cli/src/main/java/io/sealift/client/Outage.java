@@ -1,5 +1,8 @@
 package io.sealift.client;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -16,7 +19,7 @@ final class Outage {
   /** Enough for three round trips of 600 ms and a lost packet. */
   private static final Duration SHORTEST_ATTEMPT = Duration.ofSeconds(3);
 
-  private static final int BUSY_FACTOR = 20;
+  private static final int MAX_LOAD = 8;
 
   private final long createdNanos = System.nanoTime();
   private final Consumer<String> notes;
@@ -39,15 +42,23 @@ final class Outage {
   }
 
   /**
-   * How long a connection may take while the coordinator is not known to run. The first TLS
-   * handshake also needs this machine's processor, so a busy machine gets more time.
-   *
-   * @param preparation how long this machine took to prepare the request; under 0.1 s if it is idle
+   * Returns how many processes compete for each processor here, from 1 to 8. A TLS handshake takes
+   * that much longer on a busy machine, which must not pass for a dead link.
    */
-  Duration connectLimit(Duration preparation) {
-    return Collections.max(
-        List.of(
-            SHORTEST_ATTEMPT, FIRST_CONTACT.minus(age()), preparation.multipliedBy(BUSY_FACTOR)));
+  static long load() {
+    try {
+      double running =
+          Double.parseDouble(Files.readString(Path.of("/proc/loadavg")).split(" ", 2)[0]);
+      long each = Math.round(running / Runtime.getRuntime().availableProcessors());
+      return Math.max(1, Math.min(MAX_LOAD, each));
+    } catch (IOException | NumberFormatException e) {
+      return 1;
+    }
+  }
+
+  /** How long a connection may take while the coordinator is not known to run. */
+  Duration connectLimit() {
+    return Collections.max(List.of(SHORTEST_ATTEMPT, FIRST_CONTACT.minus(age())));
   }
 
   /** Whether a pause and another request still fit into the time for the first contact. */

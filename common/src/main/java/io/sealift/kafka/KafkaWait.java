@@ -30,6 +30,11 @@ public record KafkaWait(KafkaSettings kafka, Consumer<String> reasons) {
     void send(Admin admin) throws InterruptedException;
   }
 
+  /** Returns when a broker answers. */
+  public void untilReachable() throws InterruptedException {
+    until(admin -> AdminAnswers.value(admin.describeCluster().nodes()));
+  }
+
   /**
    * Repeats the request until it succeeds. A name lookup may delay an interrupt.
    *

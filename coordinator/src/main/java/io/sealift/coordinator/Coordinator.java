@@ -50,7 +50,6 @@ import io.sealift.copy.IdSource;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.file.Directories;
-import io.sealift.kafka.AdminAnswers;
 import io.sealift.kafka.AgentListener;
 import io.sealift.kafka.BrokerDisks;
 import io.sealift.kafka.KafkaHealth;
@@ -163,7 +162,7 @@ public final class Coordinator implements AutoCloseable {
     KafkaSettings kafka = settings.kafka();
     KafkaHealth health = new KafkaHealth(telemetry.registry());
     certificates.watchKafka(kafka, telemetry.registry());
-    new KafkaWait(kafka, waits).until(admin -> AdminAnswers.value(admin.describeCluster().nodes()));
+    new KafkaWait(kafka, waits).untilReachable();
     regionTopics.prepare(List.of());
     KafkaCommandSender sender = opened(new KafkaCommandSender(kafka, ids));
     TicketSigner tickets = new TicketSigner(coordinatorId);
