@@ -138,6 +138,10 @@ class RoleStartIT {
 
   /** Leaves the agent stopped, with an image in its saved view. */
   private void joinShop() throws IOException {
+    // On a busy machine, a new coordinator's first handshake can exceed the client's limit.
+    Awaitility.await()
+        .atMost(ClusterClient.TIMEOUT)
+        .untilAsserted(() -> sites.terminal().here("region", "list"));
     sites
         .terminal()
         .here(
