@@ -272,8 +272,10 @@ final class AgentServices implements AutoCloseable {
   }
 
   private void sweep() {
-    // All agents of a region share its store, so one of them is enough.
-    if (sources.isFirst(new AgentName(settings.region(), settings.agentId()))) {
+    // All agents of a region share its store, so one of them is enough. The store of a removed
+    // region stays as it is.
+    if (!agents.isRemoved(settings.region())
+        && sources.isFirst(new AgentName(settings.region(), settings.agentId()))) {
       sweeper.run();
     }
   }
