@@ -18,7 +18,7 @@ public record SitesJson(
   /**
    * A region's agents, and whether they know all that concerns them.
    *
-   * @param agents the running ones first; without any, those that ran last
+   * @param agents the running ones first, and then those that may serve without the head office
    * @param behind why the site may still serve an older view: its hosts do not get new releases,
    *     and keep withdrawn rights. Absent if it has applied all changes
    */

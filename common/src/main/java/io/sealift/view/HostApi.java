@@ -45,10 +45,14 @@ public final class HostApi {
       return agent.sign(PURPOSE, region + "\n" + certificateSha256);
     }
 
-    /** Whether the agent with this lasting key has signed the certificate. */
+    /** Whether the agent with this lasting key has signed it. False for a malformed key. */
     public boolean isOf(RegionId region, String agentKey) {
-      return TextVerifier.of(List.of(agentKey))
-          .verifies(PURPOSE, region + "\n" + certificateSha256, signature);
+      try {
+        return TextVerifier.of(List.of(agentKey))
+            .verifies(PURPOSE, region + "\n" + certificateSha256, signature);
+      } catch (IllegalArgumentException e) {
+        return false;
+      }
     }
   }
 
@@ -67,7 +71,8 @@ public final class HostApi {
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record ImageChoice(Optional<String> family, Optional<ImageId> imageId) {}
 
-  /**
+  /** The images that match.
+   *
    * @param transfer as in {@link HostKey}
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
@@ -89,7 +94,8 @@ public final class HostApi {
    */
   public record DiskKey(UUID diskId, AccountId owner, String family, WrappedKey wrappedKey) {}
 
-  /**
+  /** A passphrase, plain and wrapped.
+   *
    * @param passphrase 44 characters, which LUKS takes as they are
    */
   public record DiskPassphrase(String passphrase, String keyName, DiskKey wrapped) {

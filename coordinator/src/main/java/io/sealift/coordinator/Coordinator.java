@@ -271,7 +271,7 @@ public final class Coordinator implements AutoCloseable {
   private void heard(AgentMessage message, Instant at) {
     certificates.heard(message);
     agents.links().heard(message, at);
-    agents.views().heard(message);
+    agents.views().heard(message, at);
     lastUses.heard(view, message, at);
   }
 

@@ -6,6 +6,7 @@ import io.sealift.coordinator.state.AccessKeyUse;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.view.ClusterView;
+import io.sealift.copy.RegionId;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.telemetry.Traces;
 import java.time.Duration;
@@ -36,9 +37,15 @@ public final class LastUses {
   public void heard(ClusterView view, AgentMessage message, Instant at) {
     if (message instanceof AgentMessage.ViewApplied report) {
       report.usedAccessKeys().stream()
-          .filter(id -> view.read(state -> state.accessKeys().ownerOf(id)).isPresent())
+          .filter(id -> view.read(state -> worksIn(state, id, report.region())))
           .forEach(id -> unrecorded.put(id, at.truncatedTo(ChronoUnit.SECONDS)));
     }
+  }
+
+  private static boolean worksIn(ClusterState state, String accessKeyId, RegionId region) {
+    return state.accessKeys().ownerOf(accessKeyId).flatMap(state::account).stream()
+        .flatMap(account -> account.accessKeys().stream())
+        .anyMatch(key -> key.id().equals(accessKeyId) && key.worksIn(region));
   }
 
   /** Returns the last use of a key, within {@link AccessKeyUse#PRECISION}. */

@@ -6,9 +6,9 @@ import io.sealift.copy.AgentId;
 import io.sealift.copy.AgentName;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.AgentMessage;
-import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.AgentMessage.ViewApplied;
 import io.sealift.protocol.AgentRegistry;
+import io.sealift.protocol.Endpoint;
 import io.sealift.schedule.Backoff;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The view that each site should serve, and the views that its agents report. Thread-safe. */
@@ -36,6 +36,9 @@ public final class KnownViews {
 
   /** A host tries its agents in turn. */
   private static final int LISTED_AGENTS = 8;
+
+  /** An agent counts as gone when the others of its region have outlived it by this time. */
+  private static final Duration GONE = Duration.ofDays(1);
 
   /**
    * A site that may serve an older view.
@@ -48,12 +51,14 @@ public final class KnownViews {
   /** Without an id, the site keeps its last view for this reason. */
   private record Wanted(Optional<String> viewId, Optional<String> whyKept, Instant since) {}
 
+  private record Report(ViewApplied view, Instant at) {}
+
   private record Question(long number, Set<RegionId> regions, CompletableFuture<Void> answer) {}
 
   private final LiveAgents agents;
   private final Map<RegionId, Wanted> wanted = new HashMap<>();
   // Each region's reports, the oldest first.
-  private final Map<RegionId, Map<AgentId, ViewApplied>> reports = new HashMap<>();
+  private final Map<RegionId, Map<AgentId, Report>> reports = new HashMap<>();
   private final Queue<Question> open = new ConcurrentLinkedQueue<>();
   private long questions;
   private boolean isFollowed;
@@ -63,12 +68,12 @@ public final class KnownViews {
   }
 
   /** Takes every message of an agent, and ignores all but reports about views. */
-  public synchronized void heard(AgentMessage message) {
+  public synchronized void heard(AgentMessage message, Instant at) {
     if (message instanceof ViewApplied report) {
-      Map<AgentId, ViewApplied> known =
+      Map<AgentId, Report> known =
           reports.computeIfAbsent(report.region(), region -> new LinkedHashMap<>());
       known.remove(report.agentId());
-      known.put(report.agentId(), report);
+      known.put(report.agentId(), new Report(report, at));
       if (known.size() > AgentRegistry.MOST_OF_REGION) {
         known.remove(known.keySet().iterator().next());
       }
@@ -96,35 +101,60 @@ public final class KnownViews {
     if (view == null) {
       return Optional.empty();
     }
-    Optional<String> reason = view.whyKept();
-    if (view.viewId().isPresent() && !hasApplied(region, view.viewId(), now)) {
-      reason =
-          Optional.of(
-              agents.isAlive(region, now)
-                  ? "its agents have not confirmed the changes yet"
-                  : "it has no contact with the head office");
-    }
-    return reason.map(text -> new Behind(text, view.since()));
+    return view.whyKept()
+        .or(() -> view.viewId().flatMap(id -> whyLacking(region, id, now)))
+        .map(text -> new Behind(text, view.since()));
   }
 
-  /** Without a running agent, the last report counts. Other silent agents are probably gone. */
-  private boolean hasApplied(RegionId region, Optional<String> viewId, Instant now) {
-    Map<AgentId, ViewApplied> known = reports.getOrDefault(region, Map.of());
-    List<AgentRegistered> running = agents.aliveIn(region, now);
-    Stream<Optional<ViewApplied>> counted =
-        running.isEmpty()
-            ? Stream.of(known.values().stream().reduce((older, newer) -> newer))
-            : running.stream().map(agent -> Optional.ofNullable(known.get(agent.agentId())));
-    return counted.allMatch(report -> report.flatMap(ViewApplied::viewId).equals(viewId));
+  private Optional<String> whyLacking(RegionId region, String viewId, Instant now) {
+    List<ViewApplied> serving = serving(region, now);
+    Optional<ViewApplied> lacking =
+        serving.stream().filter(agent -> !agent.viewId().equals(Optional.of(viewId))).findFirst();
+    if (!agents.isAlive(region, now)) {
+      return Optional.of("it has no contact with the head office")
+          .filter(any -> serving.isEmpty() || lacking.isPresent());
+    }
+    return isAwaited(region, now)
+        ? Optional.of("its agents have not confirmed the changes yet")
+        : lacking.map(
+            agent ->
+                "its agent %s has no contact with the head office (a stopped agent counts for a day)"
+                    .formatted(agent.agentId()));
+  }
+
+  /**
+   * Returns the agents that hosts may use, the running ones first. A silent agent still serves its
+   * last view, unless it is gone or another one has its address.
+   */
+  private List<ViewApplied> serving(RegionId region, Instant now) {
+    List<Report> newestFirst = new ArrayList<>(reports.getOrDefault(region, Map.of()).values());
+    Collections.reverse(newestFirst);
+    Set<Endpoint> taken = new HashSet<>();
+    return newestFirst.stream()
+        .filter(report -> report.at().plus(GONE).isAfter(newestFirst.get(0).at()))
+        .map(Report::view)
+        .filter(agent -> taken.add(agent.controlEndpoint()) || runs(agent, now))
+        .sorted(Comparator.comparing(agent -> !runs(agent, now)))
+        .toList();
+  }
+
+  private boolean runs(ViewApplied agent, Instant now) {
+    return agents.isAlive(new AgentName(agent.region(), agent.agentId()), now);
   }
 
   /** Whether a running agent should confirm a view soon. */
   public synchronized boolean isAwaited(RegionId region, Instant now) {
     @Nullable Wanted view = wanted.get(region);
+    Map<AgentId, Report> known = reports.getOrDefault(region, Map.of());
     return view != null
         && view.whyKept().isEmpty()
-        && agents.isAlive(region, now)
-        && !hasApplied(region, view.viewId(), now);
+        && agents.aliveIn(region, now).stream()
+            .map(agent -> known.get(agent.agentId()))
+            .anyMatch(
+                report ->
+                    report == null
+                        || view.viewId().isEmpty()
+                        || !report.view().viewId().equals(view.viewId()));
   }
 
   /** A site that never confirms must not delay every command. */
@@ -136,14 +166,9 @@ public final class KnownViews {
   }
 
   public synchronized SiteJson site(RegionId region, Instant now) {
-    List<ViewApplied> known = new ArrayList<>(reports.getOrDefault(region, Map.of()).values());
-    Collections.reverse(known);
     return new SiteJson(
         region,
-        known.stream()
-            .sorted(
-                Comparator.comparing(
-                    report -> !agents.isAlive(new AgentName(region, report.agentId()), now)))
+        serving(region, now).stream()
             .limit(LISTED_AGENTS)
             .map(report -> new SiteAgentJson(report.controlEndpoint(), report.publicKey()))
             .toList(),

@@ -93,7 +93,7 @@ final class ViewProjection {
             journalOf(state), revision, RegionSettings.of(state, region).maxOfflineSeconds());
     for (Account account : state.all(Account.class, Account.KIND)) {
       account.accessKeys().stream()
-          .filter(key -> key.enabled() && key.scope().map(s -> s.covers(region)).orElse(true))
+          .filter(key -> key.worksIn(region))
           .flatMap(key -> hostKey(account.accountId(), key, region).stream())
           .forEach(view::add);
     }

@@ -3,6 +3,7 @@ package io.sealift.coordinator.state;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.api.AccountRole;
 import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
 import io.sealift.copy.Right;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
@@ -54,6 +55,11 @@ public record Account(
     /** A key with all rights of its account, which does not expire. */
     public StoredAccessKey(String id, String sealedSecret, boolean enabled) {
       this(id, sealedSecret, enabled, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    /** Whether it is enabled, and its scope includes the region. It may have expired. */
+    public boolean worksIn(RegionId region) {
+      return enabled && scope.map(limit -> limit.covers(region)).orElse(true);
     }
   }
 }

@@ -38,6 +38,7 @@ import io.sealift.view.ViewMessage.ViewPage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
@@ -153,14 +154,19 @@ class SiteViewTest {
 
   private void agentApplies() {
     agentRuns();
+    reports("a");
+  }
+
+  private void reports(String agent) {
     known.heard(
         new ViewApplied(
-            new AgentId("a"),
+            new AgentId(agent),
             SOUTH,
-            new Endpoint("south.example", 7002),
+            new Endpoint(agent + ".example", 7002),
             "key",
             Optional.of(head().id()),
-            List.of()));
+            List.of()),
+        cluster.now);
   }
 
   private Optional<String> behind() {
@@ -296,6 +302,24 @@ class SiteViewTest {
 
     assertThat(applied).isCompleted();
     assertThat(behind()).contains("its agents have not confirmed the changes yet");
+  }
+
+  @Test
+  void aSilentAgentKeepsItsSiteBehindForAsLongAsHostsAreSentToIt() {
+    publish();
+    reports("b");
+    web.share(web.image(1, SOUTH), true);
+    publish();
+    agentApplies();
+    assertThat(behind().orElseThrow()).startsWith("its agent b has no contact");
+    assertThat(known.isAwaited(SOUTH, cluster.now)).isFalse();
+    assertThat(known.site(SOUTH, cluster.now).agents()).hasSize(2);
+
+    cluster.now = cluster.now.plus(Duration.ofDays(1));
+    agentApplies();
+
+    assertThat(behind()).isEmpty();
+    assertThat(known.site(SOUTH, cluster.now).agents()).hasSize(1);
   }
 
   @Test

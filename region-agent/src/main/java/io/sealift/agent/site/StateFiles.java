@@ -85,12 +85,16 @@ final class StateFiles implements AutoCloseable {
   static StateFiles create(Path directory, KeyRingId ringId, Kms kms, EncryptionContext context)
       throws KmsException, IOException {
     try (DataKeyPair pair = kms.generateDataKey(KeyReference.DEFAULT, CALLER, context)) {
+      // A writer of the store may have planted a link to the key ring.
+      if (Files.isSymbolicLink(directory)) {
+        Files.delete(directory);
+      }
       if (!Files.exists(directory)) {
         // Not its parents: they are missing if the store is no longer mounted.
         Files.createDirectory(directory);
         Directories.sync(Directories.of(directory));
       }
-      delete(directory, name -> true);
+      delete(directory, name -> name.equals(HEAD) || name.equals(TIME) || name.startsWith(PAGE));
       AtomicFile.writePrivate(
           directory.resolve(KEY), KEYS.encode(new StateKey(ringId, pair.wrapped())));
       return new StateFiles(directory, ringId, pair.dataKey().copy().orElseThrow());

@@ -95,6 +95,24 @@ class HostServiceTest extends WithHostService {
   }
 
   @Test
+  void aLinkInPlaceOfTheStateHarmsNoOtherDirectory() throws Exception {
+    service.close();
+    Path other = Files.createDirectory(state().resolveSibling("other"));
+    Path precious = Files.writeString(other.resolve("keys.sealed"), "the key ring");
+    Files.move(state(), state().resolveSibling("moved"));
+    Files.createSymbolicLink(state(), other);
+
+    start();
+    join();
+    apply(1, KEYS, IMAGES);
+
+    try (Stream<Path> files = Files.list(other)) {
+      assertThat(files).containsExactly(precious);
+    }
+    assertThat(restart()).isTrue();
+  }
+
+  @Test
   void theStateOfAnotherStoreIsIgnored() throws Exception {
     apply(1, KEYS);
     store = new StoreId("st-2");
