@@ -71,7 +71,8 @@ public final class HostApi {
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record ImageChoice(Optional<String> family, Optional<ImageId> imageId) {}
 
-  /** The images that match.
+  /**
+   * The images that match.
    *
    * @param transfer as in {@link HostKey}
    */
@@ -94,7 +95,8 @@ public final class HostApi {
    */
   public record DiskKey(UUID diskId, AccountId owner, String family, WrappedKey wrappedKey) {}
 
-  /** A passphrase, plain and wrapped.
+  /**
+   * A passphrase, plain and wrapped.
    *
    * @param passphrase 44 characters, which LUKS takes as they are
    */
