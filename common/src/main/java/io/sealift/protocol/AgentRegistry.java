@@ -90,8 +90,13 @@ public class AgentRegistry {
     return Instant.MAX.equals(admitted.get(region));
   }
 
+  /** Whether a message of this time counts. Those from before a region's removal never do. */
+  public synchronized boolean admits(RegionId region, Instant at) {
+    return !at.isBefore(admitted.getOrDefault(region, Instant.MIN));
+  }
+
   private boolean counts(Heard heard) {
-    return !heard.at().isBefore(admitted.getOrDefault(heard.agent().region(), Instant.MIN));
+    return admits(heard.agent().region(), heard.at());
   }
 
   public synchronized void left(AgentName agent) {

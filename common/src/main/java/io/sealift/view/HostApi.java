@@ -33,7 +33,8 @@ public final class HostApi {
    * An agent's certificate is new at each start, and its dates mean nothing at a site with a wrong
    * clock. So the agent signs it with its lasting key, which hosts have saved.
    *
-   * @param challenge for a proof, which this agent accepts for 30 minutes
+   * @param challenge for a proof, which this agent accepts for 30 minutes. A host signs it only if
+   *     it begins with {@code certificateSha256}, so that no agent can relay that of another one
    * @param alone present while no coordinator is heard
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)

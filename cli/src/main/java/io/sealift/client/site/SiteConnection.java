@@ -61,6 +61,7 @@ record SiteConnection(
       throw new IOException("it does not greet: " + e.reason(), e);
     }
     if (!greeting.certificateSha256().equals(pin.get())
+        || !greeting.challenge().startsWith(pin.get())
         || !greeting.isOf(region, agent.publicKey())) {
       throw new IOException("it cannot prove that it belongs to the region");
     }

@@ -67,7 +67,8 @@ class SitesTest {
 
   private volatile TextSigner signer = AGENT;
   private volatile String certificate = "";
-  private volatile String challenge = "first";
+  private volatile String challenge = "-first";
+  private volatile Optional<String> relayedFrom = Optional.empty();
   private volatile Optional<Alone> alone = Optional.of(new Alone(Instant.EPOCH));
   private volatile Optional<Refusal> refusal = Optional.empty();
 
@@ -113,13 +114,17 @@ class SitesTest {
     try (exchange) {
       if (exchange.getRequestMethod().equals("GET")) {
         String signature = Greeting.sign(signer, SOUTH, certificate);
-        send(exchange, 200, new Greeting(certificate, signature, challenge, alone));
+        send(
+            exchange,
+            200,
+            new Greeting(
+                certificate, signature, relayedFrom.orElse(certificate) + challenge, alone));
         return;
       }
       exchange.getRequestBody().readAllBytes();
       String proof = exchange.getRequestHeaders().getFirst("Authorization");
       proofs.add(proof);
-      if (!proof.endsWith(HostProof.of(LOGIN.accessKey(), SOUTH, challenge).text())) {
+      if (!proof.endsWith(HostProof.of(LOGIN.accessKey(), SOUTH, certificate + challenge).text())) {
         send(exchange, 401, ErrorJson.of(Refusal.of(Reason.NOT_PERMITTED, "", "old"), ""));
       } else if (refusal.isPresent()) {
         send(exchange, 403, ErrorJson.of(refusal.get(), ""));
@@ -167,7 +172,7 @@ class SitesTest {
   @Test
   void anExpiredChallengeIsReplaced() throws Exception {
     assertThat(version("web")).isEqualTo(7);
-    challenge = "second";
+    challenge = "-second";
 
     assertThat(version("web")).isEqualTo(7);
     assertThat(proofs).hasSize(3);
@@ -180,6 +185,14 @@ class SitesTest {
     assertThatThrownBy(() -> version("web")).hasMessageContaining("cannot use the agent");
     assertThat(proofs).isEmpty();
     assertThat(notes).isEmpty();
+  }
+
+  @Test
+  void aChallengeOfAnotherAgentGetsNoProof() {
+    relayedFrom = Optional.of("0".repeat(64));
+
+    assertThatThrownBy(() -> version("web")).hasMessageContaining("cannot use the agent");
+    assertThat(proofs).isEmpty();
   }
 
   @Test

@@ -62,6 +62,7 @@ public final class KnownViews {
   private final Queue<Question> open = new ConcurrentLinkedQueue<>();
   private long questions;
   private boolean isFollowed;
+  private Optional<Instant> computedAt = Optional.empty();
 
   KnownViews(LiveAgents agents) {
     this.agents = agents;
@@ -91,12 +92,22 @@ public final class KnownViews {
 
   private void want(
       RegionId region, Optional<String> viewId, Optional<String> whyKept, Instant now) {
-    Instant since = behind(region, now).map(Behind::since).orElse(now);
+    Instant since = behindWanted(region, now).map(Behind::since).orElse(now);
     wanted.put(region, new Wanted(viewId, whyKept, since));
   }
 
   /** Empty if the site has applied all changes that this coordinator knows. */
   public synchronized Optional<Behind> behind(RegionId region, Instant now) {
+    // A site that has an outdated wanted view may still lack a withdrawal.
+    return behindWanted(region, now)
+        .or(
+            () ->
+                computedAt
+                    .filter(at -> !at.plus(PATIENCE).isAfter(now))
+                    .map(at -> new Behind("the coordinator is still computing its view", at)));
+  }
+
+  private Optional<Behind> behindWanted(RegionId region, Instant now) {
     @Nullable Wanted view = wanted.get(region);
     if (view == null) {
       return Optional.empty();
@@ -131,6 +142,7 @@ public final class KnownViews {
     Collections.reverse(newestFirst);
     Set<Endpoint> taken = new HashSet<>();
     return newestFirst.stream()
+        .filter(report -> agents.admits(region, report.at()))
         .filter(report -> report.at().plus(GONE).isAfter(newestFirst.get(0).at()))
         .map(Report::view)
         .filter(agent -> taken.add(agent.controlEndpoint()) || runs(agent, now))
@@ -198,8 +210,11 @@ public final class KnownViews {
     return questions;
   }
 
-  /** Says that the wanted views were computed after this many questions had been asked. */
+  /** Says that the wanted views are those of this time, when this many questions had been asked. */
   public void answer(long asked, Instant now) {
+    synchronized (this) {
+      computedAt = Optional.of(now);
+    }
     for (Question question : open) {
       if (question.number() <= asked
           && question.regions().stream().noneMatch(region -> isWorthWaiting(region, now))) {

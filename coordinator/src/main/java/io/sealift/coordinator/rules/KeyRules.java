@@ -16,6 +16,7 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,6 +27,9 @@ public final class KeyRules {
   private static final Pattern FORM = Pattern.compile("alias/[A-Za-z0-9_/-]{1,249}");
   private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,63}");
   private static final String FIELD = "aliasName";
+
+  /** A site gets all aliases of a key in one message. */
+  private static final int MAX_ALIASES = 100;
 
   private KeyRules() {}
 
@@ -47,6 +51,11 @@ public final class KeyRules {
     }
     if (key.state() == KeyState.PENDING_DELETION) {
       throw new RefusedException(Reason.KEY_PENDING_DELETION, "keyId");
+    }
+    Collection<KeyAlias> others = state.references().aliasesOf(key.keyId());
+    if (others.size() >= MAX_ALIASES && !others.contains(alias)) {
+      throw RefusedException.forbidden(
+          FIELD, "a key can have %d aliases; delete one first".formatted(MAX_ALIASES));
     }
     return CatalogChange.of(request.alias(), alias);
   }

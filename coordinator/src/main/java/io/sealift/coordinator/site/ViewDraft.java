@@ -1,5 +1,7 @@
 package io.sealift.coordinator.site;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.sealift.api.KeyJson;
 import io.sealift.copy.AccountId;
 import io.sealift.protocol.StrictJson;
@@ -27,12 +29,20 @@ final class ViewDraft {
 
   private record Page(List<HostKey> accessKeys, List<KeyJson> keys, List<Seen> images) {}
 
+  private final String salt;
   private final String journal;
   private final long revision;
   private final Optional<Long> maxOfflineSeconds;
   private final Map<Integer, Page> pages = new TreeMap<>();
 
-  ViewDraft(String journal, long revision, Optional<Long> maxOfflineSeconds) {
+  /**
+   * Starts an empty view.
+   *
+   * @param salt a secret that all coordinators share. Without it, an account could fill one page
+   *     until it is too large to send, and so hold back all withdrawals
+   */
+  ViewDraft(String salt, String journal, long revision, Optional<Long> maxOfflineSeconds) {
+    this.salt = salt;
     this.journal = journal;
     this.revision = revision;
     this.maxOfflineSeconds = maxOfflineSeconds;
@@ -52,7 +62,7 @@ final class ViewDraft {
 
   private Page pageOf(String id) {
     return pages.computeIfAbsent(
-        Math.floorMod(id.hashCode(), ViewMessage.PAGES),
+        Math.floorMod(Hashes.sha256Hex((salt + id).getBytes(UTF_8)).hashCode(), ViewMessage.PAGES),
         number -> new Page(new ArrayList<>(), new ArrayList<>(), new ArrayList<>()));
   }
 

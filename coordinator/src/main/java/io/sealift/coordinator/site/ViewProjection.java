@@ -29,18 +29,21 @@ import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.view.CatalogReader;
 import io.sealift.coordinator.view.CatalogViews;
 import io.sealift.copy.AccountId;
+import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
 import io.sealift.view.HostKey;
 import io.sealift.view.HostProof;
 import io.sealift.view.SiteImage;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Computes what a site must know, from the journal alone. The view carries the results of the
@@ -52,6 +55,7 @@ final class ViewProjection {
       new CatalogReader(new ProgressAggregator(), new LiveAgents());
   private final CatalogPolicy policy;
   private final SecretSealer sealer;
+  private final String salt;
 
   /** By sealed secret. Deriving a key takes longer than describing an image. */
   private final Cache<String, Optional<String>> publicKeys =
@@ -60,6 +64,7 @@ final class ViewProjection {
   ViewProjection(CatalogPolicy policy, SecretSealer sealer) {
     this.policy = policy;
     this.sealer = sealer;
+    this.salt = sealer.signer().sign("sealift/1/view-pages", "");
   }
 
   /**
@@ -90,7 +95,7 @@ final class ViewProjection {
     }
     ViewDraft view =
         new ViewDraft(
-            journalOf(state), revision, RegionSettings.of(state, region).maxOfflineSeconds());
+            salt, journalOf(state), revision, RegionSettings.of(state, region).maxOfflineSeconds());
     for (Account account : state.all(Account.class, Account.KIND)) {
       account.accessKeys().stream()
           .filter(key -> key.worksIn(region))
@@ -102,9 +107,10 @@ final class ViewProjection {
         .map(key -> CatalogViews.key(state, key))
         .sorted(Comparator.comparing(KeyJson::keyId))
         .forEach(view::add);
+    Map<FamilyVersions, Optional<Latest>> latest = new HashMap<>();
     state.images().in(region).stream()
         .filter(Image::isFinished)
-        .forEach(image -> addImage(state, image, view));
+        .forEach(image -> addImage(state, image, latest, view));
     return Optional.of(view);
   }
 
@@ -134,38 +140,54 @@ final class ViewProjection {
                     policy.transfer(account, region, region).word()));
   }
 
-  private void addImage(ClusterState state, Image image, ViewDraft view) {
+  /** What the bare name means for one account in a region. */
+  private record Latest(ImageId image, Optional<String> notice) {}
+
+  /** Describes an image twice at most, however many accounts share it. */
+  private void addImage(
+      ClusterState state,
+      Image image,
+      Map<FamilyVersions, Optional<Latest>> known,
+      ViewDraft view) {
     FamilyVersions family = new FamilyVersions(state, image.version().family());
     if (!family.in(image.version(), image.region()).equals(Optional.of(image))) {
       return;
     }
-    Stream.concat(
-            Stream.of(image.account()),
-            state.shares().of(image).stream().map(ImageProfile.Share::account))
-        .distinct()
-        .collect(
-            Collectors.groupingBy(
-                reader -> seenBy(new FamilyVersions(state, family.id(), reader), image),
-                LinkedHashMap::new,
-                Collectors.toList()))
-        .forEach(view::add);
+    // Finding the latest version may visit all newer ones, so it must not happen for each image.
+    Function<AccountId, Optional<Latest>> asLatest =
+        reader ->
+            known
+                .computeIfAbsent(
+                    new FamilyVersions(state, family.id(), reader),
+                    seen -> latest(seen, image.region()))
+                .filter(latest -> latest.image().equals(image.imageId()));
+    AccountId owner = image.account();
+    view.add(seenBy(owner, family, image, asLatest.apply(owner)), List.of(owner));
+    state.shares().of(image).stream()
+        .map(ImageProfile.Share::account)
+        .filter(reader -> !reader.equals(owner))
+        .collect(Collectors.groupingBy(asLatest, LinkedHashMap::new, Collectors.toList()))
+        .forEach(
+            (latest, readers) -> view.add(seenBy(readers.get(0), family, image, latest), readers));
   }
 
-  private SiteImage seenBy(FamilyVersions family, Image image) {
+  private static Optional<Latest> latest(FamilyVersions family, RegionId region) {
+    ImageReference name = new ImageReference(family, Optional.empty(), Optional.empty());
+    return family.latestIn(region).map(image -> new Latest(image.imageId(), name.notice(image)));
+  }
+
+  private SiteImage seenBy(
+      AccountId reader, FamilyVersions family, Image image, Optional<Latest> asLatest) {
     ClusterState state = family.state();
-    ImageJson json =
-        catalog.image(state, family.viewer(), image.imageId(), Instant.EPOCH).orElseThrow();
-    boolean isLatest = family.latestIn(image.region()).equals(Optional.of(image));
+    ImageJson json = catalog.image(state, reader, image.imageId(), Instant.EPOCH).orElseThrow();
     return new SiteImage(
         // Any host can add holds, which must not make a page too large to send. Sorted tags give
         // each coordinator the same text.
         json.with().holds(Optional.empty()).tags(new TreeMap<>(json.tags())).build(),
         image.disks(state).map(Snapshot::geometry).toList(),
         Open.of(VersionState.valueOf(Version.of(state, image.version()).status().name())),
-        isLatest,
-        isLatest
-            ? new ImageReference(family, Optional.empty(), Optional.empty()).notice(image)
-            : Optional.empty(),
+        asLatest.isPresent(),
+        asLatest.flatMap(Latest::notice),
         family
             .images(image.version())
             .filter(other -> family.replacement(other).equals(Optional.of(image)))

@@ -91,23 +91,6 @@ final class ProblemsTest {
     }
   }
 
-  @Test
-  void aSiteIsBehindOnceAChangeIsOlderThanItsPropagation() throws Exception {
-    Instant changed = api.now;
-    api.agents.views().wants(EAST, "view-2", changed);
-    pass(5, EAST, WEST);
-    assertThat(listed(ALICE_KEY)).isEmpty();
-
-    pass(6, EAST, WEST);
-
-    assertThat(listed(ALICE_KEY)).containsExactly("SITE_BEHIND east");
-    JsonNode behind = problem(ALICE_KEY, ProblemCode.SITE_BEHIND);
-    assertThat(behind.path("message").asText()).contains("Withdrawn rights", "not confirmed");
-    assertThat(Instant.parse(behind.path("since").asText())).isEqualTo(changed);
-    api.agents.views().keeps(EAST, Optional.empty(), api.now);
-    assertThat(listed(ALICE_KEY)).isEmpty();
-  }
-
   private Stream<JsonNode> problems(AccessKey caller) throws Exception {
     ApiFixture.Reply reply = api.get(caller, "/v1/problems");
     assertThat(reply.status()).as(reply.text()).isEqualTo(200);

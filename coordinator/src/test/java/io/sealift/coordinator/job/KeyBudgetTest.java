@@ -2,6 +2,7 @@ package io.sealift.coordinator.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.copy.KeyId;
 import java.util.Optional;
@@ -26,6 +27,20 @@ class KeyBudgetTest {
     assertThat(cluster.refusal(TestCluster.ACME, create("north-1", ""))).contains("has 500 keys");
     cluster.accepted(TestCluster.ACME, create("south-1", ""));
     cluster.accepted(TestCluster.ACME, new Command.DescribeKey(key.value(), "still possible"));
+  }
+
+  @Test
+  void aKeyHasAtMostAHundredAliases() {
+    for (int i = 0; i < 100; i++) {
+      cluster.done(TestCluster.ACME, alias("alias/a" + i));
+    }
+
+    assertThat(cluster.refusal(TestCluster.ACME, alias("alias/more"))).contains("100 aliases");
+  }
+
+  private Command alias(String name) {
+    return new CatalogCommand.PutAlias(
+        "north-1", name, key.value(), CatalogCommand.Existing.REFUSED);
   }
 
   @Test

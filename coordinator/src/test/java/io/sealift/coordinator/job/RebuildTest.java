@@ -125,7 +125,6 @@ class RebuildTest {
 
     Operation north = rebuild(NORTH, Effect.ADD);
     rebuild(SOUTH, Effect.ADD);
-
     assertThat(cluster.state.all(Image.class, Image.KIND)).containsExactly(ofAcme, ofBold, copy);
     assertThat(copy.attributes().tags()).containsEntry("team", "web");
     assertThat(cluster.state.snapshot(copy.snapshots().get(1)).orElseThrow().digest())

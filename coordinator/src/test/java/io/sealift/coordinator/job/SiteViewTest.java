@@ -317,9 +317,37 @@ class SiteViewTest {
 
     cluster.now = cluster.now.plus(Duration.ofDays(1));
     agentApplies();
+    step();
 
     assertThat(behind()).isEmpty();
     assertThat(known.site(SOUTH, cluster.now).agents()).hasSize(1);
+  }
+
+  @Test
+  void aSiteIsBehindWhileItsViewIsNotComputed() {
+    publish();
+    cluster.now = cluster.now.plusSeconds(3);
+    agentApplies();
+    assertThat(behind()).contains("the coordinator is still computing its view");
+
+    step();
+
+    assertThat(behind()).isEmpty();
+  }
+
+  @Test
+  void noHostIsSentToAnAgentFromBeforeARemoval() {
+    publish();
+    reports("old");
+    agents.removed(SOUTH);
+    cluster.now = cluster.now.plusSeconds(1);
+    agents.added(SOUTH, cluster.now);
+
+    agentApplies();
+
+    assertThat(known.site(SOUTH, cluster.now).agents())
+        .extracting(agent -> agent.endpoint().host())
+        .containsExactly("a.example");
   }
 
   @Test

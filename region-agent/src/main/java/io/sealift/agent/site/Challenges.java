@@ -26,19 +26,21 @@ final class Challenges {
     this.start = steady.instant();
   }
 
-  String next() {
-    return withMac(Long.toString(Duration.between(start, steady.instant()).toNanos()));
+  /** It begins with the certificate's hash, so that hosts notice a challenge that was relayed. */
+  String next(String certificateSha256) {
+    return withMac(certificateSha256 + "-" + Duration.between(start, steady.instant()).toNanos());
   }
 
   boolean isValid(String challenge) {
-    String nanos = challenge.split("\\.", 2)[0];
+    String text = challenge.split("\\.", 2)[0];
+    String nanos = text.substring(text.indexOf('-') + 1);
     return MessageDigest.isEqual(
-            withMac(nanos).getBytes(StandardCharsets.UTF_8),
+            withMac(text).getBytes(StandardCharsets.UTF_8),
             challenge.getBytes(StandardCharsets.UTF_8))
         && steady.instant().isBefore(start.plusNanos(Long.parseLong(nanos)).plus(VALID));
   }
 
-  private String withMac(String nanos) {
-    return nanos + "." + HexFormat.of().formatHex(Hashes.hmacSha256(secret, nanos));
+  private String withMac(String text) {
+    return text + "." + HexFormat.of().formatHex(Hashes.hmacSha256(secret, text));
   }
 }
