@@ -303,8 +303,8 @@ public final class ApiClient {
 
   private IOException neverReached(String reason, IOException cause) {
     return new NoCoordinatorException(
-        ("no cluster answers at %s (%s): this command needs the head office, unlike reads and disk"
-                + " keys at a site; check the link, the address and the coordinator")
+        ("no cluster answers at %s (%s): this command needs the head office;"
+                + " check the link, the address and the coordinator")
             .formatted(endpoint(), reason),
         Optional.empty(),
         cause);

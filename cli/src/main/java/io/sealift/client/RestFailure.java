@@ -53,7 +53,7 @@ public final class RestFailure extends IOException implements Advised {
   }
 
   /** A site's refusal that stands because no coordinator answers, with words that say so. */
-  public RestFailure standing(String words, NoCoordinatorException cause) {
+  public RestFailure standing(String words, IOException cause) {
     RestFailure failure = reworded(status, error.orElseThrow(), reason() + words, remedy());
     failure.initCause(cause);
     return failure;

@@ -30,7 +30,6 @@ class SitesBehindTest extends WithCoordinator {
         "image copy web --to south --wait",
         "image replicate web --to north",
         "image share web bob",
-        "image delete web",
         "key create --region north"
       })
   void aChangeEndsWithTheBarrierAndWarnsOfNoSite(String line) {
@@ -54,6 +53,17 @@ class SitesBehindTest extends WithCoordinator {
     CliRun run = run(line + " --json");
 
     assertEnded(run, 0, "site north may still serve a withdrawn version as web, because its link");
+    assertThat(run.json().get("sitesBehind").findValuesAsText("region")).containsExactly("north");
+  }
+
+  @Test
+  void aDeletionNamesTheSitesThatMayStillServeTheImage() {
+    imported("web");
+    cutLinks();
+
+    CliRun run = run("image delete web --region north --json");
+
+    assertEnded(run, 0, "site north still serves the image if it has it");
     assertThat(run.json().get("sitesBehind").findValuesAsText("region")).containsExactly("north");
   }
 

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -67,7 +68,7 @@ public final class SavedSites {
 
   private static Optional<Path> file(
       Map<String, String> environment, String endpoint, String accessKeyId) {
-    String name = (endpoint + accessKeyId).replaceAll("[^A-Za-z0-9.-]+", "_") + ".json";
+    String name = fileName(endpoint + accessKeyId) + ".json";
     return SavedContexts.directory(environment).map(own -> own.resolve("sites").resolve(name));
   }
 
@@ -90,6 +91,30 @@ public final class SavedSites {
     if (file.isPresent()) {
       Files.deleteIfExists(file.get());
     }
+  }
+
+  /**
+   * For the first use of an access key in an outage: takes what this host has last saved for
+   * another key of the cluster, until the process ends. Returns false if there is nothing.
+   */
+  synchronized boolean borrow() {
+    try {
+      if (known.isEmpty() && file.isPresent()) {
+        String cluster = fileName(client.endpoint().toString());
+        known =
+            Directories.list(Directories.of(file.get())).stream()
+                .filter(other -> String.valueOf(other.getFileName()).startsWith(cluster))
+                .max(Comparator.comparing(other -> other.toFile().lastModified()))
+                .flatMap(SavedSites::read);
+      }
+    } catch (IOException e) {
+      return false;
+    }
+    return known.isPresent();
+  }
+
+  private static String fileName(String text) {
+    return text.replaceAll("[^A-Za-z0-9.-]+", "_");
   }
 
   public Optional<Known> known() {

@@ -155,7 +155,9 @@ public final class Site {
       // The proof may have expired, or the agent may have restarted.
       connection = Optional.empty();
     }
-    IOException problem = new IOException("no agent of region %s is known".formatted(region()));
+    IOException problem =
+        new IOException(
+            "no agent of region %s is known; log in again when the link is up".formatted(region()));
     List<SiteAgentJson> agents = new ArrayList<>(saved.agents());
     // Spreads the hosts over the agents.
     Collections.shuffle(agents);

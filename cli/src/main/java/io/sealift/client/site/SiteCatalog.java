@@ -90,6 +90,8 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
     String owner = name.account().orElse(account.value());
     return images.stream()
         .filter(entry -> entry.image().owner().value().equals(owner))
+        // The saved account may be that of another key. Only the owner sees the name of the key.
+        .filter(entry -> name.account().isPresent() || entry.image().keyName().isPresent())
         .filter(entry -> entry.image().family().equals(name.name()))
         .filter(entry -> isVersion(name, entry))
         .max(Comparator.comparing(entry -> entry.image().version()));

@@ -63,7 +63,9 @@ record SiteConnection(
     if (!greeting.certificateSha256().equals(pin.get())
         || !greeting.challenge().startsWith(pin.get())
         || !greeting.isOf(region, agent.publicKey())) {
-      throw new IOException("it cannot prove that it belongs to the region");
+      throw new IOException(
+          "it cannot prove that it belongs to the region; if it is new, log in again when the link"
+              + " is up");
     }
     HostProof proof = HostProof.of(key, region, greeting.challenge());
     if (HostProof.parse(proof.text()).isEmpty()) {

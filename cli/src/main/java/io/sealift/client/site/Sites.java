@@ -75,14 +75,20 @@ public final class Sites {
     return client;
   }
 
-  /** Describes the access key. Only its first use on this host needs a coordinator. */
+  /** Describes the access key. Only the first use of a cluster on this host needs a coordinator. */
   public SessionJson session() throws IOException, InterruptedException {
     return known().session();
   }
 
   private Known known() throws IOException, InterruptedException {
     if (saved.known().isEmpty()) {
-      var unused = saved.refresh();
+      try {
+        var unused = atOffice(saved::refresh);
+      } catch (NoCoordinatorException e) {
+        if (!saved.borrow()) {
+          throw e;
+        }
+      }
       nextRefreshNanos = System.nanoTime() + REFRESH_PAUSE_NANOS;
     }
     return saved.known().orElseThrow();
@@ -133,7 +139,7 @@ public final class Sites {
   }
 
   /**
-   * Asks a site only if no coordinator answers.
+   * Asks a site only if no coordinator answers, or if a restore has suspended the access key.
    *
    * @param region by default the only saved one that answers
    */
@@ -142,19 +148,36 @@ public final class Sites {
       throws IOException, InterruptedException, E {
     try {
       return atOffice(atOffice);
-    } catch (NoCoordinatorException e) {
-      Site site = region.isPresent() ? site(region.get()).orElseThrow(() -> e) : nearby(e);
-      A answer;
+    } catch (RestFailure e) {
+      if (!e.code().equals(Refusal.Code.SUSPENDED.name())) {
+        throw e;
+      }
       try {
-        answer = atSite.ask(site);
-      } catch (IOException refusal) {
-        throw standing(refusal, e);
+        return instead(region, atSite, e, "the head office waits for confirm-restore");
+      } catch (IOException noSite) {
+        e.addSuppressed(noSite);
+        throw e;
       }
-      if (!site.isAlone()) {
-        notes.accept("warning: no coordinator answers; this is from region " + site.region());
-      }
-      return answer;
+    } catch (NoCoordinatorException e) {
+      var unused = saved.borrow();
+      return instead(region, atSite, e, "no coordinator answers");
     }
+  }
+
+  private <A> A instead(Optional<String> region, AtSite<A> atSite, IOException problem, String why)
+      throws IOException, InterruptedException {
+    Site site =
+        region.isPresent() ? site(region.get()).orElseThrow(() -> problem) : nearby(problem);
+    A answer;
+    try {
+      answer = atSite.ask(site);
+    } catch (IOException refusal) {
+      throw standing(refusal, problem);
+    }
+    if (!site.isAlone()) {
+      notes.accept("warning: %s; this is from region %s".formatted(why, site.region()));
+    }
+    return answer;
   }
 
   /** Asks for a disk's passphrase, which only a site has. */
@@ -253,7 +276,7 @@ public final class Sites {
     return sites.computeIfAbsent(site, any -> new Site(site, account, client.accessKey(), notes));
   }
 
-  private Site nearby(NoCoordinatorException problem) throws IOException, InterruptedException {
+  private Site nearby(IOException problem) throws IOException, InterruptedException {
     List<Site> all =
         saved.known().map(Known::sites).orElse(List.of()).stream().map(this::site).toList();
     List<Site> answering = Collections.synchronizedList(new ArrayList<>());
@@ -278,7 +301,7 @@ public final class Sites {
   }
 
   /** Says that the head office might have answered otherwise. */
-  private IOException standing(IOException refusal, NoCoordinatorException problem) {
+  private IOException standing(IOException refusal, IOException problem) {
     String more = "; and no cluster answers at " + client.endpoint();
     return refusal instanceof RestFailure answer
         ? answer.standing(more, problem)

@@ -35,6 +35,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -167,6 +168,30 @@ class SitesTest {
     alone = Optional.empty();
     assertThat(version("web")).isEqualTo(7);
     assertThat(notes).hasSize(2).endsWith("region south hears the head office again");
+  }
+
+  @Test
+  void aNewAccessKeyUsesTheSitesThatAnotherOneHasSaved() throws Exception {
+    try (Stream<Path> files = Files.walk(Path.of(environment.getOrDefault("HOME", "")))) {
+      Path saved = files.filter(Files::isRegularFile).findAny().orElseThrow();
+      Files.move(saved, saved.resolveSibling(saved.getFileName() + "-of-another-key.json"));
+    }
+    sites = new Sites(sites.client(), environment, notes::add);
+
+    assertThat(version("web")).isEqualTo(7);
+  }
+
+  @Test
+  void aListComesFromTheSiteWhileARestoreSuspendsTheAccessKey() throws Exception {
+    alone = Optional.empty();
+    Sites.AtOffice<String, IOException> suspended =
+        () -> {
+          throw RestFailure.of(Refusal.of(Reason.SUSPENDED_ACCESS_KEY, ""));
+        };
+
+    assertThat(sites.askOfficeFirst(Optional.of("south"), Site::check, suspended))
+        .isEqualTo("south");
+    assertThat(notes).singleElement().asString().contains("waits for confirm-restore");
   }
 
   @Test

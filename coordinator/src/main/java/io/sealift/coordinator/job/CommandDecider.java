@@ -40,6 +40,7 @@ import io.sealift.coordinator.rules.UsableImages;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Quota;
@@ -114,7 +115,12 @@ record CommandDecider(DecisionContext context) implements Decider {
       return operate(
           account, region, Rebuilding.begun(rebuild.effect()).withAdopt(rebuild.adopt()));
     } else if (command instanceof Command.ConfirmRestore confirm) {
-      return new Restoring(context).confirm(account, confirm);
+      String restoredAt = new Restoring(context).confirm(account, confirm);
+      // In the same transaction, or sites would go back to the backup's latest for a moment.
+      for (FamilyId family : List.copyOf(state().families().withRules())) {
+        var unused = new Replicator(context).advance(family);
+      }
+      return restoredAt;
     } else if (command instanceof Command.AcceptStore accept) {
       return new StoreReplacement(context)
           .accept(account, FieldRules.region("region", accept.region(), state().regions()));

@@ -60,7 +60,9 @@ class VersionRestoreTest {
 
   private void confirm() {
     cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
+    int atOnce = web.latest();
     web.pass(Replicator.PAUSE);
+    assertThat(atOnce).as("the latest that sites get first").isEqualTo(web.latest());
   }
 
   @Test

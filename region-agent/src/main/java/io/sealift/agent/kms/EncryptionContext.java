@@ -2,7 +2,6 @@ package io.sealift.agent.kms;
 
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.copy.AccountId;
-import io.sealift.copy.AgentName;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SealId;
 import io.sealift.copy.SnapshotId;
@@ -39,13 +38,12 @@ public record EncryptionContext(RegionId region, String resource, String text) {
             .formatted(region, account, diskId, owner, family));
   }
 
-  /** The context of the key that encrypts an agent's saved view. */
-  public static EncryptionContext ofState(AgentName agent, StoreId store) {
+  /** The context of the key that encrypts the saved views in a store. */
+  public static EncryptionContext ofState(RegionId region, StoreId store) {
     return new EncryptionContext(
-        agent.region(),
+        region,
         "the saved view",
-        "sealift/1/agent-state\nregion=%s\nagent=%s\nstore=%s\n"
-            .formatted(agent.region(), agent.agentId(), store));
+        "sealift/1/agent-state\nregion=%s\nstore=%s\n".formatted(region, store));
   }
 
   /** The context as bytes. Ids contain no line feed, so two contexts never have the same bytes. */

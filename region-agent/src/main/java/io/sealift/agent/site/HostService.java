@@ -69,7 +69,7 @@ public final class HostService implements AutoCloseable {
     this.kms = kms;
     this.known = known;
     this.reporter = reporter;
-    this.context = EncryptionContext.ofState(owner.name(), owner.store());
+    this.context = EncryptionContext.ofState(owner.name().region(), owner.store());
     this.listener = new ViewListener(access, this::saveSoon);
   }
 

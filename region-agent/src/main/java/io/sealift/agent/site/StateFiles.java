@@ -71,7 +71,7 @@ final class StateFiles implements AutoCloseable {
   /** Empty if the agent has saved nothing yet. */
   static Optional<StateKey> readKey(Path directory) throws IOException, MessageFormatException {
     Path file = directory.resolve(KEY);
-    return Files.exists(file)
+    return Files.isRegularFile(file)
         ? Optional.of(KEYS.decode(Files.readAllBytes(file)))
         : Optional.empty();
   }
@@ -84,21 +84,52 @@ final class StateFiles implements AutoCloseable {
   /** Replaces any earlier state. */
   static StateFiles create(Path directory, KeyRingId ringId, Kms kms, EncryptionContext context)
       throws KmsException, IOException {
-    try (DataKeyPair pair = kms.generateDataKey(KeyReference.DEFAULT, CALLER, context)) {
-      // A writer of the store may have planted a link to the key ring.
-      if (Files.isSymbolicLink(directory)) {
-        Files.delete(directory);
-      }
-      if (!Files.exists(directory)) {
-        // Not its parents: they are missing if the store is no longer mounted.
-        Files.createDirectory(directory);
-        Directories.sync(Directories.of(directory));
-      }
-      delete(directory, name -> name.equals(HEAD) || name.equals(TIME) || name.startsWith(PAGE));
-      AtomicFile.writePrivate(
-          directory.resolve(KEY), KEYS.encode(new StateKey(ringId, pair.wrapped())));
-      return new StateFiles(directory, ringId, pair.dataKey().copy().orElseThrow());
+    // A writer of the store may have planted a link to the key ring.
+    if (Files.isSymbolicLink(directory)) {
+      Files.delete(directory);
     }
+    if (!Files.exists(directory)) {
+      // Not its parents: they are missing if the store is no longer mounted.
+      Files.createDirectory(directory);
+      Directories.sync(Directories.of(directory));
+    }
+    delete(directory, name -> name.equals(HEAD) || name.equals(TIME) || name.startsWith(PAGE));
+    Optional<StateKey> earlier = earlierKey(directory, ringId, kms, context);
+    StateKey key = earlier.isPresent() ? earlier.get() : newKey(ringId, kms, context);
+    AtomicFile.writePrivate(directory.resolve(KEY), KEYS.encode(key));
+    return open(directory, key, kms, context);
+  }
+
+  private static StateKey newKey(KeyRingId ringId, Kms kms, EncryptionContext context)
+      throws KmsException {
+    try (DataKeyPair pair = kms.generateDataKey(KeyReference.DEFAULT, CALLER, context)) {
+      return new StateKey(ringId, pair.wrapped());
+    }
+  }
+
+  /**
+   * Returns the key of another agent of this store. A machine that joins again gets a new id, but
+   * hosts must still recognize it in the next outage.
+   */
+  private static Optional<StateKey> earlierKey(
+      Path directory, KeyRingId ringId, Kms kms, EncryptionContext context)
+      throws KmsException, IOException {
+    for (Path other : Directories.list(Directories.of(directory))) {
+      try {
+        Optional<StateKey> key = readKey(other).filter(found -> found.ringId().equals(ringId));
+        if (key.isPresent()) {
+          kms.unwrap(key.get().wrappedKey(), context).close();
+          return key;
+        }
+      } catch (KmsException e) {
+        if (e.isOutage()) {
+          throw e;
+        }
+      } catch (IOException | MessageFormatException e) {
+        // The next one may be intact.
+      }
+    }
+    return Optional.empty();
   }
 
   boolean exists() {

@@ -113,6 +113,18 @@ class HostServiceTest extends WithHostService {
   }
 
   @Test
+  void anAgentThatJoinsAgainUnderANewIdKeepsTheKeyThatHostsHaveSaved() throws Exception {
+    String saved = lastReport().publicKey();
+    agent = "agent-2";
+
+    assertThat(restart()).isFalse();
+    join();
+
+    assertThat(lastReport().agentId().value()).isEqualTo(agent);
+    assertThat(lastReport().publicKey()).isEqualTo(saved);
+  }
+
+  @Test
   void theStateOfAnotherStoreIsIgnored() throws Exception {
     apply(1, KEYS);
     store = new StoreId("st-2");

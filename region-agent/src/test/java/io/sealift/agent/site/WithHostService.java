@@ -59,6 +59,7 @@ abstract class WithHostService {
   final List<ViewApplied> reports = new CopyOnWriteArrayList<>();
   volatile Instant steady = Instant.EPOCH;
   StoreId store = new StoreId("st-1");
+  String agent = "agent-1";
   Optional<Long> maxOffline = Optional.empty();
   KnownKeys known;
   RegionKeyRing ring;
@@ -90,7 +91,7 @@ abstract class WithHostService {
     access = new HostAccess(NORTH, time, () -> steady);
     var owner =
         new HostService.StateOwner(
-            new AgentName(NORTH, new AgentId("agent-1")),
+            new AgentName(NORTH, new AgentId(agent)),
             store,
             state(),
             new Endpoint("north.example", 7102));
@@ -99,7 +100,7 @@ abstract class WithHostService {
   }
 
   Path state() {
-    return directory.resolve("state");
+    return directory.resolve(agent + ".view");
   }
 
   boolean restart() throws Exception {

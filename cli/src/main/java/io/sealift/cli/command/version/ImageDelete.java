@@ -16,6 +16,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.copy.Counted;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,8 +53,7 @@ public final class ImageDelete extends ClientCommand {
       String id = image.id(client, ObjectFinder.Kind.IMAGE);
       if (id.startsWith(image.name())) {
         ImageDeletion deletion = new ImageDeletion(flag(keepSnapshots), flag(force));
-        printout.result(client.call(ImageApi.DELETE_IMAGE.of(id), deletion));
-        sites().await();
+        printout.result(client.call(ImageApi.DELETE_IMAGE.of(id), deletion), sitesBehind());
         printout.line("deleted " + id);
         return ExitCode.DONE;
       }
@@ -71,8 +71,7 @@ public final class ImageDelete extends ClientCommand {
             Optional.of(keepSnapshots),
             flag(force));
     VersionsDeleted deleted = client.call(VersionApi.DELETE_VERSIONS, deletion);
-    sites().await();
-    printout.result(deleted);
+    printout.result(deleted, sitesBehind());
     printout.line(
         "deleted %s%s: %s"
             .formatted(
@@ -80,6 +79,13 @@ public final class ImageDelete extends ClientCommand {
                 image.region().map(region -> " in " + region).orElse(""),
                 Counted.of(deleted.deletedImages(), "image")));
     return ExitCode.DONE;
+  }
+
+  private Map<String, Object> sitesBehind() throws InterruptedException {
+    return sites()
+        .behind(
+            region -> image.region().map(region.value()::equals).orElse(true),
+            "still serves the image if it has it");
   }
 
   private static Optional<Boolean> flag(boolean isSet) {

@@ -192,6 +192,8 @@ public final class DemoCommand implements Callable<Integer> {
 
   private Map<String, String> clientEnvironment(TrialCluster cluster) {
     Map<String, String> client = new HashMap<>(environment);
+    // Without these, the commands save no sites among the user's logins.
+    client.keySet().removeAll(List.of("HOME", "XDG_CONFIG_HOME"));
     client.remove(ClientSettings.DIRECTORY);
     client.put(ClientSettings.ENDPOINT, cluster.endpoint());
     client.put(ClientSettings.ACCESS_KEY_ID, cluster.administratorKey().id());
