@@ -174,7 +174,7 @@ public final class HttpCall implements AutoCloseable {
     return ByteBuffer.wrap(piece, 0, within(timeout, () -> fill(piece)));
   }
 
-  /** A step of its own, so that a connection that comes too late sends no request. */
+  /** A separate step, so that a connection that comes too late sends no request. */
   private void connect() throws IOException, InterruptedException {
     isConnected =
         within(

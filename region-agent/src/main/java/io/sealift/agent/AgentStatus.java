@@ -15,6 +15,7 @@ final class AgentStatus {
   private final CompletableFuture<Void> servesAlone = new CompletableFuture<>();
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private volatile boolean hasView;
+  private volatile boolean isServing;
 
   /** Each consumer receives a line for people: before the agent serves hosts, and from then on. */
   AgentStatus(KafkaHealth health, Consumer<String> waits, Consumer<String> serves) {
@@ -27,22 +28,31 @@ final class AgentStatus {
     return health;
   }
 
-  void resumed() {
+  /** The agent has a saved view. With an offline limit, it may not serve it yet. */
+  void resumed(boolean serving) {
     hasView = true;
-    serves.accept("serves hosts from its saved view; joining the cluster");
+    isServing = serving;
+    report("joining the cluster");
   }
 
   void waiting(String reason) {
+    report("waiting: " + reason);
     if (hasView) {
-      serves.accept("serves hosts from its saved view; waiting: " + reason);
       servesAlone.complete(null);
+    }
+  }
+
+  private void report(String line) {
+    if (isServing) {
+      serves.accept("serves hosts from its saved view; " + line);
     } else {
-      waits.accept("waiting: " + reason);
+      waits.accept(hasView ? "refuses hosts because of --max-offline; " + line : line);
     }
   }
 
   void tookTasks() {
     hasView = true;
+    isServing = true;
     takesTasks.set(true);
     serves.accept("running");
     joined.complete(null);

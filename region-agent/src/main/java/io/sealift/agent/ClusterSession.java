@@ -40,8 +40,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The parts of an agent that need Kafka. They join the cluster on a thread of their own, without a
- * time limit, so that the agent can serve its hosts meanwhile. The removal of the region ends the
+ * The parts of an agent that need Kafka. They join the cluster on a separate thread, without a time
+ * limit, so that the agent can serve its hosts meanwhile. The removal of the region ends the
  * session, but not the agent. Thread-safe: this object guards the start and the end of the parts.
  */
 final class ClusterSession {
@@ -166,6 +166,9 @@ final class ClusterSession {
     checks.repeat(CHECK, CHECK, this::checkMembership);
     tasks.start();
     services.startHousekeeping(this::storeLost);
+    for (Retries retries = new Retries(Backoff.NEARBY); site.hosts().awaitsCoordinator(); ) {
+      retries.pause();
+    }
     LOGGER
         .atInfo()
         .addKeyValue("agentId", settings.agentId())

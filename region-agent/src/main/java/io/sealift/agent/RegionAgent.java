@@ -230,7 +230,7 @@ public final class RegionAgent implements AutoCloseable {
     try {
       services.startTimers();
       if (hosts.resume()) {
-        status.resumed();
+        status.resumed(!hosts.awaitsCoordinator());
       }
       session.start();
       started.get();

@@ -81,7 +81,7 @@ public final class Site {
     return catalog(images(new ImageChoice(family, Optional.empty())));
   }
 
-  /** Finds an image by a user's text, also one that nobody may read now. */
+  /** Finds an image by a user's text, also one that cannot be read now. */
   public ImageFound show(String text) throws IOException, InterruptedException {
     return SiteCatalog.found(text, find(text));
   }

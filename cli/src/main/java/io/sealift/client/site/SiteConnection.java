@@ -39,7 +39,7 @@ record SiteConnection(
   private static final int MAX_ANSWER_BYTES = 8 << 10;
   private static final int MAX_LIST_BYTES = 128 << 20;
 
-  /** Sends the proof to nobody who cannot show that the saved key has signed its certificate. */
+  /** Makes a proof only if the saved key has signed the certificate of the agent. */
   static SiteConnection greet(RegionId region, SiteAgentJson agent, AccessKey key)
       throws IOException, InterruptedException {
     // The first certificate becomes the pin, so that the next request can use the same connection.

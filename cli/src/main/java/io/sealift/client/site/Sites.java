@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Decides who answers a host. The site answers whatever it can grant. The head office is asked for
+ * Decides who answers a host. The site answers all that it can grant. The head office is asked for
  * everything else, and if it does not answer, the site's refusal stands. No method takes a lock
  * while it waits for the head office. Safe for use by many threads.
  */

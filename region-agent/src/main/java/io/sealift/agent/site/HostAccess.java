@@ -93,6 +93,12 @@ public final class HostAccess {
     return new Rights(newest, key);
   }
 
+  /** Whether the site refuses all hosts, because it has an offline limit and has just started. */
+  boolean awaitsCoordinator() {
+    return view.flatMap(own -> own.head().maxOfflineSeconds()).isPresent()
+        && (time.silence().isEmpty() || !isCaughtUp);
+  }
+
   private void requireContact(long maxSeconds) {
     // A restarted site cannot know how long it was off.
     Optional<Duration> silence = time.silence().filter(any -> isCaughtUp);
@@ -140,7 +146,7 @@ public final class HostAccess {
     return time.estimate().heardAt().truncatedTo(ChronoUnit.SECONDS);
   }
 
-  /** Also for a wrong signature, so that nobody learns which access keys exist. */
+  /** Also for a wrong signature, so that a caller cannot learn which access keys exist. */
   private static RefusedException unknownKey() {
     return new RefusedException(Reason.UNKNOWN_ACCESS_KEY, "");
   }

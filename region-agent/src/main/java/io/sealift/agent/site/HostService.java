@@ -131,6 +131,11 @@ public final class HostService implements AutoCloseable {
     saveIfDue();
   }
 
+  /** While this is true, the agent must not report that it is ready: VMs would fail to start. */
+  public boolean awaitsCoordinator() {
+    return access.awaitsCoordinator();
+  }
+
   /** Handles the records of the region's view topic. */
   public RecordHandler listener() {
     return listener;

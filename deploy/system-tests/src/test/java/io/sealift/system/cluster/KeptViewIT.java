@@ -89,6 +89,10 @@ class KeptViewIT {
   @Order(1)
   void withALimitASiteRefusesAfterARestartUntilItReachesACoordinator() throws Exception {
     cluster.client().output("region", "set", SOUTH, "--max-offline", "12h");
+    // The agent may have started after the coordinator's last announcement.
+    Awaitility.await()
+        .atMost(ClusterClient.TIMEOUT)
+        .untilAsserted(() -> host.diskKey(disk).succeeded());
     branch.cutLink();
     host.diskKey(disk).succeeded();
 
@@ -97,9 +101,9 @@ class KeptViewIT {
     assertFails(host.diskKey(disk), "--max-offline");
     assertFails(host.export("web"), "--max-offline");
     branch.restoreLink();
-    Awaitility.await()
-        .atMost(ClusterClient.TIMEOUT)
-        .untilAsserted(() -> host.diskKey(disk).succeeded());
+    Awaitility.await().atMost(ClusterClient.TIMEOUT).until(() -> cluster.isReady(SOUTH, 1));
+    // VMs start as soon as the agent is ready.
+    host.diskKey(disk).succeeded();
     cluster.client().output("region", "set", SOUTH, "--max-offline", "none");
     branch.awaitCaughtUp();
   }
