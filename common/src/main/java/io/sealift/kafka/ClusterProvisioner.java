@@ -21,6 +21,7 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -154,7 +155,14 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     topics.removeAll(topics(List.of()));
     try (Admin admin = Admin.create(kafka.admin())) {
       topics.retainAll(AdminAnswers.value(admin.listTopics().names()));
-      AdminAnswers.value(admin.deleteTopics(topics).all());
+      for (var answer : admin.deleteTopics(topics).topicNameValues().values()) {
+        try {
+          AdminAnswers.value(answer);
+        } catch (UnknownTopicOrPartitionException e) {
+          // The client repeats a request that a busy broker has already carried out.
+          LOGGER.atDebug().addKeyValue("reason", e.toString()).log("topic is deleted already");
+        }
+      }
       removeGroups(admin, gone);
       awaitBrokers(
           "topics were deleted",
@@ -171,7 +179,9 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     for (var answer : admin.deleteShareGroups(groups).deletedGroups().values()) {
       try {
         AdminAnswers.value(answer);
-      } catch (GroupIdNotFoundException | GroupNotEmptyException e) {
+      } catch (GroupIdNotFoundException
+          | GroupNotEmptyException
+          | UnknownTopicOrPartitionException e) {
         // A group with members stays. It does no harm without its topic.
         LOGGER.atDebug().addKeyValue("reason", e.toString()).log("share group not deleted");
       }

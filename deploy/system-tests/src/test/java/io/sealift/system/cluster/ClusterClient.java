@@ -15,6 +15,7 @@ import io.sealift.api.SitesJson;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
 import io.sealift.client.ClientSettings;
+import io.sealift.client.NoCoordinatorException;
 import io.sealift.client.RestFailure;
 import io.sealift.client.site.Sites;
 import io.sealift.copy.ImageId;
@@ -143,7 +144,7 @@ public final class ClusterClient {
     try {
       new ApiClient(settings, Duration.ZERO).call(SiteApi.READY);
       return "";
-    } catch (RestFailure e) {
+    } catch (RestFailure | NoCoordinatorException e) {
       return String.valueOf(e.getMessage());
     }
   }

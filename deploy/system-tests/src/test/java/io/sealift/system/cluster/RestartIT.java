@@ -22,11 +22,13 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -34,6 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
  * says for how long Kafka does.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+// An agent waits for Kafka without a limit, so one failure could hang the following tests.
+@Timeout(value = 6, unit = TimeUnit.MINUTES)
 class RestartIT {
   private static final TestDisk DISK = new TestDisk(13, 6, 4);
   private static final long SLOW = 3 << 20;
