@@ -195,8 +195,13 @@ public final class MemoryEngine {
             .filter(each -> each.head().region().value().equals(region))
             .findFirst()
             .orElseThrow(() -> new AssertionError("no task for " + region));
-    cluster.tasks.remove(task);
-    return task;
+    // In a slow test, the engine has published the held task again meanwhile.
+    List<TaskMessage> attempts =
+        cluster.tasks.stream()
+            .filter(each -> each.head().taskId().equals(task.head().taskId()))
+            .toList();
+    cluster.tasks.removeAll(attempts);
+    return attempts.get(attempts.size() - 1);
   }
 
   /** Removes all jobs from the journal, and returns them as records of the archive. */
