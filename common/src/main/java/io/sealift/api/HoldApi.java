@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-
 /** The holds by which linked disks keep their images. */
 @SuppressWarnings("MissingSummary") // The routes say what each record is for.
 public final class HoldApi {

@@ -65,6 +65,8 @@ public final class HostHandler {
     this.diskKeys = new HostDiskKeys(access, kms);
     this.audit = audit;
     this.meters = meters;
+    // So that dashboards show zero before the first request.
+    var unused = meters.counter(MetricNames.HOST_REQUESTS, "action", READ, "outcome", "accepted");
     Gauge.builder(MetricNames.AGENT_ALONE, access::secondsAlone)
         .baseUnit("seconds")
         .register(meters);

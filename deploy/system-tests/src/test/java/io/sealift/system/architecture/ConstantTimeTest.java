@@ -80,6 +80,7 @@ class ConstantTimeTest {
             "SignInLink.isSignedWith",
             "BlockHashes.equalIn",
             "BlockHashes.isSameAs",
+            "Challenges.isValid",
             "CheckedBlock.tryLoad",
             "DiskHashes.contains",
             "Hashes.equal",

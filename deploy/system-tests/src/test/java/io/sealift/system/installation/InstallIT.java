@@ -1,6 +1,5 @@
 package io.sealift.system.installation;
 
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
