@@ -1,8 +1,10 @@
 package io.sealift.system.cluster;
 
+import io.sealift.file.Directories;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,7 +12,6 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /**
  * Looks for secrets in files: as they are, in hexadecimal, and in base64 at each of its three
@@ -42,12 +43,8 @@ final class FileScan {
 
   /** The files under a directory that hold any of them. */
   List<Path> find(Path directory) throws IOException {
-    List<Path> files;
-    try (Stream<Path> tree = Files.walk(directory)) {
-      files = tree.filter(Files::isRegularFile).toList();
-    }
     List<Path> found = new ArrayList<>();
-    for (Path file : files) {
+    for (Path file : files(directory)) {
       try {
         if (holds(Files.readAllBytes(file))) {
           found.add(directory.relativize(file));
@@ -57,6 +54,23 @@ final class FileScan {
       }
     }
     return found;
+  }
+
+  /** Unlike {@code Files.walk}, it does not fail at a file that vanishes meanwhile. */
+  private static List<Path> files(Path directory) throws IOException {
+    List<Path> files = new ArrayList<>();
+    try {
+      for (Path entry : Directories.list(directory)) {
+        if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+          files.addAll(files(entry));
+        } else if (Files.isRegularFile(entry)) {
+          files.add(entry);
+        }
+      }
+    } catch (NoSuchFileException e) {
+      // The directory itself has vanished.
+    }
+    return files;
   }
 
   private boolean holds(byte[] bytes) {
