@@ -209,7 +209,9 @@ public final class CommandTree {
         "key-disable",
         () ->
             ObjectCommands.described(
-                new AccessKeyAction(AccountApi.DISABLE_ACCESS_KEY), "Disable an access key."));
+                new AccessKeyAction(AccountApi.DISABLE_ACCESS_KEY),
+                "Disable an access key, for example a stolen one, and list the versions that it has"
+                    + " imported."));
     account.add(
         "key-delete",
         () ->

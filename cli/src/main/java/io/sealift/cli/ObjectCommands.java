@@ -35,6 +35,7 @@ import io.sealift.cli.command.version.ImageReplicate;
 import io.sealift.cli.command.version.ImageShare;
 import io.sealift.cli.command.version.ImageUnshare;
 import io.sealift.cli.command.version.VersionAction;
+import io.sealift.cli.command.version.VersionWithdraw;
 import io.sealift.cli.command.vm.DiskCreate;
 import io.sealift.cli.command.vm.DiskDetach;
 import io.sealift.cli.command.vm.DiskHold;
@@ -66,14 +67,7 @@ record ObjectCommands(InputStream input, LongFunction<SnapshotGeometry> geometry
                     "Withdraw the latest version, so that the one before it is the latest.",
                     "web withdraws the latest each time. Scripts name it: web:8 can be"
                         + " repeated.")));
-    image.add(
-        "withdraw",
-        () ->
-            forcible(
-                versionAction(
-                    VersionApi.WITHDRAW_VERSION,
-                    "withdrawn",
-                    "Withdraw a version. Only its number still reaches it.")));
+    image.add("withdraw", () -> forcible(new CommandLine(new VersionWithdraw())));
     image.add(
         "release",
         () ->

@@ -4,8 +4,11 @@ import static io.sealift.client.download.WebServer.cut;
 import static io.sealift.client.download.WebServer.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.authority.CertificateAuthority;
 import io.sealift.client.download.WebServer;
+import io.sealift.coordinator.api.MemoryCoordinator;
+import io.sealift.signature.AccessKey;
 import io.sealift.tls.TlsCertificate;
 import java.io.IOException;
 import java.net.URI;
@@ -75,6 +78,39 @@ class UrlImportTest extends WithTransfers {
     server.close();
 
     assertEnded(importing(secretUrl, "--checksum", checksum), 4, "image release debian-12:2");
+  }
+
+  @Test
+  void disablingAKeyVoidsItsChecksumsAndPrintsAWithdrawalThatWorks() throws Exception {
+    imported("debian-12");
+    server.answer(file(DISK), file(DISK));
+    String checksum = "sha256:" + sum("SHA-256");
+    key = MemoryCoordinator.ADMINISTRATOR;
+    JsonNode made = json("account key-create alice --allow push");
+    key = new AccessKey(made.get("accessKeyId").asText(), made.get("accessKeySecret").asText());
+    String disable = "account key-disable alice " + key.id();
+    assertThat(importing(disk("junk.raw", BLOCK, 0).toString(), "--name", "debian-12").exitCode())
+        .isZero();
+    assertThat(importing(secretUrl, "--checksum", checksum).exitCode()).isZero();
+
+    key = MemoryCoordinator.ADMINISTRATOR;
+    String advice =
+        run(disable)
+            .err()
+            .lines()
+            .filter(line -> line.contains("withdraw"))
+            .findFirst()
+            .orElseThrow();
+
+    key = MemoryCoordinator.ALICE;
+    assertThat(importing(secretUrl, "--checksum", checksum).exitCode()).isZero();
+    assertThat(server.seen).as("the file is downloaded and compared again").hasSize(2);
+    assertThat(advice).endsWith("as account alice: sealift image withdraw debian-12:2 debian-12:3");
+    assertEnded(run("image withdraw debian-12:2 debian-12:3 --json"), 2, "one version at a time");
+    assertThat(run(advice.substring(advice.indexOf("image withdraw"))).out())
+        .contains("debian-12:2 is withdrawn", "debian-12:3 is withdrawn; latest is debian-12:1");
+    key = MemoryCoordinator.ADMINISTRATOR;
+    assertThat(json(disable).get("imported")).isEmpty();
   }
 
   @Test

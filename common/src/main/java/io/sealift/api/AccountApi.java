@@ -19,8 +19,8 @@ public final class AccountApi {
       ApiRoute.postOnce("/v1/accounts/:accountId/keys", NewAccessKey.class);
   public static final ApiRoute<Empty, Empty> ENABLE_ACCESS_KEY =
       ApiRoute.post("/v1/accounts/:accountId/keys/:accessKeyId/enable", Empty.class);
-  public static final ApiRoute<Empty, Empty> DISABLE_ACCESS_KEY =
-      ApiRoute.post("/v1/accounts/:accountId/keys/:accessKeyId/disable", Empty.class);
+  public static final ApiRoute<DisableRequest, DisabledAccessKey> DISABLE_ACCESS_KEY =
+      ApiRoute.post("/v1/accounts/:accountId/keys/:accessKeyId/disable", DisabledAccessKey.class);
   public static final ApiRoute<Empty, Empty> DELETE_ACCESS_KEY =
       ApiRoute.delete("/v1/accounts/:accountId/keys/:accessKeyId", Empty.class);
   public static final ApiRoute<Empty, SessionJson> CREATE_SESSION =
@@ -82,6 +82,23 @@ public final class AccountApi {
       Optional<List<String>> images,
       Optional<Integer> expiresInSeconds,
       Optional<String> description) {}
+
+  /**
+   * @param successor the key that replaces this one and inherits its holds. Without one, the key
+   *     counts as stolen: its checksums are forgotten, and retention keeps what its versions have
+   *     replaced
+   */
+  public record DisableRequest(Optional<String> successor) {}
+
+  /**
+   * @param imported the key's versions that are not withdrawn, the oldest of a name first
+   */
+  public record DisabledAccessKey(String accessKeyId, List<ImportedVersion> imported) {}
+
+  /**
+   * @param version as {@code web:7}
+   */
+  public record ImportedVersion(String version, Instant importedAt) {}
 
   /**
    * @param accountId 1 to 40 lower-case letters, digits or inner hyphens

@@ -30,9 +30,18 @@ public sealed interface AccountCommand extends Command {
   /** Records when access keys were last used, by their ids. A coordinator sends it by itself. */
   record RecordKeyUses(Map<String, Instant> lastUses) implements AccountCommand {}
 
-  /** Enables, disables or deletes a key. Only for administrators. Outcome: the key's id. */
-  record ChangeAccessKey(String accountId, String accessKeyId, KeyChange change)
-      implements AccountCommand {}
+  /**
+   * Enables, disables or deletes a key. Only for administrators. Outcome: the key's id.
+   *
+   * @param successor the key that replaces a disabled one
+   */
+  record ChangeAccessKey(
+      String accountId, String accessKeyId, KeyChange change, Optional<String> successor)
+      implements AccountCommand {
+    public ChangeAccessKey(String accountId, String accessKeyId, KeyChange change) {
+      this(accountId, accessKeyId, change, Optional.empty());
+    }
+  }
 
   /** Creates a resource group for the caller's account. Outcome: the group's id. */
   @JsonTypeName("create-resource-group")

@@ -34,11 +34,16 @@ public sealed interface CatalogCommand extends Command {
   }
 
   /** Holds an image for a linked disk. A repetition changes nothing. Outcome: the hold's id. */
-  record AddHold(ImageId imageId, UUID diskId, String host, String path)
+  record AddHold(ImageId imageId, UUID diskId, String host, String path, String accessKeyId)
       implements CatalogCommand {}
 
-  /** Removes a hold. Outcome: the hold's id. */
-  record RemoveHold(ImageId imageId, String holdId) implements CatalogCommand {}
+  /**
+   * Removes a hold. Outcome: the hold's id.
+   *
+   * @param scopedKey the caller's access key, if it has a scope
+   */
+  record RemoveHold(ImageId imageId, String holdId, Optional<String> scopedKey)
+      implements CatalogCommand {}
 
   /** Deletes a snapshot, or cancels its creation. Outcome: the snapshot's id. */
   record DeleteSnapshot(String snapshotId) implements CatalogCommand {}

@@ -73,7 +73,11 @@ public sealed interface Command
   }
 
   /** Creates an image from uploaded disks. Outcome: the job's id. */
-  record SubmitImport(ImportRequest request) implements Command {}
+  record SubmitImport(ImportRequest request, Optional<String> accessKeyId) implements Command {
+    public SubmitImport(ImportRequest request) {
+      this(request, Optional.empty());
+    }
+  }
 
   /** Reports that every block of an import was uploaded. Outcome: the job's id. */
   record CompleteImport(CopyJobId jobId, List<UploadedDisk> disks) implements Command {

@@ -111,7 +111,7 @@ record CatalogDecider(DecisionContext context) implements Decider {
     String imageId = apply(change);
     if (!change.put().isEmpty()) {
       Image image = state().image(imageId).orElseThrow();
-      ledger().entered(image, Optional.empty(), Optional.empty());
+      ledger().entered(image);
       ledger().finished(image);
     }
     Snapshot system = state().snapshot(request.snapshots().get(0)).orElseThrow();
@@ -125,7 +125,7 @@ record CatalogDecider(DecisionContext context) implements Decider {
     String id = apply(ImageRules.modify(state(), account, change));
     Image image = state().image(id).orElseThrow();
     if (!image.version().equals(before.orElseThrow().version())) {
-      ledger().entered(image, Optional.empty(), Optional.empty());
+      ledger().entered(image);
       ledger().left(before.get());
       ledger().keepWithdrawn(image.version());
     }

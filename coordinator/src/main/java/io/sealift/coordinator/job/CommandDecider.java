@@ -85,7 +85,7 @@ record CommandDecider(DecisionContext context) implements Decider {
     if (command instanceof Command.SubmitCopy submit) {
       return copy(account, submit).value();
     } else if (command instanceof Command.SubmitImport submit) {
-      return importImage(account, submit.request()).value();
+      return importImage(account, submit).value();
     } else if (command instanceof Command.CompleteImport complete) {
       return completeImport(account, complete);
     } else if (command instanceof Command.ControlJob control) {
@@ -209,7 +209,8 @@ record CommandDecider(DecisionContext context) implements Decider {
         .check(submit.request(), submit.options());
   }
 
-  private CopyJobId importImage(AccountId account, ImportRequest request) {
+  private CopyJobId importImage(AccountId account, Command.SubmitImport submit) {
+    ImportRequest request = submit.request();
     return jobs()
         .accepted(account, request.requestToken(), request)
         .orElseGet(
@@ -218,7 +219,7 @@ record CommandDecider(DecisionContext context) implements Decider {
                     .importImage(
                         account,
                         ImportRules.upload(state(), policy().catalog(), account, request),
-                        request)
+                        submit)
                     .jobId());
   }
 

@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The rules for accounts, access keys and resource groups. */
 public final class AccountRules {
@@ -143,7 +144,10 @@ public final class AccountRules {
         keys.add(key.withEnabled(request.change() == KeyChange.ENABLE));
       }
     }
-    if (!found) {
+    AccessKeyLegacy legacy = new AccessKeyLegacy(state, account.accountId(), request.accessKeyId());
+    // A theft may be noticed only after the key's deletion.
+    if (!found
+        && (request.change() != KeyChange.DISABLE || legacy.versions().findAny().isEmpty())) {
       throw RefusedException.notFound("accessKeyId", "the account has no such key");
     }
     Account changed = account.withAccessKeys(keys);
@@ -162,7 +166,7 @@ public final class AccountRules {
     String suspension = Suspended.AccessKey.key(request.accessKeyId());
     return new CatalogChange(
         request.accessKeyId(),
-        List.of(changed),
+        Stream.<Entity>concat(Stream.of(changed), legacy.after(request)).toList(),
         request.change() == KeyChange.DELETE
             ? List.of(suspension, AccessKeyUse.KIND + request.accessKeyId())
             : List.of(suspension));

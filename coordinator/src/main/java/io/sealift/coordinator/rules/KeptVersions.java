@@ -25,8 +25,10 @@ import java.util.function.Predicate;
  * @param wanted the versions that each region of the rule should have, in the order of their
  *     copies: the latest, the candidate, then from new to old
  * @param expired the versions that the rule does not keep, newest first
+ * @param spared the versions that would be expired, but for newer ones from a key that may be
+ *     stolen. They are neither copied nor deleted
  */
-public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired) {
+public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired, Set<VersionId> spared) {
 
   private static final Set<Status> COPIED =
       EnumSet.of(Status.CANDIDATE, Status.READY, Status.RELEASED);
@@ -43,16 +45,22 @@ public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired) {
       FamilyVersions family, ReplicationRule rule, Predicate<Version> isReleased) {
     int latest = family.newestFirst().filter(isReleased).findFirst().map(Version::number).orElse(0);
     int room = rule.keep().orElse(Integer.MAX_VALUE);
+    int roomForTrusted = room;
+    Set<VersionId> spared = new LinkedHashSet<>();
     List<Version> copied = new ArrayList<>();
     Set<VersionId> expired = new LinkedHashSet<>();
     for (Version version : family.newestFirst().toList()) {
       boolean counts = room > 0 && isReleased.test(version);
+      boolean isSpared = roomForTrusted > room && !version.has(Status.WITHDRAWN);
       // A version that no region can read must not push out a usable one.
-      if (counts && family.images(version.id()).anyMatch(family::isUsable)) {
-        room--;
+      if (roomForTrusted > 0
+          && isReleased.test(version)
+          && family.images(version.id()).anyMatch(family::isUsable)) {
+        room = Math.max(0, room - 1);
+        roomForTrusted -= version.importer().map(Version.Importer::trusted).orElse(true) ? 1 : 0;
       }
       if (!counts && rule.keep().isPresent() && version.number() < latest && !version.pinned()) {
-        expired.add(version.id());
+        (isSpared ? spared : expired).add(version.id());
       } else if (COPIED.contains(version.status()) && family.isFinished(version)) {
         copied.add(version);
       }
@@ -60,7 +68,7 @@ public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired) {
     copied.sort(
         Comparator.<Version, Boolean>comparing(version -> version.number() != latest)
             .thenComparing(version -> !version.has(Status.CANDIDATE)));
-    return new KeptVersions(copied.stream().map(Version::id).toList(), expired);
+    return new KeptVersions(copied.stream().map(Version::id).toList(), expired, spared);
   }
 
   /** Returns why retention must not delete an image of an expired version now. */

@@ -71,7 +71,8 @@ public record CatalogEntry(
       List<Disk> disks,
       VersionId version,
       Optional<String> label,
-      Optional<ImportedFrom> importedFrom) {
+      Optional<ImportedFrom> importedFrom,
+      Optional<Version.Importer> importer) {
     public OfImage {
       disks = List.copyOf(disks);
     }
@@ -131,7 +132,8 @@ public record CatalogEntry(
         disks,
         image.version(),
         version.label(),
-        version.importedFrom());
+        version.importedFrom(),
+        version.importer());
   }
 
   /** Returns the text for the manifest. Its signature is valid only in this region. */

@@ -7,6 +7,7 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.digest.DiskDigest;
 import io.sealift.digest.ImageDigest;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +63,11 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
 
   public Optional<Image> in(VersionId version, RegionId region) {
     return images(version).filter(image -> image.region().equals(region)).max(MOST_USEFUL);
+  }
+
+  /** Returns when the oldest of the version's images was begun. The version must exist. */
+  public Instant createdAt(VersionId version) {
+    return images(version).map(Image::createdAt).min(Comparator.naturalOrder()).orElseThrow();
   }
 
   /** Whether the image has failed or is lost, so that a new copy takes its place. */

@@ -3,6 +3,7 @@ package io.sealift.coordinator.state;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
@@ -12,7 +13,9 @@ import java.util.UUID;
  * holds.
  *
  * @param host with {@code path}, the place of the disk's file as the client named it
+ * @param accessKeys the key that added the hold, and its successors
  */
+@RecordBuilder
 public record Hold(
     String holdId,
     ImageId imageId,
@@ -21,9 +24,14 @@ public record Hold(
     UUID diskId,
     String host,
     String path,
-    Instant createdAt)
-    implements Entity {
+    Instant createdAt,
+    List<String> accessKeys)
+    implements Entity, HoldBuilder.With {
   public static final String KIND = "hold/";
+
+  public Hold {
+    accessKeys = List.copyOf(accessKeys);
+  }
 
   @Override
   public String key() {

@@ -73,7 +73,7 @@ public final class StateCounts {
         .sum();
   }
 
-  Stream<ImageId> heldImages(AccountId account) {
+  public Stream<ImageId> heldImages(AccountId account) {
     return holdsOfAccounts.getOrDefault(account, Map.of()).keySet().stream();
   }
 

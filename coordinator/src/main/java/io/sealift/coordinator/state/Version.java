@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * is released.
  *
  * @param label free text of the user, such as a build number
+ * @param importer empty if it was not imported, or is a copy from another account
  * @param pinned whether retention must keep it
  * @param expiredAt when retention stopped keeping it
  * @param copies the rule's last job for each region that lacks it
@@ -28,6 +29,7 @@ public record Version(
     @JsonProperty("standing") Status status,
     Optional<String> label,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ImportedFrom> importedFrom,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Importer> importer,
     boolean pinned,
     Optional<Instant> expiredAt,
     List<Copy> copies)
@@ -71,6 +73,13 @@ public record Version(
    */
   public record Copy(RegionId region, CopyJobId jobId, int tries) {}
 
+  /**
+   * The access key that imported a version.
+   *
+   * @param trusted false after the key was disabled without a successor, as a stolen key is
+   */
+  public record Importer(String accessKeyId, boolean trusted) {}
+
   public static Version of(ClusterState state, VersionId id) {
     return state
         .find(Version.class, key(id))
@@ -79,6 +88,7 @@ public record Version(
                 new Version(
                     id,
                     Status.RELEASED,
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
                     false,
@@ -105,6 +115,10 @@ public record Version(
 
   public Optional<Copy> copyTo(RegionId region) {
     return copies.stream().filter(copy -> copy.region().equals(region)).findFirst();
+  }
+
+  public Version withTrust(boolean trusted) {
+    return withImporter(importer.map(key -> new Importer(key.accessKeyId(), trusted)));
   }
 
   /** A pin ends the grace period, so that it starts again after the pin is removed. */

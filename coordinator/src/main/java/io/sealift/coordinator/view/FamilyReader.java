@@ -187,6 +187,10 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
                         .expiredAt()
                         .orElse(now)
                         .plusSeconds(rule.copies().rule().graceSeconds()));
+    Optional<String> spared =
+        ruled
+            .filter(rule -> rule.kept().spared().contains(version.id()))
+            .map(rule -> "a disabled access key imported the newer versions");
     Set<RegionId> regions = new TreeSet<>(images.stream().map(Image::region).toList());
     wanted.ifPresent(copies -> regions.addAll(copies.rule().regions(all)));
     List<VersionCopy> shown = new ArrayList<>();
@@ -201,25 +205,12 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
                       deleteAt
                           .flatMap(at -> image)
                           .flatMap(found -> KeptVersions.protection(family, found))
+                          .or(() -> spared)
                           .map(why -> new Blocked("not deleted: " + why, false)));
       shown.add(
           image
               .map(found -> copy(family, found, reason, now))
-              .orElseGet(
-                  () ->
-                      new VersionCopy(
-                          region,
-                          Open.of(ImageStatus.MISSING),
-                          Optional.empty(),
-                          version.copyTo(region).map(Version.Copy::jobId),
-                          0,
-                          Optional.empty(),
-                          reason.map(Blocked::reason),
-                          reason.flatMap(Blocked::remedy),
-                          Optional.empty(),
-                          Optional.empty(),
-                          Optional.empty(),
-                          Optional.empty())));
+              .orElseGet(() -> missing(version, region, reason)));
     }
     return new VersionJson(
         version.number(),
@@ -229,7 +220,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
         Open.of(state(version, images)),
         isLatest,
         version.pinned() && family.viewer().equals(family.id().account()),
-        images.stream().map(Image::createdAt).min(Comparator.naturalOrder()).orElseThrow(),
+        family.createdAt(version.id()),
         sizeBytes(family.state(), images),
         deleteAt,
         wanted
@@ -239,6 +230,22 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
         family.rollbackObstacles(
             version.id(), ruled.map(rule -> rule.copies().rule().required(all)).orElse(List.of())),
         shown);
+  }
+
+  private static VersionCopy missing(Version version, RegionId region, Optional<Blocked> reason) {
+    return new VersionCopy(
+        region,
+        Open.of(ImageStatus.MISSING),
+        Optional.empty(),
+        version.copyTo(region).map(Version.Copy::jobId),
+        0,
+        Optional.empty(),
+        reason.map(Blocked::reason),
+        reason.flatMap(Blocked::remedy),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static long sizeBytes(ClusterState state, List<Image> images) {

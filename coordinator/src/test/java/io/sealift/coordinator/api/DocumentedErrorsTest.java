@@ -98,7 +98,8 @@ final class DocumentedErrorsTest {
             new UUID(0, 1),
             "pve1",
             "/vm1",
-            held.createdAt()));
+            held.createdAt(),
+            List.of()));
     Image many = cluster.image("many", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT, "many");
     cluster.put(withDisks(many, 6));
     cluster.put(new RegionKey(key("key-3", KeyState.DISABLED, 1)));

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.api.ApiFixture.Reply;
+import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
@@ -202,14 +203,8 @@ final class FamilyRoutesTest extends WithApi {
     ok(post("families/replicate", "{'name':'web','targets':[{'region':'east'}],'manual':true}"));
     image(ALICE, "web", 4, EAST);
     api.cluster.put(
-        new Version(
-            new FamilyId(ALICE, "web").version(4),
-            Version.Status.READY,
-            Optional.empty(),
-            Optional.empty(),
-            false,
-            Optional.empty(),
-            List.of()));
+        Version.of(new ClusterState(), new FamilyId(ALICE, "web").version(4))
+            .withStatus(Version.Status.READY));
 
     String rule = "{'name':'web','keep':2,'manual':%s,'dryRun':true}";
     JsonNode manual = ok(post("families/replicate", rule.formatted(true)));

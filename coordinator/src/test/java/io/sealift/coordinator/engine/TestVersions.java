@@ -53,7 +53,8 @@ final class TestVersions {
             new UUID(1, 2),
             "pve1",
             "/vms/vm1.qcow2",
-            TestEntities.AT),
+            TestEntities.AT,
+            List.of("ak-host")),
         "family-share",
         share,
         "suspended-family-share",
@@ -83,6 +84,7 @@ final class TestVersions {
                     Optional.of("https://images.example/web.qcow2"),
                     Optional.of("sha256:" + "0".repeat(64)),
                     Optional.of("qcow2"))),
+            Optional.of(new Version.Importer("ak-ci", true)),
             true,
             Optional.of(TestEntities.AT),
             List.of(new Version.Copy(TestEntities.SOUTH, new CopyJobId("j-1"), 2))));

@@ -21,6 +21,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.copy.FailureCode;
 import io.sealift.protocol.JobEventMessage;
 import io.sealift.protocol.TaskMessage;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -33,13 +34,15 @@ class HoldsTest {
   private final Image first = web.imported();
 
   private static Command add(Image image, String path) {
-    return new CatalogCommand.AddHold(image.imageId(), new UUID(0, 1), "pve1", path);
+    return new CatalogCommand.AddHold(image.imageId(), new UUID(0, 1), "pve1", path, "ak-host");
   }
 
   /** Returns the command that removes the hold. */
   private Command hold(Image image) {
     return new CatalogCommand.RemoveHold(
-        image.imageId(), cluster.command(ACME, add(image, "/vm1")).subject().orElseThrow());
+        image.imageId(),
+        cluster.command(ACME, add(image, "/vm1")).subject().orElseThrow(),
+        Optional.empty());
   }
 
   private static Command delete(Image image, boolean force) {
@@ -160,7 +163,15 @@ class HoldsTest {
     for (int i = 0; i < HoldRules.MAX_FOR_IMAGE; i++) {
       Hold hold =
           new Hold(
-              "h-" + i, first.imageId(), ACME, NORTH, new UUID(0, i), "pve2", "/vm", cluster.now);
+              "h-" + i,
+              first.imageId(),
+              ACME,
+              NORTH,
+              new UUID(0, i),
+              "pve2",
+              "/vm",
+              cluster.now,
+              List.of());
       cluster.state.apply(hold.key(), hold);
     }
 

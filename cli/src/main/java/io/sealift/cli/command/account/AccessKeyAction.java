@@ -1,18 +1,23 @@
 package io.sealift.cli.command.account;
 
 import io.sealift.api.AccountApi;
+import io.sealift.api.AccountApi.DisableRequest;
+import io.sealift.api.AccountApi.DisabledAccessKey;
+import io.sealift.api.AccountApi.ImportedVersion;
 import io.sealift.api.ApiRoute;
-import io.sealift.api.Empty;
+import io.sealift.api.Remedy;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.SiteBarrier;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
+import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +27,7 @@ import picocli.CommandLine.Parameters;
 /** Enables, disables or deletes an access key. */
 @Command
 public final class AccessKeyAction extends ClientCommand {
-  private final ApiRoute<Empty, Empty> route;
+  private final ApiRoute<?, ?> route;
 
   @Parameters(index = "0", paramLabel = "ACCOUNT", description = "The account's id.")
   private String accountId = "";
@@ -30,27 +35,56 @@ public final class AccessKeyAction extends ClientCommand {
   @Parameters(index = "1", paramLabel = "KEY", description = "The access key's id.")
   private String accessKeyId = "";
 
-  public AccessKeyAction(ApiRoute<Empty, Empty> route) {
+  public AccessKeyAction(ApiRoute<?, ?> route) {
     this.route = route;
   }
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    ApiRoute<Empty, Empty> action =
-        route.of(PathSteps.require("ACCOUNT", accountId), PathSteps.require("KEY", accessKeyId));
+    String account = PathSteps.require("ACCOUNT", accountId);
+    String key = PathSteps.require("KEY", accessKeyId);
+    Object result = Map.of("accessKeyId", key);
     Map<String, Object> behind = Map.of();
     if (route.equals(AccountApi.ENABLE_ACCESS_KEY)) {
-      client.call(action);
+      client.call(AccountApi.ENABLE_ACCESS_KEY.of(account, key));
       sites().await();
     } else {
       List<RegionId> scope = scope(client);
-      client.call(action);
-      behind = sitesBehind(sites(), scope, accessKeyId);
+      if (route.equals(AccountApi.DELETE_ACCESS_KEY)) {
+        client.call(AccountApi.DELETE_ACCESS_KEY.of(account, key));
+      } else {
+        DisabledAccessKey disabled =
+            client.call(
+                AccountApi.DISABLE_ACCESS_KEY.of(account, key),
+                new DisableRequest(Optional.empty()));
+        describe(disabled.imported());
+        result = disabled;
+      }
+      behind = sitesBehind(sites(), scope, key);
     }
-    printout.result(Map.of("accessKeyId", accessKeyId), behind);
-    printout.line(accessKeyId);
+    printout.result(result, behind);
+    printout.line(key);
     return ExitCode.DONE;
+  }
+
+  private void describe(List<ImportedVersion> imported) {
+    if (imported.isEmpty()) {
+      return;
+    }
+    note("this key has imported these versions; retention now keeps the older ones:");
+    for (ImportedVersion each : imported) {
+      note("  %s, %s".formatted(each.version(), Amounts.age(each.importedAt(), Instant.now())));
+    }
+    String purpose =
+        "if it was stolen, leave out the versions that you trust, and run as account " + accountId;
+    note(
+        program()
+            .hint(
+                Remedy.of(
+                    purpose,
+                    "image withdraw",
+                    imported.stream().map(ImportedVersion::version).toArray())));
   }
 
   /** Empty for all regions. After a deletion, it would be too late to ask. */

@@ -4,6 +4,7 @@ import io.sealift.api.AccessScopeJson;
 import io.sealift.api.AccountApi;
 import io.sealift.api.AccountApi.AccessKeyJson;
 import io.sealift.api.AccountApi.AccessKeyRequest;
+import io.sealift.api.AccountApi.DisableRequest;
 import io.sealift.api.AccountApi.NewAccessKey;
 import io.sealift.api.KeyPermission;
 import io.sealift.api.Open;
@@ -51,7 +52,9 @@ public final class AccessKeyRotate extends ClientCommand {
     AccountCreate.printVariables(made, printout);
     Map<String, Object> behind = Map.of();
     try {
-      client.call(AccountApi.DISABLE_ACCESS_KEY.of(account, old));
+      client.call(
+          AccountApi.DISABLE_ACCESS_KEY.of(account, old),
+          new DisableRequest(Optional.of(made.accessKeyId())));
       behind = AccessKeyAction.sitesBehind(sites(), successor.regions().orElse(List.of()), old);
     } finally {
       // The secret is shown only once, so no failure may hide it.

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
  * No byte moves.
  */
 @Command
-public final class VersionAction extends ClientCommand {
+public class VersionAction extends ClientCommand {
 
   private static final int NOT_FOUND = 404;
 
@@ -36,9 +36,10 @@ public final class VersionAction extends ClientCommand {
   private final String outcome;
 
   @Parameters(
+      index = "0",
       paramLabel = "VERSION",
       description = "The version, as web:7 or web@DIGEST, or the id of one of its images.")
-  private String version = "";
+  private String given = "";
 
   /** The outcome is the state of the version afterwards, in words. */
   public VersionAction(ApiRoute<VersionChange, FamilyJson> route, String outcome) {
@@ -49,6 +50,12 @@ public final class VersionAction extends ClientCommand {
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
+    change(client, printout, given);
+    return ExitCode.DONE;
+  }
+
+  final void change(ApiClient client, Printout printout, String version)
+      throws IOException, InterruptedException, CommandFailure {
     ImageJson image;
     try {
       image = new ObjectFinder(client).image(version, Optional.empty()).image();
@@ -57,8 +64,8 @@ public final class VersionAction extends ClientCommand {
           e instanceof RestFailure rest
               ? rest.status() == NOT_FOUND
               : ((CommandFailure) e).exitCode() == ExitCode.NOT_FOUND;
-      if (isMissing && changeDeleted(client, printout)) {
-        return ExitCode.DONE;
+      if (isMissing && changeDeleted(client, printout, version)) {
+        return;
       }
       throw e;
     }
@@ -85,7 +92,6 @@ public final class VersionAction extends ClientCommand {
     if (outcome.equals("withdrawn")) {
       adviseAfterWithdrawal(family, image);
     }
-    return ExitCode.DONE;
   }
 
   private Map<String, Object> awaitSites(FamilyJson family) throws InterruptedException {
@@ -108,7 +114,7 @@ public final class VersionAction extends ClientCommand {
   }
 
   /** Begins or ends the withdrawal of a build that no version has. Returns false if it cannot. */
-  private boolean changeDeleted(ApiClient client, Printout printout)
+  private boolean changeDeleted(ApiClient client, Printout printout, String version)
       throws IOException, InterruptedException {
     boolean isRelease = route.equals(VersionApi.RELEASE_VERSION);
     if (!isRelease && !route.equals(VersionApi.WITHDRAW_VERSION)) {

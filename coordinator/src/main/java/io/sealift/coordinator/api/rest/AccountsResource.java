@@ -5,6 +5,9 @@ import io.sealift.api.AccountApi.AccessKeyJson;
 import io.sealift.api.AccountApi.AccessKeyRequest;
 import io.sealift.api.AccountApi.AccountJson;
 import io.sealift.api.AccountApi.AccountsJson;
+import io.sealift.api.AccountApi.DisableRequest;
+import io.sealift.api.AccountApi.DisabledAccessKey;
+import io.sealift.api.AccountApi.ImportedVersion;
 import io.sealift.api.AccountApi.NewAccessKey;
 import io.sealift.api.AccountApi.NewAccount;
 import io.sealift.api.AccountRole;
@@ -24,10 +27,14 @@ import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
 import io.sealift.coordinator.command.AccountCommand.CreateAccount;
 import io.sealift.coordinator.command.AccountCommand.KeyChange;
 import io.sealift.coordinator.command.AccountCommand.NewKey;
+import io.sealift.coordinator.rules.AccessKeyLegacy;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.view.ClusterView;
+import io.sealift.copy.AccountId;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -52,7 +59,7 @@ public record AccountsResource(
         .post(AccountApi.CREATE_ACCOUNT, this::createAccount)
         .post(AccountApi.CREATE_ACCESS_KEY, this::createAccessKey)
         .post(AccountApi.ENABLE_ACCESS_KEY, changeAccessKey(KeyChange.ENABLE))
-        .post(AccountApi.DISABLE_ACCESS_KEY, changeAccessKey(KeyChange.DISABLE))
+        .post(AccountApi.DISABLE_ACCESS_KEY, this::disableAccessKey)
         .delete(AccountApi.DELETE_ACCESS_KEY, changeAccessKey(KeyChange.DELETE));
   }
 
@@ -147,6 +154,30 @@ public record AccountsResource(
             allow ->
                 new AccessScope(
                     allow, body.regions().orElse(List.of()), body.images().orElse(List.of())));
+  }
+
+  private CompletionStage<Response> disableAccessKey(Call call) {
+    call.requireAdministrator();
+    String account = call.id(ACCOUNT, text -> text);
+    Optional<String> successor = call.body(DisableRequest.class).successor();
+    return commands.send(
+        call,
+        new ChangeAccessKey(account, call.id(KEY, text -> text), KeyChange.DISABLE, successor),
+        key ->
+            Response.ok(
+                new DisabledAccessKey(key, view.read(state -> imported(state, account, key)))));
+  }
+
+  private static List<ImportedVersion> imported(ClusterState state, String account, String key) {
+    return new AccessKeyLegacy(state, new AccountId(account), key)
+        .versions()
+        .filter(version -> !version.has(Version.Status.WITHDRAWN))
+        .map(
+            version ->
+                new ImportedVersion(
+                    version.id().toString(),
+                    new FamilyVersions(state, version.id().family()).createdAt(version.id())))
+        .toList();
   }
 
   private RouteHandler changeAccessKey(KeyChange change) {

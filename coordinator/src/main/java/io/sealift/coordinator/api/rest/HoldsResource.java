@@ -34,7 +34,8 @@ public record HoldsResource(Commands commands) {
     NewHold body = call.body(NewHold.class);
     return commands.send(
         call,
-        new CatalogCommand.AddHold(id, diskId(body.diskId()), body.host(), body.path()),
+        new CatalogCommand.AddHold(
+            id, diskId(body.diskId()), body.host(), body.path(), call.identity().accessKeyId()),
         hold -> Response.ok(new HoldAdded(hold)));
   }
 
@@ -43,7 +44,9 @@ public record HoldsResource(Commands commands) {
     return commands.send(
         call,
         new CatalogCommand.RemoveHold(
-            call.id(ID, ImageId::new), call.id("holdId", String::valueOf)),
+            call.id(ID, ImageId::new),
+            call.id("holdId", String::valueOf),
+            call.identity().scope().map(scope -> call.identity().accessKeyId())),
         hold -> Response.empty());
   }
 

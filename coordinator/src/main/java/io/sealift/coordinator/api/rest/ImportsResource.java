@@ -84,7 +84,7 @@ public record ImportsResource(
     view.visit(state -> Permissions.requireImport(state, call.identity(), request));
     return commands.send(
         call,
-        new SubmitImport(request),
+        new SubmitImport(request, Optional.of(call.identity().accessKeyId())),
         job -> Response.accepted(accepted(call.account(), new CopyJobId(job))));
   }
 

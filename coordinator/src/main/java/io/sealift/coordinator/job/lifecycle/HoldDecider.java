@@ -11,6 +11,7 @@ import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
+import java.util.List;
 import java.util.Optional;
 
 /** Adds and removes the holds of linked disks, and announces each change. */
@@ -23,7 +24,8 @@ public record HoldDecider(DecisionContext context) implements Decider {
     Image image = own(account, request.imageId());
     for (Hold hold : Hold.on(state(), image.imageId())) {
       if (request.equals(
-          new CatalogCommand.AddHold(hold.imageId(), hold.diskId(), hold.host(), hold.path()))) {
+          new CatalogCommand.AddHold(
+              hold.imageId(), hold.diskId(), hold.host(), hold.path(), request.accessKeyId()))) {
         return hold.holdId();
       }
     }
@@ -37,7 +39,8 @@ public record HoldDecider(DecisionContext context) implements Decider {
             request.diskId(),
             request.host(),
             request.path(),
-            now());
+            now(),
+            List.of(request.accessKeyId()));
     changes().put(hold);
     changes().tell(events().hold("added", hold));
     return hold.holdId();
@@ -45,14 +48,27 @@ public record HoldDecider(DecisionContext context) implements Decider {
 
   public String remove(AccountId account, CatalogCommand.RemoveHold request) {
     Image image = own(account, request.imageId());
-    end(
+    Hold hold =
         state()
             .find(Hold.class, Hold.key(image.imageId(), request.holdId()))
             .orElseThrow(
                 () ->
                     RefusedException.notFound(
                         "holdId",
-                        "image %s has no hold %s".formatted(image.imageId(), request.holdId()))));
+                        "image %s has no hold %s".formatted(image.imageId(), request.holdId())));
+    if (!request.scopedKey().map(hold.accessKeys()::contains).orElse(true)) {
+      throw RefusedException.notPermitted(
+              "holdId",
+              "another access key has added the hold of %s:%s".formatted(hold.host(), hold.path()))
+          .remedy(
+              "with that key, or a key without a scope",
+              "disk detach",
+              "--image",
+              hold.imageId(),
+              "--hold",
+              hold.holdId());
+    }
+    end(hold);
     // A failed copy that was replaced has stayed only for its holds, so it goes with the last one.
     if (!image.isFinished()
         && Hold.on(state(), image.imageId()).isEmpty()

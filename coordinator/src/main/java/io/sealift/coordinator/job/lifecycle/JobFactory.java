@@ -7,6 +7,7 @@ import io.sealift.api.JobState;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand;
+import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
@@ -23,6 +24,7 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
@@ -302,7 +304,7 @@ public record JobFactory(DecisionContext context) implements Decider {
     return id;
   }
 
-  public CopyJob importImage(AccountId account, ImportPlan plan, Object request) {
+  public CopyJob importImage(AccountId account, ImportPlan plan, Command.SubmitImport submit) {
     CopyJob job =
         new CopyJob(
             newJobId(),
@@ -322,7 +324,7 @@ public record JobFactory(DecisionContext context) implements Decider {
             plan.version());
     accept(
         job,
-        request,
+        submit.request(),
         Optional.of(
             ImageDigest.of(plan.disks().stream().map(ImportRequest.Disk::digest).toList())));
     List<SnapshotId> snapshots = new ArrayList<>();
@@ -341,7 +343,12 @@ public record JobFactory(DecisionContext context) implements Decider {
     }
     CopyPlan.Target target = plan.target();
     Image image = addImage(job, target, plan.traits(), snapshots, Optional.empty());
-    ledger().entered(image, plan.label(), plan.importedFrom());
+    ledger()
+        .entered(
+            image,
+            plan.label(),
+            plan.importedFrom(),
+            submit.accessKeyId().map(key -> new Version.Importer(key, true)));
     addTarget(
         job,
         target,

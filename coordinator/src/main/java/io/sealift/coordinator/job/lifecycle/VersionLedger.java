@@ -18,16 +18,27 @@ import java.util.stream.Stream;
  */
 public record VersionLedger(DecisionContext context) implements Decider {
   /** Must follow the first record of an image in its version. Under a rule, a new version waits. */
-  public void entered(Image image, Optional<String> label, Optional<ImportedFrom> importedFrom) {
+  public void entered(Image image) {
+    entered(image, Optional.empty(), Optional.empty(), Optional.empty());
+  }
+
+  /** Like {@link #entered(Image)}, with the facts of the version's import. */
+  public void entered(
+      Image image,
+      Optional<String> label,
+      Optional<ImportedFrom> importedFrom,
+      Optional<Version.Importer> importer) {
     VersionId id = image.version();
     if (state().families().images(id).size() == 1) {
       Family family = Family.of(state(), id.family());
 
       // A rebuild can find a withdrawn version again after its deletion.
       Status status = family.hasWithdrawn(id.number()) ? Status.WITHDRAWN : family.firstStatus();
-      if (status != Status.RELEASED || label.isPresent() || importedFrom.isPresent()) {
-        changes()
-            .put(new Version(id, status, label, importedFrom, false, Optional.empty(), List.of()));
+      Version version =
+          new Version(
+              id, status, label, importedFrom, importer, false, Optional.empty(), List.of());
+      if (!version.equals(Version.of(state(), id))) {
+        changes().put(version);
       }
     }
   }
@@ -38,10 +49,12 @@ public record VersionLedger(DecisionContext context) implements Decider {
    */
   void enteredAsCopy(Image image, Image source) {
     Version of = Version.of(state(), source.version());
+    boolean isOwn = source.account().equals(image.account());
     entered(
         image,
         of.label(),
-        of.importedFrom().filter(file -> source.account().equals(image.account())));
+        of.importedFrom().filter(file -> isOwn),
+        of.importer().filter(key -> isOwn));
   }
 
   /** Without a rule, a version is released when its first image becomes available. */

@@ -232,7 +232,7 @@ record CatalogAdditions(
             version);
     health().follow(image);
     if (unfinished.isEmpty()) {
-      ledger().entered(image, described.label(), described.importedFrom());
+      ledger().entered(image, described.label(), described.importedFrom(), described.importer());
     }
     boolean isRenumbered = unfinished.isEmpty() && !version.equals(described.version());
     if (isRenumbered) {

@@ -145,7 +145,12 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
     switch (change.action()) {
       case ROLLBACK -> releases.rollBack(version, change.force());
       case WITHDRAW -> releases.withdraw(version, change.force());
-      case RELEASE -> releases.release(version);
+      case RELEASE -> {
+        releases.release(version);
+        // A user vouches for the version, whichever key has imported it.
+        Version released = Version.of(state(), version.id());
+        released.importer().ifPresent(key -> changes().ensure(released.withTrust(true)));
+      }
       case PIN -> changes().ensure(version.withPin(true));
       case UNPIN -> changes().ensure(version.withPin(false));
     }

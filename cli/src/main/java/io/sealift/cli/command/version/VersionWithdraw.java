@@ -1,0 +1,36 @@
+package io.sealift.cli.command.version;
+
+import io.sealift.api.VersionApi;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.ApiClient;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code image withdraw}: withdraws versions one after the other, and stops at a refusal. */
+@Command(description = "Withdraw versions. Only their numbers still reach them.")
+public final class VersionWithdraw extends VersionAction {
+  @Parameters(index = "1..*", paramLabel = "VERSION", description = "More versions.")
+  private List<String> more = new ArrayList<>();
+
+  public VersionWithdraw() {
+    super(VersionApi.WITHDRAW_VERSION, "withdrawn");
+  }
+
+  @Override
+  protected ExitCode run(ApiClient client, Printout printout)
+      throws IOException, InterruptedException, CommandFailure {
+    if (printout.asJson() && !more.isEmpty()) {
+      throw new CommandFailure(ExitCode.USAGE, "with --json, withdraw one version at a time");
+    }
+    ExitCode first = super.run(client, printout);
+    for (String version : more) {
+      change(client, printout, version);
+    }
+    return first;
+  }
+}
