@@ -65,8 +65,8 @@ final class AccessRules {
     return "User:" + principal;
   }
 
-  // Only a region's agents may write its topics, so a record proves its region. Agents read the
-  // registrations of all regions without knowing the regions, so this rule uses a prefix. The first
+  // Only a region's agents may write its topics, so a record proves its region. No agent reads a
+  // topic that another region writes, so no site can make another one download anything. The first
   // member of a share group sets the group's start and lock time.
   private void agent(RegionId region, String agent) {
     topics(
@@ -75,16 +75,7 @@ final class AccessRules {
         Topics.copyTasks(region),
         Topics.views(region),
         Topics.DIRECTIVES);
-    allow(
-        agent,
-        new ResourcePattern(ResourceType.TOPIC, Topics.ALL_ADDRESSES, PatternType.PREFIXED),
-        AclOperation.READ);
-    topics(
-        agent,
-        AclOperation.WRITE,
-        Topics.reports(region),
-        Topics.agents(region),
-        Topics.addresses(region));
+    topics(agent, AclOperation.WRITE, Topics.reports(region), Topics.agents(region));
     allow(agent, ResourceType.GROUP, Topics.agentGroup(region), AclOperation.READ);
     allow(agent, ResourceType.GROUP, Topics.agentGroup(region), AclOperation.ALTER_CONFIGS);
   }
@@ -123,7 +114,6 @@ final class AccessRules {
     for (RegionId region : regions) {
       topics(coordinator, AclOperation.READ, Topics.reports(region), Topics.agents(region));
       topics(coordinator, AclOperation.WRITE, Topics.copyTasks(region), Topics.views(region));
-      topics(coordinator, AclOperation.DESCRIBE, Topics.addresses(region));
       allow(coordinator, ResourceType.GROUP, Topics.agentGroup(region), AclOperation.DESCRIBE);
     }
     // Each start checks the configuration of the topics.

@@ -8,13 +8,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.function.BiConsumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Keeps the registry of agents up to date from the agents' registrations. */
 public final class AgentListener extends AgeAwareHandler {
-  private static final Logger LOGGER = LoggerFactory.getLogger(AgentListener.class);
   private final RegionCodec<AgentMessage> codec = RegionCodec.of(AgentMessage.class);
+  private final SiteBudget budget = SiteBudget.ofRecords();
   private final AgentRegistry agents;
   private final InstantSource steady;
   private BiConsumer<AgentMessage, Instant> observer = (message, at) -> {};
@@ -41,6 +39,9 @@ public final class AgentListener extends AgeAwareHandler {
 
   @Override
   public void handle(ConsumerRecord<String, byte[]> record) {
+    if (!budget.admits(record)) {
+      return;
+    }
     try {
       if (record.value() == null) {
         agents.left(RegionCodec.agent(record));
@@ -53,11 +54,7 @@ public final class AgentListener extends AgeAwareHandler {
       }
       observer.accept(message, at);
     } catch (MessageFormatException e) {
-      LOGGER
-          .atWarn()
-          .addKeyValue("topic", record.topic())
-          .addKeyValue("reason", e.getMessage())
-          .log("agent message skipped");
+      // The engine reads the same record, and warns.
     }
   }
 }

@@ -58,9 +58,7 @@ record TopicDescription(String name, Map<String, String> config) {
           compacted(Topics.views(region))
               .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, KafkaSettings.MAX_RECORD_BYTES));
       topics.add(unpacked(bounded(kept(Topics.reports(region), SHORT))));
-      for (String topic : List.of(Topics.agents(region), Topics.addresses(region))) {
-        topics.add(unpacked(bounded(forgetful(compacted(topic)))));
-      }
+      topics.add(unpacked(bounded(forgetful(compacted(Topics.agents(region))))));
     }
     return topics.stream()
         .map(TopicDescription::timed)

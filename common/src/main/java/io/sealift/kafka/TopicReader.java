@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -25,6 +24,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.WakeupException;
@@ -52,10 +52,9 @@ public final class TopicReader implements AutoCloseable {
   private static final int RECORDS_PER_POLL = 5_000;
   private static final int CHOSEN_BY_SYSTEM = -1;
   private static final int LOGGED_FAILURES = 5;
-  private static final long LOOK_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final Map<String, Object> consumerProperties;
-  private final TopicChoice topics;
+  private final Supplier<List<String>> topics;
   private final Optional<Instant> since;
   private final Optional<Absence> absence;
   private final KafkaHealth health;
@@ -73,7 +72,7 @@ public final class TopicReader implements AutoCloseable {
 
   private TopicReader(
       KafkaSettings settings,
-      TopicChoice topics,
+      Supplier<List<String>> topics,
       Optional<Instant> since,
       Optional<Absence> absence,
       KafkaHealth health,
@@ -87,12 +86,12 @@ public final class TopicReader implements AutoCloseable {
     consumerProperties.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, RECORDS_PER_POLL);
     consumerProperties.putIfAbsent(ConsumerConfig.RECEIVE_BUFFER_CONFIG, CHOSEN_BY_SYSTEM);
     this.health = health;
-    this.part = "reading " + topics;
     this.topics = topics;
+    this.part = "reading " + names();
     this.since = since;
     this.absence = absence;
     this.handler = handler;
-    this.thread = new Thread(this::run, "reader " + topics);
+    this.thread = new Thread(this::run, "reader " + names());
     thread.setDaemon(true);
     thread.setUncaughtExceptionHandler((ignored, defect) -> stop(defect));
   }
@@ -106,22 +105,6 @@ public final class TopicReader implements AutoCloseable {
   }
 
   /**
-   * Starts to read all topics with this prefix from their beginning. A topic that is created later
-   * is found within five seconds.
-   */
-  public static TopicReader fromBeginningOfAll(
-      KafkaSettings settings, String start, KafkaHealth health, RecordHandler handler) {
-    return started(
-        new TopicReader(
-            settings,
-            TopicChoice.startingWith(start),
-            Optional.empty(),
-            Optional.empty(),
-            health,
-            handler));
-  }
-
-  /**
    * Starts to read a changing list of topics. A change is noticed within two seconds.
    *
    * @param since the time of the first record; empty for the beginning
@@ -132,15 +115,13 @@ public final class TopicReader implements AutoCloseable {
       Supplier<List<String>> topics,
       KafkaHealth health,
       RecordHandler handler) {
-    return started(
-        new TopicReader(
-            settings, TopicChoice.changing(topics), since, Optional.empty(), health, handler));
+    return started(new TopicReader(settings, topics, since, Optional.empty(), health, handler));
   }
 
   /** Starts to read the journal. After a long absence, the reader reads all of it again. */
   public static TopicReader ofJournal(
       KafkaSettings settings, KafkaHealth health, RecordHandler handler, InstantSource clock) {
-    TopicChoice journal = TopicChoice.named(List.of(Topics.JOURNAL));
+    Supplier<List<String>> journal = () -> List.of(Topics.JOURNAL);
     Optional<Absence> absence = Optional.of(new Absence(clock, System::nanoTime));
     return started(new TopicReader(settings, journal, Optional.empty(), absence, health, handler));
   }
@@ -174,7 +155,7 @@ public final class TopicReader implements AutoCloseable {
 
   private IllegalStateException stopped() {
     return new IllegalStateException(
-        "cannot wait for %s: the reader has stopped".formatted(topics), failure);
+        "cannot wait for %s: the reader has stopped".formatted(names()), failure);
   }
 
   /**
@@ -183,7 +164,7 @@ public final class TopicReader implements AutoCloseable {
    * are ignored.
    */
   public void recreated(String topic) {
-    if (topics.includes(topic)) {
+    if (topics.get().contains(topic)) {
       recreated.add(topic);
       Optional.ofNullable(reading).ifPresent(LoneConsumer::wakeup);
     }
@@ -230,7 +211,7 @@ public final class TopicReader implements AutoCloseable {
         reading = consumer;
         read(consumer);
       } catch (WakeupException e) {
-        LOGGER.atDebug().addKeyValue("topics", topics).log("reader woken to stop or restart");
+        LOGGER.atDebug().addKeyValue("topics", names()).log("reader woken to stop or restart");
       } catch (OffsetOutOfRangeException e) {
         e.offsetOutOfRangePartitions().keySet().forEach(partition -> lost(partition.topic()));
       } catch (KafkaException e) {
@@ -241,7 +222,7 @@ public final class TopicReader implements AutoCloseable {
         long backoffMillis = backoff.after(failures).toMillis();
         LOGGER
             .atLevel(failures <= LOGGED_FAILURES ? Level.WARN : Level.DEBUG)
-            .addKeyValue("topics", topics)
+            .addKeyValue("topics", names())
             .addKeyValue("reason", e.toString())
             .addKeyValue("retryMillis", backoffMillis)
             .log("cannot read topics, trying again");
@@ -251,15 +232,14 @@ public final class TopicReader implements AutoCloseable {
   }
 
   private void read(KafkaConsumer<String, byte[]> consumer) {
-    List<String> names = topics.names();
-    assign(consumer, topics.partitions(consumer));
+    List<String> names = topics.get();
+    assign(consumer, names);
     // Ask before the first fetch: a broker answers in order, and a fetch without new records takes
     // seconds.
     Map<TopicPartition, Long> ends =
         caughtUp.isDone() ? Map.of() : consumer.endOffsets(positions.keySet());
     handler.readingFrom(ends);
-    long lookedAt = System.nanoTime();
-    while (!isClosing() && failure == null && names.equals(topics.names())) {
+    while (!isClosing() && failure == null && names.equals(topics.get())) {
       if (!caughtUp.isDone() && hasReached(ends)) {
         handler.caughtUp();
         caughtUp.complete(null);
@@ -268,10 +248,6 @@ public final class TopicReader implements AutoCloseable {
       if (anew != null) {
         lost(anew);
         return;
-      }
-      if (topics.prefix().isPresent() && System.nanoTime() - lookedAt > LOOK_NANOS) {
-        lookAgain(consumer);
-        lookedAt = System.nanoTime();
       }
       if (absence.isPresent()
           && absence
@@ -304,7 +280,10 @@ public final class TopicReader implements AutoCloseable {
     if (absence.isEmpty() || !absence.get().wasTooLong(fetched)) {
       return false;
     }
-    LOGGER.atWarn().addKeyValue("topics", topics).log("away for too long, reading the topic again");
+    LOGGER
+        .atWarn()
+        .addKeyValue("topics", names())
+        .log("away for too long, reading the topic again");
     // Compaction never moves a topic's start. If offset 0 is gone, records were lost.
     positions.replaceAll((partition, position) -> 0L);
     handler.readingAgain();
@@ -321,19 +300,20 @@ public final class TopicReader implements AutoCloseable {
     }
   }
 
-  private void lookAgain(KafkaConsumer<String, byte[]> consumer) {
-    try {
-      Set<TopicPartition> partitions = topics.partitions(consumer);
-      if (!partitions.equals(consumer.assignment())) {
-        assign(consumer, partitions);
-      }
-    } catch (org.apache.kafka.common.errors.TimeoutException e) {
-      // TopicMonitor checks whether Kafka answers at all.
-      LOGGER.atDebug().addKeyValue("topics", topics).log("cannot list the topics");
-    }
+  private String names() {
+    return String.join(", ", topics.get());
   }
 
-  private void assign(KafkaConsumer<String, byte[]> consumer, Set<TopicPartition> partitions) {
+  private void assign(KafkaConsumer<String, byte[]> consumer, List<String> names) {
+    List<List<PartitionInfo>> found = names.stream().map(consumer::partitionsFor).toList();
+    if (found.isEmpty() || found.stream().anyMatch(topic -> topic == null || topic.isEmpty())) {
+      throw new KafkaException("not all topics exist");
+    }
+    List<TopicPartition> partitions =
+        found.stream()
+            .flatMap(List::stream)
+            .map(info -> new TopicPartition(info.topic(), info.partition()))
+            .toList();
     consumer.assign(partitions);
     positions.keySet().retainAll(partitions);
     List<TopicPartition> unread =
@@ -369,7 +349,7 @@ public final class TopicReader implements AutoCloseable {
   }
 
   private void stop(Throwable defect) {
-    LOGGER.atError().addKeyValue("topics", topics).setCause(defect).log("reader stopped");
+    LOGGER.atError().addKeyValue("topics", names()).setCause(defect).log("reader stopped");
     RuntimeException told =
         defect instanceof RuntimeException runtime
             ? runtime
@@ -387,7 +367,7 @@ public final class TopicReader implements AutoCloseable {
   private void pause(long millis) {
     try {
       if (closing.await(millis, TimeUnit.MILLISECONDS)) {
-        LOGGER.atDebug().addKeyValue("topics", topics).log("reader closes");
+        LOGGER.atDebug().addKeyValue("topics", names()).log("reader closes");
       }
     } catch (InterruptedException e) {
       closing.countDown();

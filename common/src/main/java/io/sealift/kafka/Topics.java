@@ -28,9 +28,6 @@ public final class Topics {
   /** The prefix of all topics with agents' registrations. */
   public static final String ALL_AGENTS = "sealift.agents.";
 
-  /** The prefix of all topics with agents' addresses. */
-  public static final String ALL_ADDRESSES = "sealift.addresses.";
-
   private static final String ALL_REPORTS = "sealift.reports.";
 
   /** The whole state of the cluster, compacted; one partition. */
@@ -76,20 +73,12 @@ public final class Topics {
   }
 
   /**
-   * Addresses and keys of the agents of one region, compacted. Only these agents may write them.
-   * All agents read them, so they are written rarely.
-   */
-  public static String addresses(RegionId region) {
-    return ALL_ADDRESSES + region;
-  }
-
-  /**
    * Returns the region of the agents that write the topic.
    *
    * @throws IllegalArgumentException if the topic does not belong to a region
    */
   public static RegionId regionOf(String topic) {
-    return Stream.of(ALL_AGENTS, ALL_ADDRESSES, ALL_REPORTS)
+    return Stream.of(ALL_AGENTS, ALL_REPORTS)
         .filter(topic::startsWith)
         .map(start -> new RegionId(topic.substring(start.length())))
         .findFirst()

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A message from an agent about itself, on its region's compacted topics {@code
- * sealift.agents.<region>} for coordinators, and {@code sealift.addresses.<region>} for other
- * agents. When the agent stops, a tombstone removes it.
+ * A message from an agent about itself, on its region's compacted topic {@code
+ * sealift.agents.<region>}. Only coordinators read it. When the agent stops, a tombstone removes
+ * it.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 public sealed interface AgentMessage extends RegionMessage {
@@ -23,11 +23,10 @@ public sealed interface AgentMessage extends RegionMessage {
    */
   int SILENCE_SECONDS = 8;
 
-  /** Seconds between two registrations that go to other agents. */
-  int ADDRESS_SECONDS = 30;
-
-  /** For other agents, an agent that misses two of these registrations is probably gone. */
-  int ADDRESS_SILENCE_SECONDS = ADDRESS_SECONDS * 5 / 2;
+  /**
+   * Other agents count an agent as gone after this many seconds, so a short outage costs nothing.
+   */
+  int ADDRESS_SILENCE_SECONDS = 75;
 
   /**
    * An agent runs this many attempts with a rate limit in addition to its slots. They mostly wait,

@@ -1,8 +1,11 @@
 package io.sealift.protocol;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.AgentName;
 import io.sealift.copy.ClusterId;
 import io.sealift.copy.CopyJobId;
+import io.sealift.copy.IdFormat;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyRingId;
 import io.sealift.copy.RegionId;
@@ -154,6 +157,32 @@ public sealed interface DirectiveMessage {
     public String key() {
 
       return "certificate/" + region;
+    }
+  }
+
+  /**
+   * Where other agents find an agent, and its public keys. Sent only after a change. The record is
+   * removed when the agent stops, or after an hour of silence.
+   *
+   * @param agent its registration, with constants for the values that other agents do not need
+   * @param silent whether the coordinator no longer hears it. It may still serve its blocks
+   */
+  record AgentAddress(AgentMessage.AgentRegistered agent, boolean silent)
+      implements DirectiveMessage {
+    /** The prefix of the keys of these records. */
+    public static final String KIND = "address/";
+
+    @Override
+    public String key() {
+      return KIND + agent.region() + "/" + agent.agentId();
+    }
+
+    /** Returns the agent that a record's key names; empty for the keys of other directives. */
+    public static Optional<AgentName> agentOf(String key) {
+      return Optional.of(key)
+          .filter(any -> key.matches(KIND + IdFormat.NAME + "/" + IdFormat.NAME))
+          .map(any -> key.split("/", -1))
+          .map(parts -> new AgentName(new RegionId(parts[1]), new AgentId(parts[2])));
     }
   }
 

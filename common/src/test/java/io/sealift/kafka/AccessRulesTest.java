@@ -31,12 +31,32 @@ class AccessRulesTest {
             "READ sealift.copy-tasks.north",
             "READ sealift.views.north",
             "READ sealift.directives",
-            "READ sealift.addresses.",
-            "WRITE sealift.addresses.north",
             "WRITE sealift.agents.north",
             "WRITE sealift.reports.north",
             "READ sealift.agents.north",
             "ALTER_CONFIGS sealift.agents.north");
+  }
+
+  @Test
+  void noAgentReadsATopicThatAnAgentWrites() {
+    List<AclBinding> ofAgents =
+        RULES.stream()
+            .filter(
+                rule ->
+                    rule.entry().principal().startsWith("User:agent-")
+                        && rule.pattern().resourceType() == ResourceType.TOPIC)
+            .toList();
+    List<String> written =
+        ofAgents.stream()
+            .filter(rule -> rule.entry().operation() == AclOperation.WRITE)
+            .map(rule -> rule.pattern().name())
+            .toList();
+
+    assertThat(ofAgents)
+        .filteredOn(rule -> rule.entry().operation() == AclOperation.READ)
+        .isNotEmpty()
+        .noneMatch(
+            rule -> written.stream().anyMatch(topic -> topic.startsWith(rule.pattern().name())));
   }
 
   @Test
@@ -92,6 +112,6 @@ class AccessRulesTest {
     assertThat(RULES)
         .filteredOn(rule -> rule.pattern().patternType() != PatternType.LITERAL)
         .extracting(rule -> rule.entry().operation() + " " + rule.pattern().name())
-        .containsOnly("READ sealift.users.", "READ sealift.addresses.");
+        .containsOnly("READ sealift.users.");
   }
 }

@@ -71,8 +71,7 @@ class TopicDescriptionTest {
             Topics.DEAD_LETTERS,
             Topics.JOB_EVENTS,
             Topics.reports(REGIONS.get(0)),
-            Topics.agents(REGIONS.get(0)),
-            Topics.addresses(REGIONS.get(0)))) {
+            Topics.agents(REGIONS.get(0)))) {
       assertThat(topic(name, (short) 3).config())
           .as(name)
           .containsEntry("retention.bytes", "4294967296");

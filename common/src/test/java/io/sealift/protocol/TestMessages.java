@@ -198,6 +198,7 @@ final class TestMessages {
         new DirectiveMessage.KeyKnown(DESCRIBED.withDescription(""), List.of(1), Optional.of(NOON)),
         new DirectiveMessage.CertificateRenewed(SOUTH, "-----BEGIN CERTIFICATE-----"),
         new DirectiveMessage.RegionRemoved(SOUTH),
+        new DirectiveMessage.AgentAddress((AgentMessage.AgentRegistered) agents().get(0), false),
         new DirectiveMessage.RegionDirective(SOUTH, Optional.of(65_536L), Optional.of(NORTH)),
         new DirectiveMessage.RightWithdrawn(Right.accessKey("ak-1")));
   }

@@ -179,6 +179,7 @@ public final class Coordinator implements AutoCloseable {
             TicketKeyAnnouncer.start(kafka, tickets, health, clock, TicketKeyAnnouncer.INTERVAL));
     JobEngine engine = opened(startEngine(kafka, tickets, health, followed));
     announcer.stopWhen(() -> engine.failure().isPresent());
+    announcer.passOn(agents, clock, () -> engine.isOwner() && !health.isUnreachable());
     opened(
         TopicReader.following(
             Optional.empty(),

@@ -12,7 +12,8 @@ import io.sealift.agent.grant.GrantKeyPair;
 import io.sealift.agent.grant.GrantedKeys;
 import io.sealift.agent.grant.SourceClient;
 import io.sealift.agent.grant.SourceManifests;
-import io.sealift.agent.intake.RemovalListener;
+import io.sealift.agent.intake.AddressListener;
+import io.sealift.agent.intake.DirectiveListener;
 import io.sealift.agent.kms.CachedKeys;
 import io.sealift.agent.kms.KeyCache;
 import io.sealift.agent.kms.KeyWork;
@@ -51,9 +52,7 @@ import io.sealift.copy.IdSource;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.delta.PageIndexes;
 import io.sealift.http.BlockConnection;
-import io.sealift.kafka.AgentListener;
 import io.sealift.kafka.RecordAge;
-import io.sealift.kafka.RecordHandler;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.AgentRegistry;
 import io.sealift.protocol.Endpoint;
@@ -301,12 +300,10 @@ final class AgentServices implements AutoCloseable {
     return sources;
   }
 
-  AgentListener agentListener() {
-    return new AgentListener(agents, steady, clock);
-  }
-
-  RecordHandler removalListener(RecordHandler next) {
-    return new RemovalListener(agents, steady, new RecordAge(clock), next);
+  AddressListener addressListener(DirectiveListener next) {
+    AddressListener addresses = new AddressListener(agents, steady, new RecordAge(clock), next);
+    next.observedBy(addresses::heard);
+    return addresses;
   }
 
   TicketVerifier tickets() {

@@ -1,6 +1,7 @@
 package io.sealift.agent;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.agent.intake.AddressListener;
 import io.sealift.agent.intake.CertificateRenewal;
 import io.sealift.agent.intake.DirectiveListener;
 import io.sealift.agent.intake.Heartbeat;
@@ -188,19 +189,13 @@ final class ClusterSession {
                 site.time(),
                 Clock.systemUTC())
             .observedBy(message -> renewal.ifPresent(own -> own.heard(message)));
-    readers.add(
-        TopicReader.fromBeginning(
-            settings.kafka(),
-            List.of(Topics.DIRECTIVES),
-            health,
-            services.removalListener(directives)));
-    readers.add(
-        TopicReader.fromBeginningOfAll(
-            settings.kafka(), Topics.ALL_ADDRESSES, health, services.agentListener()));
-    for (TopicReader reader : readers) {
-      while (!hasCaughtUp(reader)) {
-        status.waiting(health.problem().orElse("Kafka does not deliver its topics"));
-      }
+    AddressListener addresses = services.addressListener(directives);
+    checks.repeat(AddressListener.REFRESH, AddressListener.REFRESH, addresses::refresh);
+    TopicReader reader =
+        TopicReader.fromBeginning(settings.kafka(), List.of(Topics.DIRECTIVES), health, addresses);
+    readers.add(reader);
+    while (!hasCaughtUp(reader)) {
+      status.waiting(health.problem().orElse("Kafka does not deliver its topics"));
     }
   }
 

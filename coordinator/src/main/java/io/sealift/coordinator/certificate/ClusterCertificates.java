@@ -11,6 +11,7 @@ import io.sealift.copy.AgentName;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.BrokerCertificates;
 import io.sealift.kafka.KafkaSettings;
+import io.sealift.kafka.SiteBudget;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.DirectiveMessage;
 import io.sealift.schedule.Schedule;
@@ -42,6 +43,7 @@ import java.util.function.Supplier;
 public final class ClusterCertificates implements AutoCloseable {
   private static final Duration SHORTEST_CHECK = Duration.ofSeconds(2);
   private static final int CHECKS_PER_LIFETIME = 30;
+  private static final int RENEWAL_BYTES = 1 << 10;
 
   /** Sends a message to all agents. */
   @FunctionalInterface
@@ -56,6 +58,8 @@ public final class ClusterCertificates implements AutoCloseable {
   private final AgentCertificates agents = new AgentCertificates();
   private final List<Supplier<Map<String, X509Certificate>>> others = new CopyOnWriteArrayList<>();
   private final Schedule timer = new Schedule("certificates");
+  private final SiteBudget renewals = SiteBudget.ofChanges();
+  private final SiteBudget faults = SiteBudget.ofFaults();
   private final ExpiryLog warnings = new ExpiryLog();
   private volatile Optional<BrokerCertificates> brokers = Optional.empty();
 
@@ -135,7 +139,9 @@ public final class ClusterCertificates implements AutoCloseable {
                 Pem.certificates(holder(agent), held.certificate()).get(0),
                 clock.instant()));
       } catch (IOException e) {
-        ExpiryLog.notRenewed(e);
+        if (faults.take(held.region().value(), 1, clock.millis())) {
+          ExpiryLog.notRenewed(e);
+        }
       }
     }
   }
@@ -153,7 +159,9 @@ public final class ClusterCertificates implements AutoCloseable {
       try {
         Optional<X509Certificate> renewed =
             isOwn(held) ? own.at(clock.instant()).renewed(held.certificate()) : Optional.empty();
-        if (renewed.isPresent()) {
+        // Every site downloads each renewal, and a site can show its old certificate forever.
+        if (renewed.isPresent()
+            && renewals.take(held.agent().region().value(), RENEWAL_BYTES, clock.millis())) {
           sender.send(
               new DirectiveMessage.CertificateRenewed(
                   held.agent().region(), Pem.of(List.of(renewed.get()))));

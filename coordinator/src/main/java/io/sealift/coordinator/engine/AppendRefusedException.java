@@ -1,12 +1,14 @@
 package io.sealift.coordinator.engine;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Thrown when Kafka refuses a batch because of its content, for example because a record is too
- * large. Nothing of the batch was appended. The owner may continue, but must not append the same
- * batch again.
+ * large, or when it is too late. Nothing of the batch was appended. The owner may continue, but
+ * must not append the same batch again.
  */
 public final class AppendRefusedException extends Exception {
-  public AppendRefusedException(String reason, Throwable cause) {
+  public AppendRefusedException(String reason, @Nullable Throwable cause) {
     super(reason, cause);
   }
 }

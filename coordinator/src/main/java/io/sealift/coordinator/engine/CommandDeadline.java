@@ -3,16 +3,18 @@ package io.sealift.coordinator.engine;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets a deadline for Kafka to accept a command. A broker that was paused may accept a command
- * late, after the sender has already reported a failure. The deadline uses the broker's clock,
- * which also dates the record, so no other clocks need to agree. Thread-safe.
+ * Sets a deadline for the journal to store the decision about a command. A broker or an engine that
+ * was paused or busy may get to the command after its sender has reported a failure. The deadline
+ * uses the broker's clock, which also dates the record, so no other clocks need to agree.
+ * Thread-safe.
  */
 final class CommandDeadline {
   private static final String HEADER = "sealift-deadline";
@@ -47,10 +49,9 @@ final class CommandDeadline {
     headers.add(HEADER, Long.toString(deadline).getBytes(US_ASCII));
   }
 
-  /** Whether Kafka accepted the command after its deadline. */
-  static boolean isMissed(ConsumerRecord<String, byte[]> command) {
-    @Nullable Header header = command.headers().lastHeader(HEADER);
-    return header != null
-        && command.timestamp() > Long.parseLong(new String(header.value(), US_ASCII));
+  /** Returns the deadline of a command, by the broker's clock. */
+  static Optional<Instant> of(ConsumerRecord<String, byte[]> command) {
+    return Optional.ofNullable(command.headers().lastHeader(HEADER))
+        .map(header -> Instant.ofEpochMilli(Long.parseLong(new String(header.value(), US_ASCII))));
   }
 }

@@ -154,8 +154,7 @@ public final class EffectMessages {
         messages.add(control(RegionRate.directive(changes.state(), settings.region())));
       }
     }
-    KeyDirectives.changed(changes.state(), records)
-        .forEach(directive -> messages.add(control(directive)));
+    KeyDirectives.changed(changes).forEach(directive -> messages.add(control(directive)));
     records.values().stream()
         .flatMap(Optional::stream)
         .filter(RegionStore.class::isInstance)

@@ -5,25 +5,34 @@ import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.job.JobDecider;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.Decision;
+import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Region;
+import io.sealift.copy.FailureCode;
 import io.sealift.copy.TraceParent;
 import io.sealift.kafka.RecordAge;
 import io.sealift.kafka.RegionCodec;
+import io.sealift.kafka.SiteBudget;
 import io.sealift.kafka.Topics;
 import io.sealift.kafka.TraceHeader;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.RegionMessage;
 import io.sealift.protocol.ReportMessage;
+import io.sealift.protocol.StrictJson;
 import io.sealift.telemetry.TraceScope;
 import io.sealift.telemetry.Traces;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -38,15 +47,30 @@ import org.slf4j.LoggerFactory;
  */
 final class EngineInputs {
   private static final Logger LOGGER = LoggerFactory.getLogger(EngineInputs.class);
-  private final JsonMessageCodec<CommandMessage> commands =
-      JsonMessageCodec.of(CommandMessage.class);
+
+  /** The failures after which a task is published again, however often they occur. */
+  private static final Set<FailureCode> HANDED_BACK =
+      Set.of(FailureCode.AGENT_STOPPING, FailureCode.PAUSED, FailureCode.CANCELLED);
+
   private final RegionCodec<ReportMessage> reports = RegionCodec.of(ReportMessage.class);
   private final RegionCodec<AgentMessage> agents = RegionCodec.of(AgentMessage.class);
+  private final SiteBudget records = SiteBudget.ofRecords();
+  private final SiteBudget faults = SiteBudget.ofFaults();
+  private final SiteBudget unasked = SiteBudget.ofChanges();
+  private final JsonMessageCodec<CommandMessage> commands =
+      JsonMessageCodec.of(CommandMessage.class);
+
   private final JobDecider decider;
   private final CopyRequests requests;
+
   private final RecordAge age;
   private final EngineMetrics metrics;
   private final List<ProducerRecord<String, byte[]>> deadLetters = new ArrayList<>();
+  private final InstantSource brokerTime;
+
+  // The commands of the batch with their deadlines, and those that have missed them.
+  private final Map<String, Instant> deadlines = new HashMap<>();
+  private final Set<String> late = new HashSet<>();
   private final Traces traces = new Traces();
 
   EngineInputs(
@@ -57,6 +81,7 @@ final class EngineInputs {
       EngineMetrics metrics) {
     this.decider = decider;
     this.requests = new CopyRequests(decider, authenticator, audits);
+    this.brokerTime = clock;
     this.age = new RecordAge(clock);
     this.metrics = metrics;
   }
@@ -95,18 +120,7 @@ final class EngineInputs {
       switch (record.topic()) {
         case Topics.COMMANDS -> command(record, changes, now);
         case Topics.COPY_REQUESTS -> requests.decide(record, changes, now);
-        default -> {
-          if (Region.of(changes.state(), Topics.regionOf(record.topic()))
-              .filter(Region::isRemoved)
-              .isPresent()) {
-            return;
-          }
-          if (record.topic().startsWith(Topics.ALL_AGENTS)) {
-            agent(record, changes, now);
-          } else {
-            decider.report(changes, reports.decode(record), now);
-          }
-        }
+        default -> site(record, changes, now);
       }
     } catch (MessageFormatException e) {
       unreadable(record, String.valueOf(e.getMessage()));
@@ -118,7 +132,9 @@ final class EngineInputs {
     if (record.value() == null) {
       return; // A command sender wrote this empty record to learn the broker's time.
     }
-    if (CommandDeadline.isMissed(record)
+    Instant deadline = CommandDeadline.of(record).orElse(Instant.MAX);
+    if (late.contains(RecordKey.place(record))
+        || deadline.isBefore(Instant.ofEpochMilli(record.timestamp()))
         || age.of(record).compareTo(KafkaCommandSender.TIMEOUT) > 0) {
       // The sender has already told its client that the command was not decided, so it must not be
       // decided now.
@@ -130,7 +146,24 @@ final class EngineInputs {
           .log("command arrived too late, ignored");
       return;
     }
+    deadlines.put(RecordKey.place(record), deadline);
     decider.command(changes, command(record), now);
+  }
+
+  /** Returns the earliest deadline of the batch's commands. */
+  Instant deadline() {
+    return deadlines.values().stream().min(Comparator.naturalOrder()).orElse(Instant.MAX);
+  }
+
+  /**
+   * Makes the next try of a refused batch ignore the commands that have missed their deadlines, and
+   * returns whether there are any. Only now the brokers' time is fresh: between two appends, their
+   * clock may have been corrected.
+   */
+  boolean dropLate() {
+    Instant now = brokerTime.instant();
+    return late.addAll(
+        deadlines.keySet().stream().filter(place -> now.isAfter(deadlines.get(place))).toList());
   }
 
   private void unreadable(ConsumerRecord<String, byte[]> record, String reason) {
@@ -173,6 +206,58 @@ final class EngineInputs {
     return commands.decode(value);
   }
 
+  /**
+   * Decides a site's record within the region's budgets. Skipping is safe: agents repeat their own
+   * messages, and the engine publishes a task again if no report arrives.
+   */
+  @SuppressWarnings("checkstyle:IllegalCatch") // A site that has found a defect can repeat it.
+  private void site(ConsumerRecord<String, byte[]> record, Changes changes, Instant now)
+      throws MessageFormatException {
+    if (!records.admits(record)) {
+      metrics.setAside();
+      return;
+    }
+    if (Region.of(changes.state(), Topics.regionOf(record.topic()))
+        .filter(Region::isRemoved)
+        .isPresent()) {
+      return;
+    }
+    Changes.Mark before = changes.mark();
+    try {
+      if (record.topic().startsWith(Topics.ALL_AGENTS)) {
+        agent(record, changes, now);
+      } else {
+        report(reports.decode(record), changes, now);
+      }
+    } catch (MessageFormatException | RuntimeException e) {
+      if (faults.take(record.topic(), 1, record.timestamp())) {
+        throw e;
+      }
+      changes.undo(before);
+      metrics.setAside();
+    }
+  }
+
+  private void report(ReportMessage message, Changes changes, Instant now) {
+    if (advancesWork(message, changes.state())) {
+      decider.report(changes, message, now);
+    } else {
+      unasked(message, changes, () -> decider.report(changes, message, now));
+    }
+  }
+
+  /** Whether the work that users have asked for limits the effects of the report. */
+  private static boolean advancesWork(ReportMessage message, ClusterState state) {
+    if (message instanceof ReportMessage.KeyChanged changed) {
+      return state.operation(changed.head().jobId()).isPresent();
+    }
+    if (message instanceof ReportMessage.AttemptFailed failed) {
+      return !HANDED_BACK.contains(failed.code());
+    }
+    return message instanceof ReportMessage.AttemptReport
+        || message instanceof ReportMessage.AttemptsRunning;
+  }
+
   private void agent(ConsumerRecord<String, byte[]> record, Changes changes, Instant now)
       throws MessageFormatException {
     if (record.value() == null) {
@@ -182,16 +267,36 @@ final class EngineInputs {
     Duration recordAge = age.of(record);
     AgentMessage message = agents.decode(record);
     if (message instanceof AgentMessage.StoreOffered offer) {
-      decider.storeOffered(changes, offer, now);
+      unasked(offer, changes, () -> decider.storeOffered(changes, offer, now));
     } else if (message instanceof AgentMessage.LinksProbed links) {
       decider.roster().probed(links);
     } else if (message instanceof AgentMessage.AgentRegistered registered
         // Old registrations are skipped: after a pause, the topic contains those of agents that
         // stopped long ago.
         && recordAge.toSeconds() <= AgentMessage.SILENCE_SECONDS
-        && decider.acceptsStore(changes, registered, now)) {
+        && decider.acceptsStore(changes, registered, now)
+        // Each agent that joins changes the directives with the region's rate limits.
+        && (decider.roster().has(registered.name(), changes.time())
+            || pays(registered, record.value().length, changes))) {
       decider.agent(registered, changes.time().minus(recordAge));
     }
+  }
+
+  /** Decides only if the region has budget left. It pays for the bytes that the journal gets. */
+  private void unasked(RegionMessage message, Changes changes, Runnable decision) {
+    Changes.Mark before = changes.mark();
+    if (pays(message, 0, changes)) {
+      decision.run();
+      long bytes =
+          changes.written(before).mapToLong(entity -> JournalCodec.encode(entity).length).sum();
+      boolean unused = pays(message, bytes, changes);
+    }
+  }
+
+  // Each kind has its own balance, so that a long inventory does not keep an agent from starting.
+  private boolean pays(RegionMessage message, long bytes, Changes changes) {
+    String spender = StrictJson.nameOf(message.getClass()) + " of " + message.region();
+    return unasked.take(spender, bytes, changes.time().toEpochMilli());
   }
 
   List<ProducerRecord<String, byte[]>> deadLetters() {
@@ -200,12 +305,15 @@ final class EngineInputs {
 
   /** Writes the requests of the batch to the audit log, after the journal has stored the batch. */
   void appended() {
+    deadlines.clear();
+    late.clear();
     deadLetters.clear();
     requests.audit();
   }
 
   /** Discards the results of a batch that was undone. */
   void undo() {
+    deadlines.clear();
     deadLetters.clear();
     requests.forget();
   }

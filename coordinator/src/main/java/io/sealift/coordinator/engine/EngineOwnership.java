@@ -147,7 +147,7 @@ final class EngineOwnership implements AutoCloseable {
           try {
             journal.append(
                 changes.records(),
-                new Outbox(effects.messagesAtClaim(changes), List.of(), Map.of()));
+                new Outbox(effects.messagesAtClaim(changes), List.of(), Map.of(), Instant.MAX));
           } catch (AppendRefusedException e) {
             throw new JournalLostException("cannot publish the directives for agents", e);
           }
@@ -197,6 +197,10 @@ final class EngineOwnership implements AutoCloseable {
       directed.forEach(sent -> undirected.remove());
       return appended && !records.isEmpty();
     } catch (AppendRefusedException e) {
+      if (inputs.dropLate()) {
+        undo(changes);
+        return decide(records, due, batch);
+      }
       LOGGER
           .atWarn()
           .addKeyValue("reason", e.getMessage())
@@ -321,7 +325,8 @@ final class EngineOwnership implements AutoCloseable {
       return new Outbox(
           effects.messages(changes, decider, inputs.deadLetters()),
           effects.tasks(changes),
-          decided);
+          decided,
+          inputs.deadline());
     } catch (RuntimeException defect) {
       throw new AppendRefusedException("the messages of the batch cannot be written", defect);
     }

@@ -55,6 +55,9 @@ final class InputTopics {
     properties.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, sessionMillis);
     // A standby learns from the answer to a heartbeat that the owner is gone.
     properties.put(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, sessionMillis / 12);
+    // The consumer returns all that it has fetched of one topic before it turns to the next. So a
+    // command waits for at most this much of each region's backlog.
+    properties.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, 64 << 10);
     properties.putAll(RecordKey.CONSUMER_PROPERTIES);
     return properties;
   }

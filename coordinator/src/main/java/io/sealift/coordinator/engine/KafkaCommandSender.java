@@ -27,6 +27,7 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,9 +38,11 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
   /** How long the sender waits for an outcome. The engine ignores older commands. */
   static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  // The maximum time that a command waits in Kafka's client, and the minimum time that the engine
-  // has for it.
+  // The maximum time that a command waits for Kafka's client.
   private static final Duration HANDOVER = Duration.ofSeconds(2);
+
+  // The rest of the timeout is for the commit, and for the outcome to reach this coordinator.
+  private static final Duration DEADLINE = TIMEOUT.minusSeconds(1);
 
   private final JsonMessageCodec<CommandMessage> codec = JsonMessageCodec.of(CommandMessage.class);
   private final Map<String, CompletableFuture<CommandOutcome>> waiting = new ConcurrentHashMap<>();
@@ -75,7 +78,8 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
                 CompletableFuture.failedFuture(
                     new EngineUnavailableException(
                         problem instanceof TimeoutException
-                            ? "no coordinator decided within 10 s"
+                            ? "no decision arrived within 10 s; the request is not carried out"
+                                + " later, but check whether it was carried out before"
                             : "Kafka did not accept the command")))
         .whenComplete((done, problem) -> waiting.remove(message.commandId()));
   }
@@ -90,7 +94,7 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
     TraceHeader.put(record.headers(), trace);
     try {
       askForTime(since);
-      deadline.put(record.headers(), TIMEOUT.minus(HANDOVER).minus(waited(since)));
+      deadline.put(record.headers(), DEADLINE.minus(waited(since)));
       Future<RecordMetadata> unused =
           producer
               .get()
@@ -99,7 +103,9 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
                   (metadata, problem) -> {
                     if (problem == null) {
                       deadline.told(metadata);
-                    } else {
+                    } else if (!(problem instanceof RetriableException)) {
+                      // After other errors, Kafka may have the command. So the answer waits for the
+                      // timeout.
                       outcome.completeExceptionally(problem);
                     }
                   });

@@ -149,7 +149,7 @@ public final class KafkaJobJournal implements JobJournal {
    * ends both transactions with the same result. A commit is safe: the writer either saw a
    * successful commit or got no answer. For the events topic, the next event does the same.
    */
-  private void fence() throws UnusableJournalException {
+  private void fence() throws AppendRefusedException, JournalLostException {
     long end = journal.end();
     List<ProducerRecord<String, byte[]>> fences = new ArrayList<>();
     for (String topic : List.of(Topics.JOURNAL, Topics.DIRECTIVES, Topics.ARCHIVE)) {
@@ -219,15 +219,24 @@ public final class KafkaJobJournal implements JobJournal {
     return journaled;
   }
 
-  private void commit(List<ProducerRecord<String, byte[]>> messages, Outbox outbox) {
+  private void commit(List<ProducerRecord<String, byte[]>> messages, Outbox outbox)
+      throws AppendRefusedException, JournalLostException {
     firstAppended = Long.MAX_VALUE;
+    long begin = System.nanoTime();
     producer.beginTransaction();
     for (ProducerRecord<String, byte[]> message : messages) {
       // A failed send also fails the commit.
-      Future<RecordMetadata> unused = producer.send(message, this::appended);
+      Future<RecordMetadata> unused =
+          producer.send(message, (at, problem) -> appended(at, problem, begin));
     }
     if (!outbox.offsets().isEmpty()) {
       producer.sendOffsetsToTransaction(outbox.offsets(), INPUTS);
+    }
+    // The last moment to take a decision back. The commit would wait for the records anyway.
+    producer.flush();
+    if (time().isAfter(outbox.deadline())) {
+      abort();
+      throw new AppendRefusedException("a command has missed its deadline", null);
     }
     producer.commitTransaction();
   }
@@ -251,12 +260,13 @@ public final class KafkaJobJournal implements JobJournal {
     }
   }
 
-  private void appended(@Nullable RecordMetadata at, @Nullable Exception problem) {
+  private void appended(@Nullable RecordMetadata at, @Nullable Exception problem, long begin) {
     if (problem == null && at != null && at.topic().equals(Topics.JOURNAL)) {
       firstAppended = Math.min(firstAppended, at.offset());
       lastAppended = at.offset();
       datedMillis = at.timestamp();
-      datedAtNanos = System.nanoTime();
+      // Not now: a broker with a slow disk answers long after it has dated the record.
+      datedAtNanos = begin;
     }
   }
 

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.engine;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -12,12 +13,14 @@ import org.apache.kafka.common.TopicPartition;
  * journal has. If a task is lost, it is published again because no agent starts it.
  *
  * @param offsets the positions up to which inputs are decided; may be empty
+ * @param deadline by the brokers' clock; if the records reach the journal later, nothing is stored
  */
 public record Outbox(
     List<ProducerRecord<String, byte[]>> messages,
     List<ProducerRecord<String, byte[]>> tasks,
-    Map<TopicPartition, OffsetAndMetadata> offsets) {
-  public static final Outbox EMPTY = new Outbox(List.of(), List.of(), Map.of());
+    Map<TopicPartition, OffsetAndMetadata> offsets,
+    Instant deadline) {
+  public static final Outbox EMPTY = new Outbox(List.of(), List.of(), Map.of(), Instant.MAX);
 
   public Outbox {
     messages = List.copyOf(messages);

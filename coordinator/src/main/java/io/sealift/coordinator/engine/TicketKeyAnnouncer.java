@@ -5,6 +5,7 @@ import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.SteadyClient;
 import io.sealift.kafka.TopicReader;
 import io.sealift.kafka.Topics;
+import io.sealift.protocol.AgentRegistry;
 import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.schedule.Schedule;
@@ -18,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -44,7 +46,8 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   private final SteadyClient<KafkaProducer<String, byte @Nullable []>> producer;
   private final TicketSigner signer;
   private final DirectiveLeftovers leftovers;
-  private final TopicReader reader;
+  private final AddressPublisher addresses = new AddressPublisher(this::send);
+  private final List<TopicReader> readers;
   private final Schedule repeating = new Schedule("ticket-key-announcer");
 
   private volatile BooleanSupplier replaced = () -> false;
@@ -58,8 +61,13 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
     this.producer = SteadyClient.producer(properties);
     this.signer = signer;
     this.leftovers = new DirectiveLeftovers(signer.announcement().key(), clock);
-    this.reader =
-        TopicReader.fromBeginning(settings, List.of(Topics.DIRECTIVES), health, leftovers);
+    this.readers =
+        Stream.of(leftovers, addresses)
+            .map(
+                handler ->
+                    TopicReader.fromBeginning(
+                        settings, List.of(Topics.DIRECTIVES), health, handler))
+            .toList();
   }
 
   /**
@@ -95,11 +103,12 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
 
   /** Sends a directive that is no part of the cluster's state. Waits up to 30 s for Kafka. */
   public void publish(DirectiveMessage message) throws IOException, InterruptedException {
-    send(new ProducerRecord<>(Topics.DIRECTIVES, message.key(), codec.encode(message)));
+    send(message.key(), codec.encode(message));
   }
 
-  private void send(ProducerRecord<String, byte @Nullable []> record)
-      throws IOException, InterruptedException {
+  private void send(String key, byte @Nullable [] value) throws IOException, InterruptedException {
+    ProducerRecord<String, byte @Nullable []> record =
+        new ProducerRecord<>(Topics.DIRECTIVES, key, value);
     try {
       producer.get().send(record).get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | KafkaException e) {
@@ -114,7 +123,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
 
   /** Announces the key again if the directives topic was deleted and recreated. */
   public void recreated(String topic) {
-    reader.recreated(topic);
+    readers.forEach(reader -> reader.recreated(topic));
     if (topic.equals(Topics.DIRECTIVES)) {
       repeating.once(this::announceAgain);
     }
@@ -126,6 +135,14 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
    */
   public void stopWhen(BooleanSupplier isReplaced) {
     replaced = isReplaced;
+  }
+
+  /** Starts the {@link AddressPublisher}. The clock is that of the registry. */
+  public void passOn(AgentRegistry agents, Clock clock, BooleanSupplier isInCharge) {
+    repeating.repeat(
+        Duration.ZERO,
+        AddressPublisher.STEP,
+        () -> addresses.step(agents, isInCharge.getAsBoolean(), clock.instant()));
   }
 
   private void repeat() throws InterruptedException {
@@ -148,7 +165,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   private void removeLeftovers() throws InterruptedException {
     try {
       for (String key : leftovers.find()) {
-        send(new ProducerRecord<>(Topics.DIRECTIVES, key, null));
+        send(key, null);
         LOGGER.atInfo().addKeyValue("key", key).log("expired directive removed");
       }
     } catch (IOException e) {
@@ -159,7 +176,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   @Override
   public void close() {
     repeating.close();
-    reader.close();
+    readers.forEach(TopicReader::close);
     producer.close(Duration.ofSeconds(1));
   }
 }

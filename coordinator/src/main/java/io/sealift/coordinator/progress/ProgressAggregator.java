@@ -6,6 +6,7 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.AttemptId;
+import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.TaskId;
 import io.sealift.protocol.ReportMessage;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProgressAggregator {
   private static final Duration SILENCE = Duration.ofMinutes(2);
   private static final int MAX_TRACKS_PER_TARGET = 4096;
-  private static final int MAX_TARGETS = 100_000;
+  private static final int MAX_TRACKS_PER_REGION = 10_000;
   private static final int MAX_ENDED = 1_000;
   private static final int ALMOST = 99;
 
@@ -51,6 +52,7 @@ public final class ProgressAggregator {
   }
 
   private final Map<TargetId, Entry> entries = new HashMap<>();
+  private final Map<RegionId, Integer> tracked = new HashMap<>();
   private final Map<TargetId, TargetTrace> ended = new LinkedHashMap<>();
 
   public synchronized void accept(ReportMessage message, Instant at) {
@@ -65,8 +67,10 @@ public final class ProgressAggregator {
 
   private void note(RunningAttempt report, Optional<SegmentSealed> end, Instant at) {
     TargetId id = new TargetId(report.head().jobId(), report.head().region());
-    // Limits the memory, because entries of unknown targets are removed only by the next sweep.
-    if (entries.size() >= MAX_TARGETS && !entries.containsKey(id)) {
+    // A region can invent any number of targets and attempts, and only a sweep removes them.
+    boolean isKnown =
+        entries.containsKey(id) && entries.get(id).tracks.containsKey(report.attempt());
+    if (!isKnown && tracked.merge(id.region(), 1, Integer::sum) > MAX_TRACKS_PER_REGION) {
       return;
     }
     Entry entry = entries.computeIfAbsent(id, key -> new Entry());
@@ -259,6 +263,8 @@ public final class ProgressAggregator {
               }
               return target.isEmpty() && tracks.isEmpty();
             });
+    tracked.clear();
+    entries.forEach((id, entry) -> tracked.merge(id.region(), entry.tracks.size(), Integer::sum));
   }
 
   private void keep(TargetId id, TargetTrace trace) {

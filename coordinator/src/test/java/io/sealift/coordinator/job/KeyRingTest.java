@@ -364,7 +364,7 @@ class KeyRingTest {
                 NORTH, Optional.of(RING), Optional.empty(), true, false, true, List.of(), false));
 
     changes.remove(Restore.KEY);
-    assertThat(KeyDirectives.changed(cluster.state, changes.records()))
+    assertThat(KeyDirectives.changed(changes))
         .containsExactly(
             new KeyRingAccepted(
                 NORTH, Optional.of(RING), Optional.empty(), true, true, true, List.of(), false));

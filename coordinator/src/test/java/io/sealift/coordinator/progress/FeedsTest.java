@@ -135,20 +135,23 @@ final class FeedsTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, -3600})
-  void anAgentThatRunsWildIsCutOffForTheRestOfTheSecondAndTheOthersAreHeard(long nextSecond) {
-    ProgressFeed consumer =
-        new ProgressFeed(aggregator, visitor -> visitor.accept(state), () -> now);
+  void aRegionThatRunsWildIsCutOffWhileItDoesAndTheOthersAreHeard(long nextSecond) {
+    AgentListener consumer = new AgentListener(agents, () -> now, () -> now);
     for (int i = 0; i < 100_000; i++) {
-      consumer.handle(record(PROGRESS, "j-1", running("j-" + i), now));
+      consumer.handle(record(AGENTS, "other", null, now));
     }
-    assertThat(aggregator.size()).isEqualTo(2_000);
+    consumer.handle(record(AGENTS, "east-1", agent(), now));
+    RegionId west = new RegionId("west");
+    byte[] other =
+        JsonMessageCodec.of(AgentMessage.class).encode(TestAgents.agent("west-1", west, 4, 4, NOW));
+    consumer.handle(record(Topics.agents(west), "west-1", other, now));
+    assertThat(agents.all()).extracting(AgentRegistered::region).containsExactly(west);
 
-    consumer.handle(record(PROGRESS, "j-x", running("j-other", "east-2"), now));
-    assertThat(aggregator.size()).isEqualTo(2_001);
-
-    now = now.plusSeconds(nextSecond);
-    consumer.handle(record(PROGRESS, "j-y", running("j-later"), now));
-    assertThat(aggregator.size()).isEqualTo(2_002);
+    // The broker's clock may have been set back.
+    for (int second = 0; second < 2; second++) {
+      consumer.handle(record(AGENTS, "east-1", agent(), now.plusSeconds(nextSecond + second)));
+    }
+    assertThat(agents.all()).hasSize(2);
   }
 
   @Test
@@ -157,7 +160,22 @@ final class FeedsTest {
       TaskHead head = new TaskHead(new TaskId("t-1"), 1, new CopyJobId("j-" + i), EAST);
       aggregator.accept(running(head, "east-1"), now);
     }
-    assertThat(aggregator.size()).isEqualTo(100_000);
+    assertThat(aggregator.size()).isEqualTo(10_000);
+
+    RegionId west = new RegionId("west");
+    TaskHead honest = new TaskHead(new TaskId("t-2"), 1, new CopyJobId("j-1"), west);
+    aggregator.accept(
+        new AttemptsRunning(
+            new AgentId("west-1"),
+            west,
+            List.of(new RunningAttempt(honest, new AttemptId("a-1"), 1))),
+        now);
+    assertThat(aggregator.size()).isEqualTo(10_001);
+
+    aggregator.sweep(state, now.plusSeconds(600));
+    aggregator.accept(
+        running(new TaskHead(new TaskId("t-1"), 1, new CopyJobId("j-1"), EAST), "east-1"), now);
+    assertThat(aggregator.size()).isOne();
   }
 
   private static byte[] running(String job) {

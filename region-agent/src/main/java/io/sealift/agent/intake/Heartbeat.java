@@ -3,31 +3,27 @@ package io.sealift.agent.intake;
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.attempt.RunningAttempts;
 import io.sealift.copy.AgentName;
-import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.schedule.Schedule;
 import java.time.Duration;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers the agent and names its running attempts, every two seconds. Tells other agents only
- * every 30 seconds, because each of them reads the messages of all others. Removes the registration
+ * Registers the agent and names its running attempts, every two seconds. Removes the registration
  * when it is closed.
  */
 public final class Heartbeat implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(Heartbeat.class);
   private static final Duration PERIOD = Duration.ofSeconds(2);
-  private static final Duration ADDRESS_PERIOD = Duration.ofSeconds(AgentMessage.ADDRESS_SECONDS);
+
   private final AgentName agent;
   private final KafkaReporter reporter;
   private final RunningAttempts attempts;
   private final Supplier<AgentRegistered> registration;
   private final Schedule timer = new Schedule("heartbeat");
-  // If one of the topics is missing, the messages to the other one must not wait.
-  private final Schedule addresses = new Schedule("addresses");
+
   private volatile boolean started;
   private volatile boolean closed;
 
@@ -47,19 +43,14 @@ public final class Heartbeat implements AutoCloseable {
   public void start() {
     started = true;
     timer.repeat(Duration.ZERO, PERIOD, this::speak);
-    addresses.repeat(Duration.ZERO, ADDRESS_PERIOD, () -> send(reporter::announce));
   }
 
   private void speak() {
     attempts.message(agent.agentId(), agent.region()).ifPresent(reporter::hint);
-    send(reporter::register);
-  }
-
-  private void send(Consumer<AgentRegistered> message) {
     AgentRegistered agent = registration.get();
     // The store may have taken long to answer.
     if (!closed) {
-      message.accept(agent);
+      reporter.register(agent);
     }
   }
 
@@ -67,7 +58,6 @@ public final class Heartbeat implements AutoCloseable {
   public void close() {
     closed = true;
     timer.close();
-    addresses.close();
     if (!started) {
       return;
     }

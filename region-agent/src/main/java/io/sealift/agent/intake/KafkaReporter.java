@@ -46,13 +46,12 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   private final Set<String> failingTopics = ConcurrentHashMap.newKeySet();
   private final String reportsTopic;
   private final String agentsTopic;
-  private final String addressesTopic;
+
   private final SteadyClient<KafkaProducer<String, byte[]>> producer;
 
   public KafkaReporter(KafkaSettings kafka, RegionId region) {
     this.reportsTopic = Topics.reports(region);
     this.agentsTopic = Topics.agents(region);
-    this.addressesTopic = Topics.addresses(region);
     Map<String, Object> properties = kafka.producer();
 
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 10_000);
@@ -104,17 +103,12 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
 
   /** Registers the agent. If a registration is lost, the next one replaces it. */
   public void register(AgentMessage.AgentRegistered agent) {
-    sendAndForget(record(agentsTopic, agent));
-  }
-
-  /** Tells all other agents where this one is. */
-  public void announce(AgentMessage.AgentRegistered agent) {
-    sendAndForget(record(addressesTopic, agent));
+    sendAndForget(record(agent));
   }
 
   /** Offers a store to the coordinators. Returns at once; closing waits until the offer is sent. */
   public void offer(AgentMessage.StoreOffered store) {
-    sendAndForget(record(agentsTopic, store));
+    sendAndForget(record(store));
   }
 
   /** Replaces the region's last report about its links. */
@@ -134,13 +128,11 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
         new ProducerRecord<>(agentsTopic, "certificate/" + held.agentId(), agents.encode(held)));
   }
 
-  private ProducerRecord<String, byte[]> record(String topic, AgentMessage message) {
-    return new ProducerRecord<>(topic, message.agentId().value(), agents.encode(message));
+  private ProducerRecord<String, byte[]> record(AgentMessage message) {
+    return new ProducerRecord<>(agentsTopic, message.agentId().value(), agents.encode(message));
   }
 
   public void unregister(AgentId agentId) throws ReportFailedException {
-    sendAndForget(
-        new ProducerRecord<String, byte @Nullable []>(addressesTopic, agentId.value(), null));
     await(new ProducerRecord<String, byte @Nullable []>(agentsTopic, agentId.value(), null));
   }
 

@@ -118,7 +118,7 @@ class DirectiveListenerTest {
   void aKeyInARecreatedTopicIsNewEvenIfTheBrokersClockIsWrong() throws Exception {
     InstantSource clock = InstantSource.system();
     RecordHandler first =
-        new RemovalListener(new AgentRegistry(), clock, new RecordAge(clock), listener);
+        new AddressListener(new AgentRegistry(), clock, new RecordAge(clock), listener);
     first.readingFrom(Map.of(new TopicPartition(Topics.DIRECTIVES, 0), 100L));
 
     first.recordsLost(Topics.DIRECTIVES);

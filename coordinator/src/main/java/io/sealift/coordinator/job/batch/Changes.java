@@ -248,6 +248,11 @@ public final class Changes {
     return ordered;
   }
 
+  /** Returns the entities that were written since the mark. */
+  public Stream<Entity> written(Mark since) {
+    return log.subList(since.log(), log.size()).stream().flatMap(change -> change.after().stream());
+  }
+
   /** Returns the entities that have lost a right since the mark, as they were before. */
   public List<Entity> weakened(Mark since) {
     return log.subList(since.log(), log.size()).stream()
@@ -259,7 +264,7 @@ public final class Changes {
   /**
    * Returns the entities of this type that have changed since the mark, as they were at the mark.
    */
-  <E extends Entity> Map<String, Optional<E>> before(Mark since, Class<E> type) {
+  public <E extends Entity> Map<String, Optional<E>> before(Mark since, Class<E> type) {
     Map<String, Optional<E>> first = new LinkedHashMap<>();
     for (Change change : log.subList(since.log(), log.size())) {
       if (change.after().filter(type::isInstance).isPresent()) {

@@ -10,6 +10,9 @@ import java.util.Optional;
 
 /** Compares the keys of a region's key ring with the keys in the journal, during a rebuild. */
 public record KeyComparison(Changes changes) {
+  /** A region can invent keys, and every site downloads each of them. */
+  private static final int MOST_ADDED = 10_000;
+
   public RebuildTally page(RebuildTally before, ManifestPage page) {
     RebuildTally tally = before;
     for (KeyDescription key : page.keys()) {
@@ -30,6 +33,9 @@ public record KeyComparison(Changes changes) {
       return KeyReports.isSame(known.get().description(), key)
           ? known(tally, known.get(), key)
           : tally;
+    }
+    if (tally.keys() >= MOST_ADDED) {
+      return tally.withLine("the key ring has more unknown keys; the next rebuild adds them");
     }
     RegionKey added = new RegionKey(key);
     changes.put(added);

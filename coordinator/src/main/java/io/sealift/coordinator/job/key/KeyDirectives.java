@@ -3,7 +3,6 @@ package io.sealift.coordinator.job.key;
 import io.sealift.api.KeyRingCondition;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.ProtectionIndex;
 import io.sealift.coordinator.state.RegionKey;
@@ -38,25 +37,36 @@ public final class KeyDirectives {
         state.all(KeyRingRecord.class, KeyRingRecord.KIND));
   }
 
-  /** Returns the directives that these records of a batch have changed. */
-  public static List<DirectiveMessage> changed(
-      ClusterState state, Map<String, Optional<Entity>> records) {
+  /** Returns the directives that a batch has changed. */
+  public static List<DirectiveMessage> changed(Changes changes) {
+    ClusterState state = changes.state();
+    Map<String, Optional<KeyRingRecord>> before =
+        changes.before(Changes.Mark.START, KeyRingRecord.class);
     Set<RegionKey> keys = new LinkedHashSet<>();
     Set<KeyRingRecord> rings = new LinkedHashSet<>();
-    records.forEach(
-        (key, entity) -> {
-          if (key.equals(Restore.KEY) || key.startsWith(UnknownStore.KIND)) {
-            rings.addAll(state.all(KeyRingRecord.class, KeyRingRecord.KIND));
-          } else if (entity.orElse(null) instanceof RegionKey changed) {
-            keys.add(changed);
-          } else if (entity.orElse(null) instanceof KeyRingRecord ring) {
-            rings.add(ring);
-            keys.addAll(state.references().keysIn(ring.region()));
-          } else if (entity.orElse(null) instanceof Snapshot disk
-              && ProtectionIndex.needsVault(disk)) {
-            rings.add(KeyRingRecord.of(state, disk.region()));
-          }
-        });
+    changes
+        .records()
+        .forEach(
+            (key, entity) -> {
+              if (key.equals(Restore.KEY) || key.startsWith(UnknownStore.KIND)) {
+                rings.addAll(state.all(KeyRingRecord.class, KeyRingRecord.KIND));
+              } else if (entity.orElse(null) instanceof RegionKey changed) {
+                keys.add(changed);
+              } else if (entity.orElse(null) instanceof KeyRingRecord ring) {
+                rings.add(ring);
+                // Only this time is part of the keys' directives. A site can change the rest at
+                // will.
+                if (!before
+                    .getOrDefault(key, Optional.empty())
+                    .map(KeyRingRecord::givenUpAt)
+                    .equals(Optional.of(ring.givenUpAt()))) {
+                  keys.addAll(state.references().keysIn(ring.region()));
+                }
+              } else if (entity.orElse(null) instanceof Snapshot disk
+                  && ProtectionIndex.needsVault(disk)) {
+                rings.add(KeyRingRecord.of(state, disk.region()));
+              }
+            });
     return of(state, keys, rings);
   }
 

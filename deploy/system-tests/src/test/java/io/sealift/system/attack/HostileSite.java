@@ -16,8 +16,8 @@ import io.sealift.http.BlockConnection;
 import io.sealift.http.ByteRange;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Topics;
-import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.MessageFormatException;
@@ -34,6 +34,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -60,9 +61,14 @@ final class HostileSite implements AutoCloseable {
     this.region = region;
     consumer = new KafkaConsumer<>(kafka.consumer());
     task = last(Topics.copyTasks(region), TaskMessage.class, TaskMessage.CopySegment.class);
-    source = last(Topics.addresses(disk().region()), AgentMessage.class, AgentRegistered.class);
+    source =
+        all(Topics.DIRECTIVES, DirectiveMessage.class, DirectiveMessage.AgentAddress.class)
+            .map(DirectiveMessage.AgentAddress::agent)
+            .filter(agent -> agent.region().equals(disk().region()))
+            .reduce((earlier, later) -> later)
+            .orElseThrow();
     try (KafkaReporter reporter = new KafkaReporter(kafka, region)) {
-      reporter.announce(
+      reporter.register(
           new AgentRegistered(
               ID,
               region,
@@ -91,6 +97,11 @@ final class HostileSite implements AutoCloseable {
 
   private <M, T extends M> T last(String topic, Class<M> family, Class<T> type)
       throws MessageFormatException {
+    return all(topic, family, type).reduce((earlier, later) -> later).orElseThrow();
+  }
+
+  private <M, T extends M> Stream<T> all(String topic, Class<M> family, Class<T> type)
+      throws MessageFormatException {
     TopicPartition partition = new TopicPartition(topic, 0);
     consumer.assign(List.of(partition));
     consumer.seekToBeginning(List.of(partition));
@@ -103,11 +114,7 @@ final class HostileSite implements AutoCloseable {
         }
       }
     }
-    return all.stream()
-        .filter(type::isInstance)
-        .map(type::cast)
-        .reduce((earlier, later) -> later)
-        .orElseThrow();
+    return all.stream().filter(type::isInstance).map(type::cast);
   }
 
   void readTask() throws MessageFormatException {

@@ -232,9 +232,9 @@ class AccessRulesIT {
           .as(topic)
           .isInstanceOf(TopicAuthorizationException.class);
     }
-    assertThatCode(() -> read(AGENT, Topics.addresses(other))).doesNotThrowAnyException();
-    assertThatThrownBy(() -> read(AGENT, Topics.reports(other)))
-        .isInstanceOf(TopicAuthorizationException.class);
+    for (String topic : List.of(Topics.agents(other), Topics.reports(other))) {
+      assertThatThrownBy(() -> read(AGENT, topic)).isInstanceOf(TopicAuthorizationException.class);
+    }
   }
 
   @Test

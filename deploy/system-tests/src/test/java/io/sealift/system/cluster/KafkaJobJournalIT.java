@@ -31,6 +31,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -170,7 +171,8 @@ class KafkaJobJournalIT extends JobJournalContract {
             new Outbox(
                 List.of(new ProducerRecord<>(Topics.DEAD_LETTERS, new byte[size])),
                 List.of(),
-                Map.of());
+                Map.of(),
+                Instant.MAX);
         assertThatThrownBy(() -> owner.append(more, outbox))
             .isInstanceOf(AppendRefusedException.class);
       }

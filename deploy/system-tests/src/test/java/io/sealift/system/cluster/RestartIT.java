@@ -240,8 +240,6 @@ class RestartIT {
               Topics.reports(new RegionId(SOUTH)),
               Topics.agents(new RegionId(NORTH)),
               Topics.agents(new RegionId(SOUTH)),
-              Topics.addresses(new RegionId(NORTH)),
-              Topics.addresses(new RegionId(SOUTH)),
               Topics.views(new RegionId(NORTH)),
               Topics.views(new RegionId(SOUTH)),
               Topics.ARCHIVE,
@@ -265,7 +263,6 @@ class RestartIT {
                 Topics.DIRECTIVES,
                 Topics.reports(new RegionId(SOUTH)),
                 Topics.agents(new RegionId(SOUTH)),
-                Topics.addresses(new RegionId(SOUTH)),
                 Topics.views(new RegionId(SOUTH)),
                 Topics.JOB_EVENTS));
     awaitReady();

@@ -44,7 +44,7 @@ class RestingAgentsIT {
           .atMost(Duration.ofMinutes(1))
           .until(() -> records(cluster, Topics.agents(region)) >= 5);
 
-      assertThat(records(cluster, Topics.addresses(region))).isOne();
+      assertThat(cluster.records(Topics.DIRECTIVES).keysWritten("address/" + region)).hasSize(1);
     }
   }
 

@@ -68,8 +68,6 @@ class TopicProvisionerIT {
               "sealift.reports.south",
               "sealift.agents.north",
               "sealift.agents.south",
-              "sealift.addresses.north",
-              "sealift.addresses.south",
               "sealift.views.north",
               "sealift.views.south",
               "sealift.archive",

@@ -273,28 +273,6 @@ class TopicReaderIT {
     }
   }
 
-  @Test
-  void topicsThatBeginAlikeAreReadAsTheyComeAndGo() throws Exception {
-    RegionId south = new RegionId("south");
-    send(AGENTS, "a", "1");
-    try (TopicReader reader =
-        TopicReader.fromBeginningOfAll(settings, Topics.ALL_AGENTS, health, this::note)) {
-      reader.awaitCaughtUp(TIMEOUT);
-      assertThat(read).containsExactly("sealift.agents.north a=1");
-
-      new TopicProvisioner(settings.admin()).provision(List.of(south), (short) 1);
-      send(Topics.agents(south), "a", "2");
-      Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(read).hasSize(2));
-
-      try (Admin admin = Admin.create(settings.admin())) {
-        admin.deleteTopics(List.of(AGENTS)).all().get();
-      }
-      send(Topics.agents(south), "a", "3");
-      Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(read).hasSize(3));
-    }
-    assertThat(read).endsWith("sealift.agents.south a=2", "sealift.agents.south a=3");
-  }
-
   private void note(ConsumerRecord<String, byte[]> record) {
     read.add(
         "%s %s=%s"

@@ -1,0 +1,167 @@
+package io.sealift.coordinator.engine;
+
+import io.sealift.copy.AgentName;
+import io.sealift.kafka.RecordHandler;
+import io.sealift.kafka.SiteBudget;
+import io.sealift.protocol.AgentMessage;
+import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.AgentRegistry;
+import io.sealift.protocol.DirectiveMessage;
+import io.sealift.protocol.DirectiveMessage.AgentAddress;
+import io.sealift.protocol.JsonMessageCodec;
+import io.sealift.protocol.KeyProtection;
+import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.StoreStatus;
+import io.sealift.ticket.TicketVerifier;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes the addresses and keys of agents on to all sites. Every site pays for each record, so only
+ * changes are sent, within each region's budget. It reads the directives to learn what earlier
+ * owners of the engine have sent. Thread-safe, if only one thread calls {@link #step}.
+ */
+final class AddressPublisher implements RecordHandler {
+  private static final Logger LOGGER = LoggerFactory.getLogger(AddressPublisher.class);
+
+  /** A new agent cannot fetch blocks until its address is known. */
+  static final Duration STEP = Duration.ofMillis(100);
+
+  private static final Duration SILENCE = Duration.ofSeconds(AgentMessage.ADDRESS_SILENCE_SECONDS);
+
+  /** Writes a record of the directives, and waits for Kafka. Null removes the key. */
+  @FunctionalInterface
+  interface Sender {
+    void send(String key, byte @Nullable [] value) throws IOException, InterruptedException;
+  }
+
+  private final JsonMessageCodec<DirectiveMessage> codec =
+      JsonMessageCodec.lenient(DirectiveMessage.class);
+  private final Map<AgentName, AgentAddress> published = new ConcurrentHashMap<>();
+  private final SiteBudget budget = SiteBudget.ofChanges();
+  private final Sender sender;
+
+  // The agents that were alive since then. The others may only not have been read yet.
+  private final Set<AgentName> seen = new HashSet<>();
+  private Optional<Instant> listensSince = Optional.empty();
+  private volatile boolean hasCaughtUp;
+
+  AddressPublisher(Sender sender) {
+    this.sender = sender;
+  }
+
+  @Override
+  public void handle(ConsumerRecord<String, byte[]> record) {
+    AgentAddress.agentOf(String.valueOf(record.key()))
+        .ifPresent(name -> read(name, record.value()));
+  }
+
+  private void read(AgentName name, byte @Nullable [] value) {
+    try {
+      if (value == null) {
+        published.remove(name);
+      } else if (codec.decode(value) instanceof AgentAddress address) {
+        published.put(name, address);
+      }
+    } catch (MessageFormatException e) {
+      published.remove(name); // The next step replaces it.
+    }
+  }
+
+  @Override
+  public void caughtUp() {
+    hasCaughtUp = true;
+  }
+
+  @Override
+  public void recordsLost(String topic) {
+    published.clear();
+  }
+
+  /**
+   * Sends the changes since the last step.
+   *
+   * @param isInCharge whether this coordinator owns the engine, and Kafka answers
+   * @param now the time of the registry's clock
+   */
+  void step(AgentRegistry agents, boolean isInCharge, Instant now) throws InterruptedException {
+    if (!isInCharge || !hasCaughtUp) {
+      seen.clear();
+      listensSince = Optional.empty();
+      return;
+    }
+    listensSince = listensSince.or(() -> Optional.of(now));
+    boolean knowsAll = Duration.between(listensSince.get(), now).abs().compareTo(SILENCE) > 0;
+    Set<AgentName> names = new HashSet<>(published.keySet());
+    agents.all().forEach(agent -> names.add(agent.name()));
+    seen.retainAll(names);
+    try {
+      for (AgentName name : names) {
+        Optional<AgentAddress> wanted =
+            agents
+                .find(name)
+                .filter(heard -> heard.isWithin(TicketVerifier.MOST_VALIDITY, now))
+                .map(
+                    heard ->
+                        new AgentAddress(address(heard.agent()), !heard.isWithin(SILENCE, now)));
+        if (wanted.filter(address -> !address.silent()).isPresent()) {
+          seen.add(name);
+        }
+        if (knowsAll || seen.contains(name) || agents.isRemoved(name.region())) {
+          publish(name, wanted, now);
+        }
+      }
+    } catch (IOException e) {
+      LOGGER.atDebug().addKeyValue("reason", e.getMessage()).log("address not published");
+    }
+  }
+
+  // A removal is free, because a stolen key must stop working also when its region has no budget.
+  private void publish(AgentName name, Optional<AgentAddress> wanted, Instant now)
+      throws IOException, InterruptedException {
+    @Nullable AgentAddress known = published.get(name);
+    if (wanted.isPresent() && !wanted.get().equals(known)) {
+      byte[] value = codec.encode(wanted.get());
+      if (budget.take("addresses of " + name.region(), value.length, now.toEpochMilli())) {
+        sender.send(wanted.get().key(), value);
+        published.put(name, wanted.get());
+      }
+    } else if (wanted.isEmpty() && known != null) {
+      sender.send(known.key(), null);
+      published.remove(name);
+    }
+  }
+
+  /** Other agents need to know of the store only whether the agent can read it. */
+  private static AgentRegistered address(AgentRegistered agent) {
+    return new AgentRegistered(
+        agent.agentId(),
+        agent.region(),
+        agent.store(),
+        "",
+        agent.blockEndpoint(),
+        agent.controlEndpoint(),
+        agent.certificateSha256(),
+        agent.grantPublicKey(),
+        agent.signingPublicKey(),
+        0,
+        0,
+        0,
+        Long.signum(agent.storeTotalBytes()),
+        "",
+        0,
+        StoreStatus.directory(""),
+        KeyProtection.DEFAULT,
+        Instant.EPOCH);
+  }
+}

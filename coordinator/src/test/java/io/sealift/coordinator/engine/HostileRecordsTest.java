@@ -1,0 +1,103 @@
+package io.sealift.coordinator.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.coordinator.audit.RecordedAudits;
+import io.sealift.coordinator.job.JobDecider;
+import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.job.batch.Policy;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.TestSigner;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.AttemptId;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.RandomIdSource;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.TaskId;
+import io.sealift.kafka.Topics;
+import io.sealift.protocol.JsonMessageCodec;
+import io.sealift.protocol.KeyDescription;
+import io.sealift.protocol.KeyState;
+import io.sealift.protocol.ReportMessage;
+import io.sealift.protocol.TaskHead;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Test;
+
+/** A site that repeats valid or bad records adds little to the journal and the dead letters. */
+class HostileRecordsTest {
+  private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
+  private static final RegionId SHOP = new RegionId("shop");
+  private static final RegionId NORTH = new RegionId("north");
+
+  private final ClusterState state = new ClusterState();
+  private final EngineInputs inputs =
+      new EngineInputs(
+          new JobDecider(
+              Policy.defaults(Set.of(SHOP, NORTH)),
+              new RandomIdSource(),
+              TestSigner.SIGNER.verifier()),
+          (known, headers, value, now) -> new AccountId("alice"),
+          new RecordedAudits(() -> NOW).audits(),
+          () -> NOW,
+          new EngineMetrics(new SimpleMeterRegistry()));
+
+  private Changes decide(String topic, byte[] value, Instant at) {
+    Changes changes = new Changes(state, at);
+    inputs.decision(new ConsumerRecord<>(topic, 0, 7, "a key", value), changes, at).work().run();
+    return changes;
+  }
+
+  /**
+   * Reports one of the region's own keys, with a description of 8 KB. Returns whether it counts.
+   */
+  private boolean changesKey(RegionId region, int revision, Instant at) {
+    ReportMessage report =
+        new ReportMessage.KeyChanged(
+            new TaskHead(new TaskId("t-1"), 1, new CopyJobId("j-1"), region),
+            new AttemptId("a-1"),
+            new AgentId("agent-1"),
+            new KeyDescription(
+                new KeyId("key-" + region),
+                region,
+                Optional.empty(),
+                KeyState.ENABLED,
+                1,
+                "x".repeat(8_000),
+                NOW,
+                Optional.empty(),
+                Optional.empty(),
+                revision));
+    return !decide(
+            Topics.reports(region), JsonMessageCodec.of(ReportMessage.class).encode(report), at)
+        .isEmpty();
+  }
+
+  @Test
+  void changesThatEverySiteDownloadsEndWithTheBudgetAndGoOnLater() {
+    long counted =
+        IntStream.range(0, 1_000).filter(revision -> changesKey(SHOP, revision, NOW)).count();
+
+    assertThat(counted).isBetween(100L, 135L);
+    assertThat(changesKey(NORTH, 1, NOW)).isTrue();
+    assertThat(changesKey(SHOP, 1_000, NOW.plusSeconds(600))).isTrue();
+  }
+
+  @Test
+  void deadLettersAreLimitedForEachRegion() {
+    for (int i = 0; i < 1_000; i++) {
+      decide(Topics.reports(SHOP), new byte[1], NOW);
+    }
+    assertThat(inputs.deadLetters()).hasSize(100);
+
+    assertThat(changesKey(SHOP, 1, NOW)).as("a valid report still counts").isTrue();
+    decide(Topics.reports(NORTH), new byte[1], NOW);
+    assertThat(inputs.deadLetters()).hasSize(101);
+  }
+}

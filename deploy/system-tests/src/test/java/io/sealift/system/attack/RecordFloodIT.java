@@ -1,0 +1,123 @@
+package io.sealift.system.attack;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.authority.RoleCertificate;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.StoreId;
+import io.sealift.kafka.KafkaSettings;
+import io.sealift.kafka.Topics;
+import io.sealift.protocol.AgentMessage;
+import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.JsonMessageCodec;
+import io.sealift.protocol.KeyProtection;
+import io.sealift.protocol.StoreIdentity;
+import io.sealift.protocol.StoreStatus;
+import io.sealift.system.cluster.ClusterClient;
+import io.sealift.system.process.JoinedSites;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A site in hostile hands floods its topics, in a cluster of real processes. */
+class RecordFloodIT {
+  private static final RegionId SHOP = new RegionId("shop");
+
+  @Test
+  void aFloodOfRecordsFailsNoRequestAndReachesNoOtherSite(@TempDir Path work) throws Exception {
+    try (JoinedSites sites = new JoinedSites(work, "127.0.0.1", "1h")) {
+      sites.start(JoinedSites.SERVER, "kafka", "coordinator", "region-agent");
+      sites.terminal().here(sites.on("shop", sites.add("shop")));
+      ClusterClient client = new ClusterClient(sites.login());
+      KafkaSettings stolen =
+          new KafkaSettings(
+              "127.0.0.1:" + sites.kafkaPort(),
+              RoleCertificate.clientProperties(sites.directory("shop").resolve("tls/agent")));
+
+      CompletableFuture<Void> flood = CompletableFuture.runAsync(() -> flood(stolen));
+      do {
+        assertThat(client.createKey(JoinedSites.SERVER)).isNotEmpty();
+      } while (!flood.isDone());
+      flood.get();
+      assertThat(client.createKey(JoinedSites.SERVER)).isNotEmpty();
+
+      assertThat(
+              sites
+                  .log(JoinedSites.SERVER, "coordinator")
+                  .lines()
+                  .filter(line -> line.contains("WARN")))
+          .anyMatch(line -> line.contains("over its budget") && line.contains("shop"))
+          .hasSizeLessThan(250);
+      assertThat(bytesAboutShop(stolen)).as("of 500 KB of registrations").isBetween(1L, 10_000L);
+    }
+  }
+
+  private static void flood(KafkaSettings stolen) {
+    Map<String, Object> properties = stolen.producer();
+    properties.put("linger.ms", 100);
+    try (KafkaProducer<String, byte[]> producer = new KafkaProducer<>(properties)) {
+      for (int i = 0; i < 500; i++) {
+        var unused =
+            producer.send(new ProducerRecord<>(Topics.agents(SHOP), "thief", registration(i)));
+      }
+      for (int i = 0; i < 100_000; i++) {
+        String topic = i % 5 == 0 ? Topics.agents(SHOP) : Topics.reports(SHOP);
+        var unused = producer.send(new ProducerRecord<>(topic, "", new byte[] {'x'}));
+      }
+    }
+  }
+
+  private static byte[] registration(int number) {
+    Endpoint nowhere = new Endpoint("127.0.0.1", 1);
+    return JsonMessageCodec.of(AgentMessage.class)
+        .encode(
+            new AgentRegistered(
+                new AgentId("thief"),
+                SHOP,
+                new StoreIdentity(new StoreId("st-1"), Optional.empty()),
+                "1",
+                nowhere,
+                nowhere,
+                "",
+                "",
+                "",
+                1,
+                1,
+                number,
+                1,
+                "",
+                0,
+                StoreStatus.directory("x".repeat(400)),
+                KeyProtection.DEFAULT,
+                Instant.now()));
+  }
+
+  /** Every site downloads the directives, and no other topic that is not its own. */
+  private static long bytesAboutShop(KafkaSettings kafka) {
+    TopicPartition directives = new TopicPartition(Topics.DIRECTIVES, 0);
+    long bytes = 0;
+    try (KafkaConsumer<String, byte[]> consumer = new KafkaConsumer<>(kafka.consumer())) {
+      consumer.assign(List.of(directives));
+      long end = consumer.endOffsets(List.of(directives)).getOrDefault(directives, 0L);
+      while (consumer.position(directives) < end) {
+        for (ConsumerRecord<String, byte[]> record : consumer.poll(Duration.ofMillis(200))) {
+          bytes += record.key().contains("/shop") ? record.serializedValueSize() : 0;
+        }
+      }
+    }
+    return bytes;
+  }
+}

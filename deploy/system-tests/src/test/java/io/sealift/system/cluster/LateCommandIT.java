@@ -1,0 +1,90 @@
+package io.sealift.system.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.engine.JournalFollower;
+import io.sealift.coordinator.engine.KafkaCommandSender;
+import io.sealift.coordinator.engine.RequestAuthenticator;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.view.ClusterView;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.IdSource;
+import io.sealift.copy.RandomIdSource;
+import io.sealift.copy.RegionId;
+import io.sealift.kafka.KafkaHealth;
+import io.sealift.kafka.KafkaSettings;
+import io.sealift.kafka.TopicProvisioner;
+import io.sealift.kafka.TopicReader;
+import io.sealift.kafka.Topics;
+import io.sealift.site.broker.EmbeddedKafka;
+import io.sealift.telemetry.Traces;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A request that was answered as not carried out is not carried out later. */
+class LateCommandIT {
+  private static final RegionId REGION = new RegionId("east");
+  private static final Command COMMAND =
+      new Command.CreateKey("east", Optional.empty(), Optional.empty(), Optional.empty());
+
+  @TempDir private Path directory;
+  private final KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry());
+  private final IdSource ids = new RandomIdSource();
+  private final Traces traces = new Traces();
+
+  @Test
+  void aCommandThatWaitedForTheEngineUntilItsRefusalIsNotCarriedOut() throws Exception {
+    CompletableFuture<Boolean> hangs = new CompletableFuture<>();
+    CompletableFuture<AccountId> signer = new CompletableFuture<>();
+    RequestAuthenticator authenticator =
+        (state, headers, value, now) -> {
+          hangs.complete(true);
+          return signer.join();
+        };
+    try (EmbeddedKafka broker = new EmbeddedKafka(directory, 0)) {
+      KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
+      new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
+      ClusterView view = new ClusterView();
+      try (TestEngine engine =
+              TestEngine.start(
+                  directory, kafka, "coordinator-1", Set.of(REGION), health, authenticator);
+          KafkaCommandSender sender = new KafkaCommandSender(kafka, ids);
+          TopicReader reader =
+              TopicReader.fromBeginning(
+                  kafka, List.of(Topics.JOURNAL), health, new JournalFollower(view, sender::seen));
+          KafkaProducer<String, byte[]> producer = new KafkaProducer<>(kafka.producer())) {
+        try {
+          producer.send(new ProducerRecord<>(Topics.COPY_REQUESTS, new byte[1])).get();
+          assertThat(hangs).succeedsWithin(Duration.ofSeconds(30));
+          assertThat(sender.send(TestEngine.ACCOUNT, traces.begin(), COMMAND))
+              .failsWithin(Duration.ofSeconds(30));
+        } finally {
+          signer.complete(TestEngine.ACCOUNT);
+        }
+
+        String next =
+            sender.send(TestEngine.ACCOUNT, traces.begin(), COMMAND).get().subject().orElseThrow();
+
+        assertThat(
+                view.<List<String>>read(
+                    state ->
+                        state.all(Operation.class, Operation.KIND).stream()
+                            .map(Operation::key)
+                            .toList()))
+            .containsExactly(Operation.KIND + next);
+        assertThat(engine.isOwner()).isTrue();
+        assertThat(reader.failure()).isEmpty();
+      }
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package io.sealift.agent.intake;
+
+import io.sealift.copy.AgentName;
+import io.sealift.copy.IdFormat;
+import io.sealift.copy.RegionId;
+import io.sealift.kafka.RecordAge;
+import io.sealift.kafka.RecordHandler;
+import io.sealift.protocol.AgentMessage;
+import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.AgentRegistry;
+import io.sealift.protocol.DirectiveMessage;
+import io.sealift.protocol.DirectiveMessage.AgentAddress;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Keeps the registry of agents up to date from the directives: their addresses, and which regions
+ * were removed. It passes every directive on. Thread-safe.
+ */
+public final class AddressListener implements RecordHandler {
+  /** The time between two calls of {@link #refresh}. */
+  public static final Duration REFRESH = Duration.ofSeconds(30);
+
+  private static final Duration SILENCE = Duration.ofSeconds(AgentMessage.ADDRESS_SILENCE_SECONDS);
+
+  private final Map<AgentName, AgentRegistered> running = new HashMap<>();
+  private final AgentRegistry agents;
+  private final InstantSource steady;
+  private final RecordAge age;
+  private final RecordHandler next;
+
+  /** The steady clock is that of the registry. */
+  public AddressListener(
+      AgentRegistry agents, InstantSource steady, RecordAge age, RecordHandler next) {
+    this.agents = agents;
+    this.steady = steady;
+    this.age = age;
+    this.next = next;
+  }
+
+  @Override
+  public void readingFrom(Map<TopicPartition, Long> ends) {
+    age.readingFrom(ends);
+    next.readingFrom(ends);
+  }
+
+  @Override
+  public synchronized void recordsLost(String topic) {
+    running.clear();
+    age.recreated(topic);
+    next.recordsLost(topic);
+  }
+
+  @Override
+  public synchronized void handle(ConsumerRecord<String, byte[]> record) {
+    String key = String.valueOf(record.key());
+    if (key.matches(DirectiveMessage.RegionRemoved.KIND + IdFormat.NAME)) {
+      RegionId region = new RegionId(key.substring(DirectiveMessage.RegionRemoved.KIND.length()));
+      if (record.value() == null) {
+        agents.added(region, steady.instant().minus(age.of(record)));
+      } else {
+        agents.removed(region);
+        running.keySet().removeIf(agent -> agent.region().equals(region));
+      }
+    } else if (record.value() == null) {
+      AgentAddress.agentOf(key).ifPresent(running::remove);
+      AgentAddress.agentOf(key).ifPresent(agents::left);
+    }
+    next.handle(record);
+  }
+
+  /** Takes every directive that the next handler has decoded, and ignores all but addresses. */
+  public synchronized void heard(DirectiveMessage message) {
+    if (message instanceof AgentAddress address) {
+      AgentRegistered agent = address.agent();
+      running.compute(agent.name(), (name, before) -> address.silent() ? null : agent);
+      agents.heard(agent, steady.instant().minus(address.silent() ? SILENCE : Duration.ZERO));
+    }
+  }
+
+  /** An agent counts as heard until a coordinator says otherwise, also after a failed call. */
+  public synchronized void refresh() {
+    running.values().forEach(agent -> agents.heard(agent, steady.instant()));
+  }
+}

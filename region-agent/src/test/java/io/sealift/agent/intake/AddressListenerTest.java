@@ -1,0 +1,101 @@
+package io.sealift.agent.intake;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.agent.transfer.SourceAgents;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.StoreId;
+import io.sealift.kafka.RecordAge;
+import io.sealift.kafka.Topics;
+import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.AgentRegistry;
+import io.sealift.protocol.DirectiveMessage.AgentAddress;
+import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.KeyProtection;
+import io.sealift.protocol.StoreIdentity;
+import io.sealift.protocol.StoreStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Test;
+
+class AddressListenerTest {
+  private static final RegionId NORTH = new RegionId("north");
+
+  private Instant now = Instant.parse("2026-03-01T12:00:00Z");
+  private final AgentRegistry agents = new AgentRegistry();
+  private final SourceAgents sources = new SourceAgents(agents, () -> now);
+  private final AddressListener listener =
+      new AddressListener(agents, () -> now, new RecordAge(() -> now), record -> {});
+  private final AgentRegistered agent =
+      new AgentRegistered(
+          new AgentId("north-1"),
+          NORTH,
+          new StoreIdentity(new StoreId("st-1"), Optional.empty()),
+          "",
+          new Endpoint("north", 1),
+          new Endpoint("north", 2),
+          "",
+          "",
+          "",
+          0,
+          0,
+          0,
+          1,
+          "",
+          0,
+          StoreStatus.directory(""),
+          KeyProtection.DEFAULT,
+          Instant.EPOCH);
+
+  private void refreshAfter(Duration time) {
+    now = now.plus(time);
+    listener.refresh();
+  }
+
+  @Test
+  void anAgentStaysAliveWithoutFurtherRecords() {
+    listener.heard(new AgentAddress(agent, false));
+
+    refreshAfter(Duration.ofDays(30));
+
+    assertThat(sources.live(NORTH)).containsExactly(agent);
+  }
+
+  @Test
+  void aSilentAgentIsOnlyAskedForAWhile() {
+    listener.heard(new AgentAddress(agent, false));
+    listener.heard(new AgentAddress(agent, true));
+
+    refreshAfter(Duration.ofSeconds(1));
+    assertThat(sources.live(NORTH)).isEmpty();
+    assertThat(sources.candidates(NORTH)).containsExactly(agent);
+    refreshAfter(Duration.ofMinutes(10));
+    assertThat(sources.candidates(NORTH)).isEmpty();
+  }
+
+  @Test
+  void aTombstoneRemovesTheAgentForGood() {
+    AgentAddress address = new AgentAddress(agent, false);
+    listener.heard(address);
+
+    listener.handle(new ConsumerRecord<>(Topics.DIRECTIVES, 0, 0, address.key(), null));
+    refreshAfter(Duration.ofSeconds(1));
+
+    assertThat(agents.all()).isEmpty();
+  }
+
+  @Test
+  void theAgentsOfARemovedRegionDoNotReturnWithItsName() {
+    listener.heard(new AgentAddress(agent, false));
+    now = now.plusSeconds(1);
+
+    listener.handle(new ConsumerRecord<>(Topics.DIRECTIVES, 0, 0, "removed/north", new byte[1]));
+    listener.handle(new ConsumerRecord<>(Topics.DIRECTIVES, 0, 1, "removed/north", null));
+    refreshAfter(Duration.ofSeconds(1));
+
+    assertThat(agents.all()).isEmpty();
+  }
+}
