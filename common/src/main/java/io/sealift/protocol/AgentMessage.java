@@ -104,6 +104,22 @@ public sealed interface AgentMessage extends RegionMessage {
   }
 
   /**
+   * A machine asks for the agent's id each second, until a coordinator grants it.
+   *
+   * @param machine differs between a clone and its original
+   * @param address of a clone, for people
+   * @param heldAt from the last refusal. It marks a clone, also for a restarted coordinator
+   */
+  record IdClaimed(
+      AgentId agentId, RegionId region, String machine, String address, Optional<Endpoint> heldAt)
+      implements AgentMessage {
+    public IdClaimed {
+      machine = ForeignText.of(machine, 200);
+      address = ForeignText.of(address, 200);
+    }
+  }
+
+  /**
    * The agent's certificate for Kafka. Coordinators warn before it expires. If they have the
    * authority, they answer with {@link DirectiveMessage.CertificateRenewed} when it is due.
    *

@@ -66,14 +66,10 @@ public class AgentRegistry {
 
   /** Records that an agent does not answer. The mark lasts until its next registration. */
   public synchronized void silentSince(AgentName agent, Instant time) {
-    regions.computeIfPresent(
-        agent.region(),
-        (region, known) -> {
-          known.computeIfPresent(
-              agent.agentId(),
-              (id, heard) -> heard.at().isAfter(time) ? new Heard(heard.agent(), time) : heard);
-          return known;
-        });
+    Map<AgentId, Heard> known = regions.getOrDefault(agent.region(), new HashMap<>());
+    known.computeIfPresent(
+        agent.agentId(),
+        (id, heard) -> heard.at().isAfter(time) ? new Heard(heard.agent(), time) : heard);
   }
 
   /** From now on, the region has no agents. */
@@ -100,12 +96,7 @@ public class AgentRegistry {
   }
 
   public synchronized void left(AgentName agent) {
-    regions.computeIfPresent(
-        agent.region(),
-        (region, known) -> {
-          known.remove(agent.agentId());
-          return known;
-        });
+    Optional.ofNullable(regions.get(agent.region())).ifPresent(all -> all.remove(agent.agentId()));
   }
 
   public synchronized Optional<Heard> find(AgentName agent) {

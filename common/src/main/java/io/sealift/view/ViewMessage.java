@@ -3,6 +3,8 @@ package io.sealift.view;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.api.KeyJson;
 import io.sealift.copy.AccountId;
+import io.sealift.copy.AgentId;
+import io.sealift.protocol.Endpoint;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +35,21 @@ public sealed interface ViewMessage {
     @Override
     public String key() {
       return "page/" + number;
+    }
+  }
+
+  /**
+   * Answers a machine's claim of an agent's id. Only the machine with the last grant may work. It
+   * is no part of the view, but only this topic reaches one region alone.
+   *
+   * @param heldAt the address of the running agent in a refusal; absent in a grant
+   */
+  record ClaimAnswered(AgentId agentId, String machine, Optional<Endpoint> heldAt)
+      implements ViewMessage {
+    /** A site can invent ids, so they share keys. An agent that misses its grant claims again. */
+    @Override
+    public String key() {
+      return (heldAt.isEmpty() ? "grant/" : "refusal/") + (agentId.value().hashCode() & 0xfff);
     }
   }
 

@@ -30,6 +30,8 @@ class GoldenMessageTest {
       Set.of(
           "verify-snapshots.maxBytesPerSecond",
           "copy-segment.base",
+          "id-claimed.heldAt",
+          "claim-answered.heldAt",
           "segment-sealed.times",
           "change-key.deletionDays",
           "read-manifests.after",

@@ -225,6 +225,8 @@ final class TestMessages {
             KeyProtection.DEFAULT,
             NOON),
         new AgentMessage.CertificateHeld(AGENT, SOUTH, "-----BEGIN CERTIFICATE-----"),
+        new AgentMessage.IdClaimed(
+            AGENT, SOUTH, "boot-2", "10.0.0.8:7102", Optional.of(new Endpoint("10.0.0.7", 7102))),
         new AgentMessage.LinksProbed(
             AGENT,
             SOUTH,
@@ -270,6 +272,7 @@ final class TestMessages {
                     Optional.empty(),
                     Optional.of(acme))),
             List.of(new ViewMessage.SharedText(List.of(acme), new SignedImage("{}", "c2lnbmVk")))),
+        new ViewMessage.ClaimAnswered(AGENT, "boot-2", Optional.of(new Endpoint("10.0.0.7", 7102))),
         new ViewMessage.ViewHead("journal-1", 42, "ab12", Map.of(7, "cd34"), Optional.of(3600L)));
   }
 

@@ -180,13 +180,11 @@ public final class Coordinator implements AutoCloseable {
     JobEngine engine = opened(startEngine(kafka, tickets, health, followed));
     announcer.stopWhen(() -> engine.failure().isPresent());
     announcer.passOn(agents, clock, () -> engine.isOwner() && !health.isUnreachable());
-    opened(
-        TopicReader.following(
-            Optional.empty(),
-            kafka,
-            () -> regions.get().stream().map(Topics::agents).toList(),
-            health,
-            new AgentListener(agents, clock, clock).observedBy(this::heard)));
+    KafkaViews views = opened(new KafkaViews(kafka, followed, engine));
+    AgentListener listener = new AgentListener(agents, clock, clock).observedBy(this::heard);
+    listener.observedBy((message, at) -> views.answer(message, at, agents, clock.instant()));
+    Supplier<List<String>> topics = () -> regions.get().stream().map(Topics::agents).toList();
+    opened(TopicReader.following(Optional.empty(), kafka, topics, health, listener));
     opened(new ProgressFeed(progress, view::visit, clock).start(kafka, regions, health));
     KafkaArchive archive = opened(KafkaArchive.start(kafka, health));
     KafkaNonceLog nonceLog = opened(KafkaNonceLog.start(kafka, nonces, health, ids, clock));
@@ -215,8 +213,7 @@ public final class Coordinator implements AutoCloseable {
     checks.awaitAccounts(accounts, engine, regions.get());
     regionTopics.start();
     certificates.start(announcer::publish);
-    opened(new KafkaViews(kafka, followed, engine))
-        .start(policy.catalog(), sealer, agents.views(), clock);
+    views.start(policy.catalog(), sealer, agents.views(), clock);
     opened(new Schedule("last-uses"))
         .repeat(LastUses.INTERVAL, LastUses.INTERVAL, () -> lastUses.record(view, sender));
     startApi(sender, archive, nonceLog, tickets, whyNotReady);

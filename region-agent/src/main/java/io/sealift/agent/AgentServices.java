@@ -75,7 +75,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -125,7 +125,7 @@ final class AgentServices implements AutoCloseable {
       OpenedStore opened,
       AgentDependencies parts,
       Telemetry telemetry,
-      BooleanSupplier ready)
+      Supplier<Optional<String>> whyNotReady)
       throws StoreException {
     Kms kms = parts.kms();
     Reporter reporter = parts.reporter();
@@ -191,7 +191,7 @@ final class AgentServices implements AutoCloseable {
             blockEndpoint);
     this.controlEndpoint =
         endpoint(controlServer::listen, ports.control(), ports.advertisedControl());
-    this.management = management(telemetry, ready);
+    this.management = management(telemetry, whyNotReady);
   }
 
   private Sources otherRegions() {
@@ -232,9 +232,9 @@ final class AgentServices implements AutoCloseable {
             clock));
   }
 
-  private ManagementPort management(Telemetry telemetry, BooleanSupplier ready) {
+  private ManagementPort management(Telemetry telemetry, Supplier<Optional<String>> whyNotReady) {
     return new ManagementPort(
-        certificate -> new ManagementServer(vertx, telemetry, ready, certificate),
+        certificate -> new ManagementServer(vertx, telemetry, whyNotReady, certificate),
         () -> OwnAddress.of(settings.management().bindHost()),
         settings.ports().management(),
         settings.management().certificate(),

@@ -1,6 +1,7 @@
 package io.sealift.agent;
 
 import io.sealift.kafka.KafkaHealth;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -16,6 +17,7 @@ final class AgentStatus {
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private volatile boolean hasView;
   private volatile boolean isServing;
+  private volatile String waitsFor = "starting";
 
   /** Each consumer receives a line for people: before the agent serves hosts, and from then on. */
   AgentStatus(KafkaHealth health, Consumer<String> waits, Consumer<String> serves) {
@@ -36,6 +38,7 @@ final class AgentStatus {
   }
 
   void waiting(String reason) {
+    waitsFor = reason;
     report("waiting: " + reason);
     if (hasView) {
       servesAlone.complete(null);
@@ -54,6 +57,7 @@ final class AgentStatus {
     hasView = true;
     isServing = true;
     takesTasks.set(true);
+    waitsFor = "stopping";
     serves.accept("running");
     joined.complete(null);
   }
@@ -63,8 +67,8 @@ final class AgentStatus {
     return takesTasks.getAndSet(false);
   }
 
-  boolean isReady() {
-    return takesTasks.get() && health.problem().isEmpty();
+  Optional<String> whyNotReady() {
+    return takesTasks.get() ? health.problem() : Optional.of(waitsFor);
   }
 
   /** Completes when the agent takes tasks. Fails if the cluster refuses the agent. */

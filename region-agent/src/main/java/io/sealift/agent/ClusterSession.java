@@ -14,10 +14,13 @@ import io.sealift.agent.link.LinkProbes;
 import io.sealift.agent.site.HostService;
 import io.sealift.agent.store.StoreAdmission;
 import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.file.StoreLock;
 import io.sealift.copy.AgentName;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaHealth;
+import io.sealift.kafka.KafkaRoute;
 import io.sealift.kafka.Principals;
+import io.sealift.kafka.RecordHandler;
 import io.sealift.kafka.TopicMonitor;
 import io.sealift.kafka.TopicReader;
 import io.sealift.kafka.Topics;
@@ -29,6 +32,7 @@ import io.sealift.schedule.Retries;
 import io.sealift.schedule.Schedule;
 import io.sealift.ticket.CoordinatorTime;
 import io.sealift.tls.OwnCertificate;
+import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -56,6 +60,7 @@ final class ClusterSession {
   private final KafkaReporter reporter;
   private final AgentStatus status;
   private final KafkaHealth health;
+
   private final List<TopicReader> readers = new CopyOnWriteArrayList<>();
   private final TaskConsumer tasks;
   private final Heartbeat heartbeat;
@@ -91,6 +96,7 @@ final class ClusterSession {
     this.reporter = reporter;
     this.status = status;
     this.health = status.health();
+
     this.tasks =
         new TaskConsumer(
             settings.kafka(),
@@ -107,8 +113,9 @@ final class ClusterSession {
     this.renewal =
         certificate.map(own -> new CertificateRenewal(name, own, reporter, Clock.systemUTC()));
     this.heartbeat = new Heartbeat(name, reporter, services.runner().running(), this::registration);
+    String machine = StoreLock.machine(settings.storeDirectory(), settings.agentId());
     this.membership =
-        new Membership(name, services.sources(), registration().storeStatus().singleAgentReason());
+        new Membership(name, services.sources(), registration().storeStatus(), machine);
   }
 
   private AgentRegistered registration() {
@@ -135,6 +142,7 @@ final class ClusterSession {
     if (hasLeft) {
       return;
     }
+    site.knownKeys().holdBack(true);
     // Read the directives topic first: a task of a cancelled target must not start, and a ticket is
     // valid only if its signer's key is known.
     readDirectivesAndAddresses();
@@ -155,11 +163,12 @@ final class ClusterSession {
       status.waiting("no coordinator has accepted the store yet");
     }
     site.entry().await(services.admission());
+    // A clone waits here. It follows the view, so that withdrawn rights also end for its hosts.
+    read(Topics.views(region), site.hosts().listener(membership::heard));
+    membership.awaitId(this::address, reporter::claim, status::waiting);
+    site.knownKeys().holdBack(false);
     site.keyRingWatch().start();
     site.hosts().joined();
-    readers.add(
-        TopicReader.fromBeginning(
-            settings.kafka(), List.of(Topics.views(region)), health, site.hosts().listener()));
     heartbeat.start();
     probes.start(reporter::report);
     renewal.ifPresent(CertificateRenewal::start);
@@ -191,20 +200,31 @@ final class ClusterSession {
             .observedBy(message -> renewal.ifPresent(own -> own.heard(message)));
     AddressListener addresses = services.addressListener(directives);
     checks.repeat(AddressListener.REFRESH, AddressListener.REFRESH, addresses::refresh);
-    TopicReader reader =
-        TopicReader.fromBeginning(settings.kafka(), List.of(Topics.DIRECTIVES), health, addresses);
-    readers.add(reader);
-    while (!hasCaughtUp(reader)) {
-      status.waiting(health.problem().orElse("Kafka does not deliver its topics"));
+    read(Topics.DIRECTIVES, addresses);
+  }
+
+  /** A clone has the settings of its original, so they may name the original's address. */
+  private String address() {
+    String advertised = services.controlEndpoint().toString();
+    try {
+      String own = KafkaRoute.ownAddress(settings.kafka().bootstrapServers());
+      return advertised.startsWith(own + ":") ? advertised : own + ", set up as " + advertised;
+    } catch (IOException e) {
+      return advertised;
     }
   }
 
-  private static boolean hasCaughtUp(TopicReader reader) throws InterruptedException {
-    try {
-      reader.awaitCaughtUp(CATCH_UP_TIMEOUT);
-      return true;
-    } catch (TimeoutException e) {
-      return false;
+  /** Returns when the handler has got the topic's old records. */
+  private void read(String topic, RecordHandler handler) throws InterruptedException {
+    var reader = TopicReader.fromBeginning(settings.kafka(), List.of(topic), health, handler);
+    readers.add(reader);
+    while (true) {
+      try {
+        reader.awaitCaughtUp(CATCH_UP_TIMEOUT);
+        return;
+      } catch (TimeoutException e) {
+        status.waiting(health.problem().orElse("Kafka does not deliver its topics"));
+      }
     }
   }
 
@@ -228,6 +248,10 @@ final class ClusterSession {
 
   private void checkMembership() {
     if (!membership.isRemoved()) {
+      if (!membership.hasId()) {
+        // Not even unregister: the registration is the other machine's now.
+        reporter.abort();
+      }
       membership.reasonToStop().filter(reason -> stopTasks()).ifPresent(status.failure()::complete);
     } else if (stopTasks()) {
       reportRemoval();

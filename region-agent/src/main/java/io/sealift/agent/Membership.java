@@ -6,14 +6,73 @@ import io.sealift.copy.AgentId;
 import io.sealift.copy.AgentName;
 import io.sealift.copy.FailureCode;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.AgentMessage.IdClaimed;
+import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.StoreStatus;
+import io.sealift.view.ViewMessage.ClaimAnswered;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Decides whether an agent may work for its region. Safe for use by many threads. */
-record Membership(AgentName own, SourceAgents sources, Optional<String> singleAgentReason) {
+final class Membership {
   private static final Logger LOGGER = LoggerFactory.getLogger(Membership.class);
+  private static final int QUIET_CLAIMS = 3;
+
+  private final AgentName own;
+  private final SourceAgents sources;
+  private final Optional<String> singleAgentReason;
+  private final String machine;
+  private boolean isGranted;
+  private Optional<Endpoint> heldAt = Optional.empty();
+
+  Membership(AgentName own, SourceAgents sources, StoreStatus store, String machine) {
+    this.own = own;
+    this.sources = sources;
+    this.singleAgentReason = store.singleAgentReason();
+    this.machine = machine;
+  }
+
+  synchronized void heard(ClaimAnswered answer) {
+    if (answer.machine().equals(machine)) {
+      heldAt = answer.heldAt();
+      isGranted = heldAt.isEmpty();
+      notifyAll();
+    } else if (answer.agentId().equals(own.agentId()) && answer.heldAt().isEmpty()) {
+      isGranted = false;
+    }
+  }
+
+  synchronized boolean hasId() {
+    return isGranted;
+  }
+
+  /** Claims the agent's id until this machine has it. A grant outlasts a restart of the agent. */
+  synchronized void awaitId(
+      Supplier<String> address, Consumer<IdClaimed> claims, Consumer<String> waits)
+      throws InterruptedException {
+    String cloneAddress = "";
+    for (int tries = 0; !isGranted; tries++) {
+      if (heldAt.isPresent()) {
+        String reason =
+            "this machine is a clone: agent %s runs at %s; stop one of the two"
+                .formatted(own.agentId(), heldAt.get());
+        if (cloneAddress.isEmpty()) {
+          cloneAddress = address.get();
+          LOGGER.atWarn().addKeyValue("reason", reason).log("region agent only serves its hosts");
+        }
+        waits.accept(reason);
+      } else if (tries >= QUIET_CLAIMS) {
+        waits.accept("no coordinator has granted the agent's id yet");
+      }
+      claims.accept(new IdClaimed(own.agentId(), own.region(), machine, cloneAddress, heldAt));
+      TimeUnit.SECONDS.timedWait(this, 1);
+    }
+  }
 
   /** Refuses to start a second agent where only one is safe. */
   void requireRoom() throws StoreException {
@@ -33,8 +92,10 @@ record Membership(AgentName own, SourceAgents sources, Optional<String> singleAg
   /**
    * Why a running agent must stop. Of two that started at once, the one with the smaller id stays.
    */
-  Optional<String> reasonToStop() {
-    return refusal(other -> other.compareTo(own.agentId()) < 0);
+  synchronized Optional<String> reasonToStop() {
+    return isGranted
+        ? refusal(other -> other.compareTo(own.agentId()) < 0)
+        : Optional.of("another machine has become agent " + own.agentId() + " meanwhile");
   }
 
   boolean isRemoved() {

@@ -128,7 +128,7 @@ public final class RegionAgent implements AutoCloseable {
           new AgentDependencies(
               kms, reports, new HostHandler(access, kms, audit, telemetry.registry()));
       AgentServices wired =
-          new AgentServices(settings, entry.opened(), parts, telemetry, status::isReady);
+          new AgentServices(settings, entry.opened(), parts, telemetry, status::whyNotReady);
       made = true;
       return wired;
     } finally {
@@ -261,7 +261,7 @@ public final class RegionAgent implements AutoCloseable {
 
   /** Returns true while the agent takes tasks and Kafka works. */
   public boolean isReady() {
-    return status.isReady();
+    return status.whyNotReady().isEmpty();
   }
 
   /**

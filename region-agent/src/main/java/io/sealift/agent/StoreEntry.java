@@ -17,8 +17,8 @@ import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.StoreStatus;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
-import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -122,8 +122,7 @@ final class StoreEntry implements AutoCloseable {
   }
 
   private void offer(Optional<StoreIdentity> store) {
-    reporter.offer(
-        new StoreOffered(settings.agentId(), region, store, Clock.systemUTC().instant()));
+    reporter.register(new StoreOffered(settings.agentId(), region, store, Instant.now()));
   }
 
   private String refusal(Verdict verdict) {

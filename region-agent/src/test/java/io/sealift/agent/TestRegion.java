@@ -91,7 +91,7 @@ final class TestRegion implements AutoCloseable {
     var parts =
         new AgentDependencies(
             kms, reporter, new HostHandler(access, kms, audit, telemetry.registry()));
-    this.services = new AgentServices(settings, store, parts, telemetry, () -> true);
+    this.services = new AgentServices(settings, store, parts, telemetry, Optional::empty);
     this.client =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)

@@ -3,6 +3,7 @@ package io.sealift.coordinator.problem;
 /** The kinds of problems. Scripts and dashboards use these names, so they never change. */
 public enum ProblemCode {
   NO_AGENT,
+  AGENT_CLONED,
   SITE_BEHIND,
   LINK_CLOSED,
   STORE_MISSING,

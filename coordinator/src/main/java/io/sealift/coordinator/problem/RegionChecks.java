@@ -13,6 +13,7 @@ import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.copy.RegionId;
+import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.StoreStatus;
 import io.sealift.protocol.TaskMessage.KeyAction;
@@ -42,6 +43,7 @@ record RegionChecks(ClusterState state, RegionJson region, List<Finding> found) 
     if (region.agents() == 0) {
       noAgent(agents);
     }
+    agents.cloneIn(region.region(), now).ifPresent(this::cloned);
     // A key changes in the site's ring first, so the view does not show its pending withdrawal.
     Stream.concat(
             agents.views().behind(region.region(), now).stream(),
@@ -69,6 +71,16 @@ record RegionChecks(ClusterState state, RegionJson region, List<Finding> found) 
             region.agents() == 0 ? "" : ", because " + behind.reason())
         .since(behind.since())
         .warning();
+  }
+
+  private void cloned(AgentMessage.IdClaimed clone) {
+    add(
+        ProblemCode.AGENT_CLONED,
+        "Region %s has two machines that run agent %s: the first at %s, and a clone at %s. Stop the"
+            + " clone. It takes no work, unless the first is away for a minute.",
+        clone.agentId(),
+        clone.heldAt().orElseThrow(),
+        clone.address());
   }
 
   private void noAgent(LiveAgents agents) {

@@ -5,7 +5,10 @@ import io.sealift.copy.AgentName;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.AgentMessage.IdClaimed;
 import io.sealift.protocol.AgentRegistry;
+import io.sealift.protocol.Endpoint;
+import io.sealift.view.ViewMessage.ClaimAnswered;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -22,6 +25,17 @@ public final class LiveAgents extends AgentRegistry {
   /** Longer than a restart of an agent or of this coordinator takes. */
   private static final Duration ABSENCE = Duration.ofMinutes(1);
 
+  /** Its original may only restart, or reconnect later than the clone after an outage. */
+  private static final Duration CLONE_WAITS = Duration.ofMinutes(1);
+
+  /** Since {@code freeSince}, the machine has claimed without a break, and nobody had the id. */
+  private record Claim(IdClaimed message, Instant at, Instant freeSince, boolean isGranted) {
+    boolean isRecent(Instant now) {
+      return Duration.between(at, now).abs().compareTo(SILENCE) <= 0;
+    }
+  }
+
+  private final Map<RegionId, Map<String, Claim>> claims = new HashMap<>();
   private final Map<RegionId, Instant> lastHeard = new HashMap<>();
   private final KnownLinks links = new KnownLinks(this);
   private final KnownViews views = new KnownViews(this);
@@ -40,6 +54,44 @@ public final class LiveAgents extends AgentRegistry {
     super.heard(agent, at);
     lastHeard.put(agent.region(), at);
     firstHeard = firstHeard == null ? at : firstHeard;
+  }
+
+  /**
+   * Grants an id that no machine uses, refuses a clone, or gives no answer yet. Needs no journal,
+   * because a region's topic orders its claims and registrations.
+   */
+  public synchronized Optional<ClaimAnswered> answer(IdClaimed claim, Instant at) {
+    Map<String, Claim> known = claims.computeIfAbsent(claim.region(), any -> new HashMap<>());
+    known.values().removeIf(other -> !other.isRecent(at));
+    Claim last = known.getOrDefault(claim.machine(), new Claim(claim, at, at, false));
+    known.remove(claim.machine());
+    AgentName name = new AgentName(claim.region(), claim.agentId());
+    boolean isTaken =
+        isAlive(name, at)
+            || known.values().stream()
+                .anyMatch(
+                    other -> other.isGranted && other.message.agentId().equals(name.agentId()));
+    Instant freeSince = isTaken ? at : last.freeSince;
+    boolean isGranted =
+        !isTaken && (claim.heldAt().isEmpty() || freeSince.plus(CLONE_WAITS).isBefore(at));
+    if (known.size() < MOST_OF_REGION) {
+      known.put(claim.machine(), new Claim(claim, at, freeSince, isGranted));
+    }
+    // A killed agent looks alive for some seconds. Only a running one registers between two claims.
+    Optional<Endpoint> heldAt =
+        find(name)
+            .filter(heard -> isTaken && heard.at().isAfter(last.at))
+            .map(heard -> heard.agent().controlEndpoint());
+    return Optional.of(new ClaimAnswered(claim.agentId(), claim.machine(), heldAt))
+        .filter(any -> isGranted || heldAt.isPresent());
+  }
+
+  /** Returns a refused machine that still claims an id. */
+  public synchronized Optional<IdClaimed> cloneIn(RegionId region, Instant now) {
+    return claims.getOrDefault(region, Map.of()).values().stream()
+        .filter(claim -> claim.isRecent(now) && claim.message.heldAt().isPresent())
+        .map(Claim::message)
+        .findFirst();
   }
 
   /** Whether the region has had no agent for a minute. False until any agent was heard. */

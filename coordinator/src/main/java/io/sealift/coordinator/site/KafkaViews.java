@@ -4,17 +4,20 @@ import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.engine.JobEngine;
 import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.progress.KnownViews;
+import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.SteadyClient;
 import io.sealift.kafka.Topics;
+import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.schedule.Schedule;
 import io.sealift.view.ViewMessage;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -64,6 +67,16 @@ public final class KafkaViews implements ViewPublisher.Journal, AutoCloseable {
           TimeUnit.NANOSECONDS.sleep(
               Math.min(LONGEST_PAUSE.toNanos(), PAUSE_FACTOR * (System.nanoTime() - began)));
         });
+  }
+
+  /** Takes every message of an agent. Answers claims, but not those from before the start. */
+  public void answer(AgentMessage message, Instant at, LiveAgents agents, Instant now) {
+    if (message instanceof AgentMessage.IdClaimed claim) {
+      agents
+          .answer(claim, at)
+          .filter(any -> isOwner() && at.plusSeconds(1).isAfter(now))
+          .ifPresent(answer -> send(claim.region(), answer));
+    }
   }
 
   @Override

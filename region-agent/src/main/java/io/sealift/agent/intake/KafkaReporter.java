@@ -101,35 +101,32 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     };
   }
 
-  /** Registers the agent. If a registration is lost, the next one replaces it. */
-  public void register(AgentMessage.AgentRegistered agent) {
-    sendAndForget(record(agent));
+  /** Registers the agent, or offers its store. Returns at once; closing waits until it is sent. */
+  public void register(AgentMessage message) {
+    replace(message.agentId().value(), message);
   }
 
-  /** Offers a store to the coordinators. Returns at once; closing waits until the offer is sent. */
-  public void offer(AgentMessage.StoreOffered store) {
-    sendAndForget(record(store));
+  public void claim(AgentMessage.IdClaimed claim) {
+    replace("claim/" + claim.agentId(), claim);
   }
 
   /** Replaces the region's last report about its links. */
   public void report(AgentMessage.LinksProbed links) {
-    sendAndForget(
-        new ProducerRecord<>(agentsTopic, "links/" + links.region(), agents.encode(links)));
+    replace("links/" + links.region(), links);
   }
 
   /** Replaces the agent's last report about its view. It stays when the agent unregisters. */
   public void report(AgentMessage.ViewApplied view) {
-    sendAndForget(new ProducerRecord<>(agentsTopic, "view/" + view.agentId(), agents.encode(view)));
+    replace("view/" + view.agentId(), view);
   }
 
   /** Sends the agent's certificate to the coordinators. Its own record key survives compaction. */
   void show(AgentMessage.CertificateHeld held) {
-    sendAndForget(
-        new ProducerRecord<>(agentsTopic, "certificate/" + held.agentId(), agents.encode(held)));
+    replace("certificate/" + held.agentId(), held);
   }
 
-  private ProducerRecord<String, byte[]> record(AgentMessage message) {
-    return new ProducerRecord<>(agentsTopic, message.agentId().value(), agents.encode(message));
+  private void replace(String key, AgentMessage message) {
+    sendAndForget(new ProducerRecord<>(agentsTopic, key, agents.encode(message)));
   }
 
   public void unregister(AgentId agentId) throws ReportFailedException {

@@ -12,27 +12,27 @@ import io.vertx.core.net.KeyCertOptions;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** The HTTP server for metrics and health. */
 public final class ManagementServer extends HttpPort {
   private final Telemetry telemetry;
-  private final BooleanSupplier ready;
+  private final Supplier<Optional<String>> whyNotReady;
 
   /**
    * Creates a server that does not listen yet.
    *
-   * @param ready tells whether the agent takes tasks
+   * @param whyNotReady tells why the agent takes no tasks
    * @param certificate enables TLS
    */
   public ManagementServer(
       Vertx vertx,
       Telemetry telemetry,
-      BooleanSupplier ready,
+      Supplier<Optional<String>> whyNotReady,
       Optional<TlsCertificate> certificate) {
     super(vertx, options(certificate));
     this.telemetry = telemetry;
-    this.ready = ready;
+    this.whyNotReady = whyNotReady;
     serve(connection -> {}, this::handle);
   }
 
@@ -69,8 +69,8 @@ public final class ManagementServer extends HttpPort {
       case "/metrics" -> metrics(request);
       case "/health/live" -> answer(request, 200, "live\n");
       case "/health/ready" -> {
-        boolean isReady = ready.getAsBoolean();
-        answer(request, isReady ? 200 : 503, isReady ? "ready\n" : "not ready\n");
+        Optional<String> why = whyNotReady.get().map(reason -> "not ready: " + reason + "\n");
+        answer(request, why.isEmpty() ? 200 : 503, why.orElse("ready\n"));
       }
       default -> answer(request, 404, "no such resource\n");
     }

@@ -14,6 +14,7 @@ import io.sealift.protocol.MessageFormatException;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.schedule.Schedule;
+import io.sealift.view.ViewMessage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -136,8 +137,9 @@ public final class HostService implements AutoCloseable {
     return access.awaitsCoordinator();
   }
 
-  /** Handles the records of the region's view topic. */
-  public RecordHandler listener() {
+  /** Handles the records of the region's view topic, and passes on the answers to claims. */
+  public RecordHandler listener(Consumer<ViewMessage.ClaimAnswered> answers) {
+    listener.answers = answers;
     return listener;
   }
 

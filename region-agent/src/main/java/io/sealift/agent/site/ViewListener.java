@@ -6,6 +6,7 @@ import io.sealift.protocol.MessageFormatException;
 import io.sealift.view.ViewMessage;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +21,7 @@ final class ViewListener implements RecordHandler {
   private final HostAccess access;
   private final Runnable report;
   private boolean isCaughtUp;
+  volatile Consumer<ViewMessage.ClaimAnswered> answers = answer -> {};
 
   /** {@code report} runs after each new view. It must not wait. */
   ViewListener(HostAccess access, Runnable report) {
@@ -35,7 +37,11 @@ final class ViewListener implements RecordHandler {
   @Override
   public synchronized void handle(ConsumerRecord<String, byte[]> record) {
     try {
-      assembler.add(codec.decode(Objects.requireNonNullElse(record.value(), new byte[0])));
+      ViewMessage message = codec.decode(Objects.requireNonNullElse(record.value(), new byte[0]));
+      assembler.add(message);
+      if (message instanceof ViewMessage.ClaimAnswered answer) {
+        answers.accept(answer);
+      }
     } catch (MessageFormatException e) {
       LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("part of the view skipped");
     }

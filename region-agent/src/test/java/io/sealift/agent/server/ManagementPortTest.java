@@ -36,7 +36,7 @@ class ManagementPortTest {
 
   private ManagementPort open() {
     return new ManagementPort(
-        certificate -> new ManagementServer(vertx, telemetry, () -> true, certificate),
+        certificate -> new ManagementServer(vertx, telemetry, Optional::empty, certificate),
         this::find,
         0,
         Optional.empty(),

@@ -64,7 +64,7 @@ class HostAccessTest extends WithHostService {
     apply(1, KEYS, IMAGES);
     restart();
     Runnable hear = () -> time.heard(NOON);
-    Runnable catchUp = service.listener()::caughtUp;
+    Runnable catchUp = service.listener(answer -> {})::caughtUp;
 
     (hearsFirst ? hear : catchUp).run();
     isRefused(Reason.UNAVAILABLE, this::read);

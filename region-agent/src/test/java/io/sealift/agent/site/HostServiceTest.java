@@ -169,9 +169,9 @@ class HostServiceTest extends WithHostService {
     join();
     ViewPage narrower = keys(TestViews.host("db"));
 
-    TestViews.send(service.listener(), TestViews.head(2, maxOffline, narrower, IMAGES));
+    TestViews.send(service.listener(answer -> {}), TestViews.head(2, maxOffline, narrower, IMAGES));
     assertThat(read()).isEqualTo(DIGEST);
-    TestViews.send(service.listener(), narrower);
+    TestViews.send(service.listener(answer -> {}), narrower);
     isRefused(Reason.NO_SUCH_SNAPSHOT, this::read);
   }
 
@@ -182,7 +182,7 @@ class HostServiceTest extends WithHostService {
     send(4, KEYS, IMAGES);
     isRefused(Reason.UNKNOWN_ACCESS_KEY, this::read);
     TestViews.send(
-        service.listener(),
+        service.listener(answer -> {}),
         new ViewMessage.ViewHead(
             "journal-2", 1, "restored", Map.of(0, KEYS.id(), 1, IMAGES.id()), maxOffline));
     assertThat(read()).isEqualTo(DIGEST);
@@ -196,7 +196,7 @@ class HostServiceTest extends WithHostService {
     send(2, KEYS, IMAGES);
     isRefused(Reason.UNKNOWN_ACCESS_KEY, this::read);
     send(3, IMAGES);
-    service.listener().caughtUp();
+    service.listener(answer -> {}).caughtUp();
     assertThat(access.view().orElseThrow().head().revision()).isEqualTo(3);
   }
 
@@ -205,9 +205,11 @@ class HostServiceTest extends WithHostService {
     SharedText broken = new SharedText(List.of(ACME), new SignedImage("{}", ""));
     apply(1, KEYS, TestViews.page(1, List.of(), List.of(), broken, WEB));
 
-    service.listener().handle(new ConsumerRecord<>("views", 0, 0, "head", new byte[] {'{'}));
-    service.listener().handle(new ConsumerRecord<>("views", 0, 0, "head", null));
-    service.listener().recordsLost("views");
+    service
+        .listener(answer -> {})
+        .handle(new ConsumerRecord<>("views", 0, 0, "head", new byte[] {'{'}));
+    service.listener(answer -> {}).handle(new ConsumerRecord<>("views", 0, 0, "head", null));
+    service.listener(answer -> {}).recordsLost("views");
 
     assertThat(access.find(caller(), ALL).images()).containsExactly(WEB.image());
   }

@@ -112,7 +112,7 @@ abstract class WithHostService {
     time.heard(NOON);
     known.heard(ring.createAlone(new RandomIdSource()));
     service.joined();
-    service.listener().caughtUp();
+    service.listener(answer -> {}).caughtUp();
   }
 
   static ViewPage keys(HostKey... keys) {
@@ -120,8 +120,8 @@ abstract class WithHostService {
   }
 
   void send(long revision, ViewPage... pages) {
-    TestViews.send(service.listener(), pages);
-    TestViews.send(service.listener(), TestViews.head(revision, maxOffline, pages));
+    TestViews.send(service.listener(answer -> {}), pages);
+    TestViews.send(service.listener(answer -> {}), TestViews.head(revision, maxOffline, pages));
   }
 
   void apply(long revision, ViewPage... pages) {

@@ -21,6 +21,7 @@ public final class KnownKeys {
   private KeyRingAccepted ring;
   private Optional<KeyRingId> assumed = Optional.empty();
   private @Nullable ExpectedRing expected;
+  private boolean isHeldBack;
 
   /** Starts without a directive: the region has no accepted key ring yet. */
   public KnownKeys(RegionId region) {
@@ -54,6 +55,12 @@ public final class KnownKeys {
     expected = null;
   }
 
+  /** While true, directives do not replace the assumed ring, so a clone changes no key. */
+  public synchronized void holdBack(boolean value) {
+    isHeldBack = value;
+    expected = null;
+  }
+
   /** Must be called when the directive about a key is removed. */
   public synchronized void forget(KeyId keyId) {
     keys.remove(keyId);
@@ -65,14 +72,9 @@ public final class KnownKeys {
     return ring;
   }
 
-  /** Waits until the region has a ring, at most for {@code timeout}. */
+  /** Waits for the next directive, unless the region has a ring. At most for {@code timeout}. */
   public synchronized void awaitRing(Duration timeout) throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    long left = timeout.toNanos();
-    while (ring.ringId().isEmpty() && left > 0) {
-      TimeUnit.NANOSECONDS.timedWait(this, left);
-      left = deadline - System.nanoTime();
-    }
+    TimeUnit.NANOSECONDS.timedWait(this, ring.ringId().isEmpty() ? timeout.toNanos() : 0);
   }
 
   RegionId region() {
@@ -80,10 +82,8 @@ public final class KnownKeys {
   }
 
   synchronized ExpectedRing expected() {
-    if (expected == null
-        && assumed.isPresent()
-        && ring.ringId().isEmpty()
-        && ring.givenUpAt().isEmpty()) {
+    boolean isUndecided = isHeldBack || (ring.ringId().isEmpty() && ring.givenUpAt().isEmpty());
+    if (expected == null && assumed.isPresent() && isUndecided) {
       expected =
           new ExpectedRing(
               new KeyRingAccepted(

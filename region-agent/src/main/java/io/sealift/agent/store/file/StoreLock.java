@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,14 +38,12 @@ public final class StoreLock implements AutoCloseable {
   /** Takes the lock. Fails if an agent with this id is running. */
   public static StoreLock acquire(Path root, AgentId agentId) throws StoreException {
     try {
-      Files.createDirectories(root.resolve("agents"));
-      return lock(root, agentId)
-          .orElseThrow(
-              () ->
-                  new StoreException(
-                      FailureCode.STORE_FAILED,
-                      "cannot use the store as agent %s: an agent with this id is already running"
-                          .formatted(agentId)));
+      Path file =
+          Files.createDirectories(root.resolve("agents")).toRealPath().resolve(agentId + ".lock");
+      Optional<StoreLock> lock = HELD.add(file) ? lock(file) : Optional.empty();
+      String refusal = "cannot use the store as agent %s: an agent with this id is already running";
+      return lock.orElseThrow(
+          () -> new StoreException(FailureCode.STORE_FAILED, refusal.formatted(agentId)));
     } catch (IOException e) {
       throw StoreException.of("lock the region's store", e);
     }
@@ -55,11 +54,20 @@ public final class StoreLock implements AutoCloseable {
     return root.resolve("agents").resolve(agentId + ".view");
   }
 
-  private static Optional<StoreLock> lock(Path root, AgentId agentId) throws IOException {
-    Path file = root.resolve("agents").toRealPath().resolve(agentId + ".lock");
-    if (!HELD.add(file)) {
-      return Optional.empty();
+  /**
+   * Names the running kernel and the lock file. The lock proves that an earlier agent with the same
+   * text has ended. A clone has another kernel or another file. Random where Linux cannot tell.
+   */
+  public static String machine(Path root, AgentId agentId) {
+    try {
+      return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip()
+          + Files.getAttribute(root.resolve("agents").resolve(agentId + ".lock"), "fileKey");
+    } catch (IOException e) {
+      return UUID.randomUUID().toString();
     }
+  }
+
+  private static Optional<StoreLock> lock(Path file) throws IOException {
     boolean locked = false;
     try {
       FileChannel channel =

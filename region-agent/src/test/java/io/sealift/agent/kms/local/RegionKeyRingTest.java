@@ -126,6 +126,22 @@ class RegionKeyRingTest {
   }
 
   @Test
+  void aCloneUsesItsRingButRotatesNoKey() throws Exception {
+    journal(change(KeyAction.SET_ROTATION, KEY));
+    WrappedKey wrapped = wrap(KeyReference.of(KEY));
+    byte[] before = backup();
+    known.assume(Optional.of(ringId));
+    known.holdBack(true);
+    clock.advance(Duration.ofDays(8));
+
+    kms.unwrap(wrapped, CONTEXT).close();
+
+    assertThat(backup()).isEqualTo(before);
+    known.holdBack(false);
+    assertThat(key().orElseThrow().version()).isEqualTo(2);
+  }
+
+  @Test
   void anOutdatedRingMakesNoKeysOrVersionsUntilTheNewestIsBack() throws Exception {
     journal(change(KeyAction.SET_ROTATION, KEY));
     WrappedKey first = wrap(KeyReference.of(KEY));

@@ -1,0 +1,141 @@
+package io.sealift.coordinator.progress;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.coordinator.TestAgents;
+import io.sealift.copy.AgentId;
+import io.sealift.copy.AgentName;
+import io.sealift.copy.RegionId;
+import io.sealift.protocol.AgentMessage.IdClaimed;
+import io.sealift.protocol.Endpoint;
+import io.sealift.view.ViewMessage.ClaimAnswered;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Which machine gets an agent's id. Each claim takes a second. */
+class IdClaimsTest {
+  private static final RegionId EAST = new RegionId("east");
+  private static final AgentId ID = new AgentId("east-1");
+  private static final Optional<Endpoint> NEW = Optional.empty();
+  private static final Optional<Endpoint> REFUSED =
+      Optional.of(TestAgents.ControlPort.UNUSED.endpoint());
+
+  private final LiveAgents agents = new LiveAgents();
+  private Instant now = Instant.parse("2026-01-02T12:00:00Z");
+
+  private void register() {
+    now = now.plusMillis(1);
+    agents.heard(TestAgents.agent(ID.value(), EAST, 1, 1, now), now);
+  }
+
+  private Optional<ClaimAnswered> claim(String machine, Optional<Endpoint> heldAt) {
+    now = now.plusSeconds(1);
+    return agents.answer(new IdClaimed(ID, EAST, machine, "10.0.0.8:7102", heldAt), now);
+  }
+
+  private static ClaimAnswered grant(String machine) {
+    return new ClaimAnswered(ID, machine, Optional.empty());
+  }
+
+  private int claimsUntilGrant(String machine, Optional<Endpoint> heldAt) {
+    return IntStream.range(1, 1000)
+        .filter(any -> claim(machine, heldAt).equals(Optional.of(grant(machine))))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
+  void aMachineThatHasRebootedGetsItsIdAtOnce() {
+    register();
+    now = now.plusSeconds(20);
+
+    assertThat(claim("next-boot", NEW)).contains(grant("next-boot"));
+  }
+
+  @Test
+  void theSuccessorOfAStoppedAgentGetsItsIdAtOnce() {
+    register();
+    agents.left(new AgentName(EAST, ID));
+
+    assertThat(claim("moved", NEW)).contains(grant("moved"));
+  }
+
+  @Test
+  void theSuccessorOfAKilledAgentIsNeverCalledAClone() {
+    register();
+    for (int second = 1; second <= 8; second++) {
+      assertThat(claim("moved", NEW)).isEmpty();
+    }
+
+    assertThat(claim("moved", NEW)).contains(grant("moved"));
+  }
+
+  @Test
+  void aMachineIsRefusedWhenTheAgentRegistersBetweenItsClaims() {
+    register();
+    assertThat(claim("clone", NEW)).isEmpty();
+    register();
+
+    assertThat(claim("clone", NEW)).contains(new ClaimAnswered(ID, "clone", REFUSED));
+  }
+
+  @Test
+  void aCloneTakesOverAMinuteAfterItsOriginalHasFallenSilent() {
+    register();
+
+    assertThat(claimsUntilGrant("clone", REFUSED)).isEqualTo(69);
+  }
+
+  @Test
+  void aRestartedCoordinatorGivesTheOriginalAMinuteToConnect() {
+    assertThat(claimsUntilGrant("clone", REFUSED)).isGreaterThan(60);
+  }
+
+  @Test
+  void anOutageOrAJumpOfTheClockDoesNotCountAsTheOriginalsAbsence() {
+    register();
+    claim("clone", REFUSED);
+    now = now.plusSeconds(3600);
+
+    assertThat(claimsUntilGrant("clone", REFUSED)).isGreaterThan(60);
+  }
+
+  @Test
+  void anOriginalThatRebootsPassesItsWaitingClone() {
+    register();
+    IntStream.range(0, 40).forEach(any -> claim("clone", REFUSED));
+
+    assertThat(claim("next-boot", NEW)).contains(grant("next-boot"));
+  }
+
+  @Test
+  void ofTwoMachinesThatStartTogetherOnlyTheFirstGetsTheId() {
+    assertThat(claim("one", NEW)).contains(grant("one"));
+    assertThat(claim("two", NEW)).isEmpty();
+    // The first answer may be lost.
+    assertThat(claim("one", NEW)).contains(grant("one"));
+  }
+
+  @Test
+  void aCloneIsListedWhileItClaims() {
+    register();
+    claim("moved", NEW);
+    assertThat(agents.cloneIn(EAST, now)).isEmpty();
+    claim("clone", REFUSED);
+
+    assertThat(agents.cloneIn(EAST, now)).map(IdClaimed::machine).contains("clone");
+    assertThat(agents.cloneIn(EAST, now.plusSeconds(9))).isEmpty();
+  }
+
+  @Test
+  void inventedIdsGiveACompactedTopicOnlyFewKeys() {
+    assertThat(
+            IntStream.range(0, 100_000)
+                .mapToObj(number -> new ClaimAnswered(AgentId.of(EAST, number), "m", NEW).key())
+                .distinct()
+                .count())
+        .isLessThanOrEqualTo(4096);
+  }
+}
