@@ -21,6 +21,7 @@ jobs:
           - OlderVersionTest
           - FaultSweepIT
           - ParserFuzzIT
+          - KafkaPortAttackIT
           - LargeBaseIT
           - LongLinkIT
           - SiteTrafficIT

@@ -19,6 +19,8 @@
   <logger name="org.apache.kafka" level="WARN"/>
   <logger name="kafka" level="WARN"/>
   <logger name="state.change.logger" level="WARN"/>
+  <!-- Logs a stack trace for each connection of a site that sends too much. Sealift names the site instead. -->
+  <logger name="org.apache.kafka.common.network.Selector" level="ERROR"/>
   <logger name="io.netty" level="WARN"/>
   <logger name="io.vertx" level="WARN"/>
   <!-- Logs an error for each client that disconnects early. Other loggers report the real problems. -->

@@ -5,6 +5,8 @@
   <!-- They log each attempt to connect, for days during an outage. Sealift logs each cause once. -->
   <logger name="org.apache.kafka.clients.NetworkClient" level="OFF"/>
   <logger name="org.apache.kafka.clients.admin.internals.AdminMetadataManager" level="OFF"/>
+  <!-- Logs a stack trace for each connection of a site that sends too much. Sealift names the site instead. -->
+  <logger name="org.apache.kafka.common.network.Selector" level="ERROR"/>
   <logger name="io.netty" level="WARN"/>
   <logger name="io.vertx" level="WARN"/>
   <!-- Logs an error for each client that disconnects early. Other loggers report the real problems. -->

@@ -24,7 +24,7 @@ public final class Principals {
   public static final String ADMIN = "admin";
 
   /** How the names of all agents start. */
-  static final String AGENTS = "agent-";
+  public static final String AGENTS = "agent-";
 
   private static final String BROKERS = "broker-";
 

@@ -1,7 +1,6 @@
 package io.sealift.kafka;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,14 +23,6 @@ public final class ShareGroupLimits {
   private static final int MEMBERS = 1000;
 
   private ShareGroupLimits() {}
-
-  /** Returns the minimum of each setting for a cluster with this number of regions. */
-  public static Map<String, Integer> leastFor(int regions) {
-    Map<String, Integer> least = new LinkedHashMap<>();
-    least.put(GROUP_SIZE, MEMBERS);
-    least.put(SESSIONS, MEMBERS * regions);
-    return least;
-  }
 
   /**
    * Names each broker with a value that is too small, and the value to set. Empty if the client may
@@ -64,7 +55,7 @@ public final class ShareGroupLimits {
 
   static List<String> problems(String broker, Map<String, String> values, int regions) {
     List<String> problems = new ArrayList<>();
-    leastFor(regions)
+    new TreeMap<>(Map.of(GROUP_SIZE, MEMBERS, SESSIONS, MEMBERS * regions))
         .forEach(
             (name, least) -> {
               String value = values.getOrDefault(name, least.toString());

@@ -22,7 +22,7 @@ record TopicDescription(String name, Map<String, String> config) {
   private static final Duration DECADES = Duration.ofDays(36_500);
   private static final String SMALL_SEGMENT = String.valueOf(16 << 20);
 
-  /** Far more than a day's reports of a busy region, or a month's events. */
+  /** Far more than a week's commands, or a month's events. */
   private static final long MOST_BYTES = 4L << 30;
 
   // With more partitions, these topics would lose the order of their records.
@@ -45,7 +45,6 @@ record TopicDescription(String name, Map<String, String> config) {
     topics.add(compacted(Topics.DIRECTIVES));
     topics.add(
         compacted(Topics.JOURNAL)
-            .with(TopicConfig.DELETE_RETENTION_MS_CONFIG, Absence.TOMBSTONES.toMillis())
             .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, KafkaSettings.MAX_RECORD_BYTES));
     topics.add(
         kept(Topics.ARCHIVE, DECADES)
@@ -57,8 +56,8 @@ record TopicDescription(String name, Map<String, String> config) {
       topics.add(
           compacted(Topics.views(region))
               .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, KafkaSettings.MAX_RECORD_BYTES));
-      topics.add(unpacked(bounded(kept(Topics.reports(region), SHORT))));
-      topics.add(unpacked(bounded(forgetful(compacted(Topics.agents(region))))));
+      topics.add(ofSite(kept(Topics.reports(region), SHORT)));
+      topics.add(ofSite(forgetful(compacted(Topics.agents(region)))));
     }
     return topics.stream()
         .map(TopicDescription::timed)
@@ -84,6 +83,8 @@ record TopicDescription(String name, Map<String, String> config) {
         Map.of(
             TopicConfig.CLEANUP_POLICY_CONFIG,
             TopicConfig.CLEANUP_POLICY_COMPACT,
+            TopicConfig.DELETE_RETENTION_MS_CONFIG,
+            String.valueOf(Absence.TOMBSTONES.toMillis()),
             TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG,
             "60000",
             TopicConfig.MIN_CLEANABLE_DIRTY_RATIO_CONFIG,
@@ -94,7 +95,17 @@ record TopicDescription(String name, Map<String, String> config) {
             SMALL_SEGMENT));
   }
 
-  // Clients and agents must not be able to fill the brokers' disks.
+  // The write quota counts compressed bytes, so compressed records are refused. A larger limit for
+  // them would not help, because it counts for each record of a batch.
+  private static TopicDescription ofSite(TopicDescription topic) {
+    return topic
+        .with(TopicConfig.MAX_DECOMPRESSED_MESSAGE_BYTES_CONFIG, 1)
+        .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, 1 << 20)
+        .with(TopicConfig.SEGMENT_BYTES_CONFIG, SMALL_SEGMENT)
+        .with(TopicConfig.RETENTION_BYTES_CONFIG, 64 << 20);
+  }
+
+  // Clients must not be able to fill the brokers' disks.
   private static TopicDescription bounded(TopicDescription topic) {
     return topic.with(TopicConfig.RETENTION_BYTES_CONFIG, MOST_BYTES);
   }
@@ -109,7 +120,7 @@ record TopicDescription(String name, Map<String, String> config) {
         .with(TopicConfig.RETENTION_MS_CONFIG, SHORT.toMillis());
   }
 
-  // The broker decompresses and measures records that clients and agents write. Otherwise readers
+  // The broker decompresses and measures records that clients write. Otherwise readers
   // would have to decompress records of any size.
   private static TopicDescription unpacked(TopicDescription topic) {
     return topic.with(TopicConfig.COMPRESSION_TYPE_CONFIG, "uncompressed");

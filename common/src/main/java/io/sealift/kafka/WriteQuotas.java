@@ -21,8 +21,8 @@ final class WriteQuotas {
   /** About 1,000 copy requests per second. */
   private static final double PRODUCER = 1 << 20;
 
-  /** For all agents of a region together: 1,000 agents at rest write about 0.5 MiB/s. */
-  private static final double AGENTS = 8 << 20;
+  /** For all agents of a region together: an agent at rest writes about 0.5 KiB/s. */
+  private static final double AGENTS = 128 << 10;
 
   private WriteQuotas() {}
 
@@ -44,8 +44,8 @@ final class WriteQuotas {
     return limits.entrySet().stream()
         .map(
             limit ->
-                "%s may write %.0f MiB/s to each broker"
-                    .formatted(AccessRules.user(limit.getKey()), limit.getValue() / (1 << 20)))
+                "%s may write %.0f KiB/s to each broker"
+                    .formatted(AccessRules.user(limit.getKey()), limit.getValue() / (1 << 10)))
         .toList();
   }
 

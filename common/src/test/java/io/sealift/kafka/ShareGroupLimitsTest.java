@@ -12,7 +12,7 @@ class ShareGroupLimitsTest {
         Map.of("group.share.max.size", "200", "group.share.max.share.sessions", "2000");
 
     assertThat(ShareGroupLimits.problems("2", defaults, 3))
-        .containsExactly(
+        .containsExactlyInAnyOrder(
             "broker 2: group.share.max.size is 200, so some agents may get no work; set it to 1000"
                 + " and restart",
             "broker 2: group.share.max.share.sessions is 2000, so some agents may get no work; set"

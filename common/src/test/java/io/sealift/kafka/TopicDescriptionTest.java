@@ -65,16 +65,17 @@ class TopicDescriptionTest {
   @Test
   void nobodyFillsTheBrokersDisks() {
     for (String name :
-        List.of(
-            Topics.COPY_REQUESTS,
-            Topics.COMMANDS,
-            Topics.DEAD_LETTERS,
-            Topics.JOB_EVENTS,
-            Topics.reports(REGIONS.get(0)),
-            Topics.agents(REGIONS.get(0)))) {
+        List.of(Topics.COPY_REQUESTS, Topics.COMMANDS, Topics.DEAD_LETTERS, Topics.JOB_EVENTS)) {
       assertThat(topic(name, (short) 3).config())
           .as(name)
           .containsEntry("retention.bytes", "4294967296");
+    }
+    for (String name : List.of(Topics.reports(REGIONS.get(0)), Topics.agents(REGIONS.get(0)))) {
+      assertThat(topic(name, (short) 3).config())
+          .as(name)
+          .containsEntry("retention.bytes", "67108864")
+          .containsEntry("segment.bytes", "16777216")
+          .containsEntry("max.decompressed.message.bytes", "1");
     }
   }
 

@@ -54,6 +54,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     this.agentsTopic = Topics.agents(region);
     Map<String, Object> properties = kafka.producer();
 
+    properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none"); // The brokers refuse others.
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 10_000);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 10_000);
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 30_000);

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.server.common.MetadataVersion;
@@ -27,6 +28,7 @@ final class BrokerStorage {
 
   private static final String DATA = "data";
   private static final String CLEAN_STOP = ".kafka_cleanshutdown";
+  private static final String CHECKPOINTS = ".*(checkpoint|quorum-state|cleanshutdown)";
   private static final String FORMATTED = "meta.properties";
 
   /** An empty file, which no power cut can damage. */
@@ -60,7 +62,22 @@ final class BrokerStorage {
     if (!Files.exists(storage.data.resolve(FORMATTED))) {
       storage.format(directory.resolve("data.new"));
     }
+    storage.deleteZeroedCheckpoints();
     return storage;
+  }
+
+  /** Kafka cannot read a checkpoint that a power cut has zeroed, but rebuilds a missing one. */
+  private void deleteZeroedCheckpoints() throws IOException {
+    try (Stream<Path> files = Files.walk(data)) {
+      for (Path file : files.filter(each -> each.toString().matches(CHECKPOINTS)).toList()) {
+        String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+        // Only the snapshots of Kafka's metadata are binary, and have some zeros when intact.
+        if (file.toString().endsWith(".checkpoint") ? text.matches("\0*") : text.contains("\0")) {
+          distrust();
+          Files.deleteIfExists(file);
+        }
+      }
+    }
   }
 
   /** Refuses the storage of an older cluster, because a start of Kafka would change its files. */

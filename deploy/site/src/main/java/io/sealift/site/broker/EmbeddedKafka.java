@@ -39,6 +39,7 @@ public final class EmbeddedKafka implements AutoCloseable {
   private static final Duration SETTLED = Duration.ofMinutes(1);
 
   private final BrokerStorage storage;
+  private final BrokerGuard connections;
   private final Map<String, String> settings;
   private final String host;
   private final int port;
@@ -61,16 +62,12 @@ public final class EmbeddedKafka implements AutoCloseable {
     this(directory, BrokerSettings.LOOPBACK, port, Optional.empty());
   }
 
-  /** Starts a broker that does not accept every client. */
-  public EmbeddedKafka(Path directory, int port, CertificateSecurity security) {
-    this(directory, BrokerSettings.LOOPBACK, port, Optional.of(security));
-  }
-
   private EmbeddedKafka(
       Path directory, String host, int port, Optional<CertificateSecurity> security) {
     this.host = host;
     try {
       this.storage = BrokerStorage.open(directory);
+      this.connections = new BrokerGuard(new KnownAddresses(directory.resolve("known-addresses")));
       this.port = port == 0 ? FreePort.remembered(directory.resolve(PORT_FILE)) : port;
       this.settings =
           BrokerSettings.of(storage.data(), host, this.port, FreePort.anyBut(this.port));
@@ -81,12 +78,15 @@ public final class EmbeddedKafka implements AutoCloseable {
     security.ifPresent(secured -> settings.putAll(secured.settings(settings)));
     KafkaExit.tell(onFailure);
     start();
+    int period = BrokerGuard.PERIOD_SECONDS;
+    var unused =
+        keeper.scheduleWithFixedDelay(connections::nextPeriod, 1, period, TimeUnit.SECONDS);
   }
 
   /**
    * Starts a broker for clients on all machines.
    *
-   * @param host the name under which clients reach this machine
+   * @param host the name under which clients reach this machine; 127.0.0.1 admits no other machine
    * @throws IOException with the reason, if the broker does not start
    */
   public static EmbeddedKafka reachable(
@@ -123,6 +123,7 @@ public final class EmbeddedKafka implements AutoCloseable {
           new KafkaRaftServer(new KafkaConfig(settings, false), new SteadyTime());
       fresh.startup();
       server = fresh;
+      KafkaSockets.install(fresh, connections);
       startedAt = System.nanoTime();
     } finally {
       starting = false;

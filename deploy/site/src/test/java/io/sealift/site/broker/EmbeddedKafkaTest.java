@@ -7,11 +7,13 @@ import io.sealift.site.Sealift;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -30,6 +32,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class EmbeddedKafkaTest {
@@ -59,8 +63,35 @@ class EmbeddedKafkaTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        ".*/leader-epoch-checkpoint",
+        ".*(-offset-checkpoint|quorum-state|cleanshutdown|\\.snapshot|index)",
+        ".*(checkpoint|quorum-state|cleanshutdown)"
+      })
+  void theBrokerStartsAfterAPowerCutHasZeroedItsCheckpoints(String files) throws Exception {
+    try (EmbeddedKafka kafka = new EmbeddedKafka(directory, 0)) {
+      createTopic(kafka);
+      send(kafka, "first");
+    }
+    try (Stream<Path> all = Files.walk(directory)) {
+      List<Path> zeroed = all.filter(file -> file.toString().matches(files)).toList();
+      assertThat(zeroed).isNotEmpty();
+      for (Path file : zeroed) {
+        assertThat(file.toFile().setWritable(true)).isTrue();
+        Files.write(file, new byte[Math.max(4, (int) Files.size(file))]);
+      }
+    }
+
+    try (EmbeddedKafka kafka = new EmbeddedKafka(directory, 0)) {
+      send(kafka, "second");
+      assertThat(readAll(kafka)).containsExactly("first", "second");
+    }
+  }
+
   @Test
-  void noListenerHearsEverybody() {
+  void noListenerHearsEverybody() throws Exception {
     assertThat(
             new CertificateSecurity(directory, directory)
                 .settings(BrokerSettings.of(directory, BrokerSettings.LOOPBACK, 1, 2)))

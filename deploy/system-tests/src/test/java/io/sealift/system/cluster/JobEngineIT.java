@@ -174,7 +174,8 @@ class JobEngineIT {
       try (KafkaProducer<String, byte[]> producer = new KafkaProducer<>(sending)) {
         for (String input :
             List.of(Topics.COPY_REQUESTS, Topics.agents(REGION), Topics.reports(REGION))) {
-          producer.send(new ProducerRecord<>(input, "garbage", garbage)).get();
+          byte[] value = input.equals(Topics.COPY_REQUESTS) ? garbage : new byte[(1 << 20) - 100];
+          producer.send(new ProducerRecord<>(input, "garbage", value)).get();
         }
       }
 

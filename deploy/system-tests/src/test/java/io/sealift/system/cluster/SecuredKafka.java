@@ -39,8 +39,9 @@ final class SecuredKafka implements TestKafka {
     initCertificates();
     Path broker = certificates.resolve(Principals.broker(1));
     this.kafka =
-        new EmbeddedKafka(
+        EmbeddedKafka.reachable(
             Files.createDirectories(directory.resolve("kafka")),
+            "127.0.0.1",
             0,
             new CertificateSecurity(broker.resolve("kafka.pem"), broker.resolve("ca.pem")));
     initKafka();

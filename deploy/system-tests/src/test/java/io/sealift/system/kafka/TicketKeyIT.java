@@ -89,8 +89,9 @@ class TicketKeyIT {
     operator.run(commands[0]);
     Path broker = directory.resolve("tls/broker-1");
     kafka =
-        new EmbeddedKafka(
+        EmbeddedKafka.reachable(
             Files.createDirectory(directory.resolve("kafka")),
+            "127.0.0.1",
             0,
             new CertificateSecurity(broker.resolve("kafka.pem"), broker.resolve("ca.pem")));
     KafkaTools.writeSettings(directory.resolve("admin.properties"), Path.of("tls/admin"));

@@ -84,7 +84,7 @@ class TopicProvisionerIT {
           .containsEntry("retention.ms", "604800000");
       assertThat(configOf(admin, Topics.agents(REGIONS.get(0))))
           .containsEntry("cleanup.policy", "compact,delete")
-          .containsEntry("retention.bytes", "4294967296");
+          .containsEntry("retention.bytes", "67108864");
       assertThat(
               admin.describeTopics(List.of(Topics.reports(REGIONS.get(0)))).allTopicNames().get())
           .hasEntrySatisfying(
