@@ -143,7 +143,7 @@ final class ViewProjection {
   /** What the bare name means for one account in a region. */
   private record Latest(ImageId image, Optional<String> notice) {}
 
-  /** Describes an image twice at most, however many accounts share it. */
+  /** Adds one entry for the owner, and one for all other accounts that see the image alike. */
   private void addImage(
       ClusterState state,
       Image image,

@@ -112,6 +112,7 @@ class ArchitectureTest {
                     call ->
                         call.getOriginOwner().getSimpleName() + "." + call.getOrigin().getName()))
         .containsOnly(
+            "AccessKeyLegacy.versions", // One account's versions, when its key is changed.
             "AccountRules.changeKey", // Accounts, until it finds an administrator.
             "EngineTime.after", // Tasks, once at a takeover.
             "KeyDirectives.all", // Keys, once at a takeover.
