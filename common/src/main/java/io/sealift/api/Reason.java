@@ -35,7 +35,9 @@ public enum Reason {
   EXPIRED_ACCESS_KEY(
       Code.UNAUTHENTICATED, "the access key expired on %s; ask an administrator for a new one"),
   WRONG_SIGNATURE(Code.UNAUTHENTICATED, Reason.WRONG_KEY),
-  OUT_OF_TIME(Code.UNAUTHENTICATED, "more than 15 minutes from this server's clock"),
+  OUT_OF_TIME(
+      Code.UNAUTHENTICATED,
+      "more than 15 minutes from this server's clock, which shows %s; correct the wrong clock"),
   NONCE_USED(Code.UNAUTHENTICATED, "used before"),
   NOT_PERMITTED(Code.FORBIDDEN, "%s"),
   READ_ONLY_ACCOUNT(Code.FORBIDDEN, "the account is read-only; ask an administrator"),

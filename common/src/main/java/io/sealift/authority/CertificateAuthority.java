@@ -63,7 +63,8 @@ public record CertificateAuthority(TlsCertificate self) {
   }
 
   /**
-   * Signs the same names and key again, when less than two thirds of the lifetime are left.
+   * Signs the same names and key again, when less than two thirds of the lifetime are left. It
+   * never shortens a certificate: the old one would stay valid, and the clock may be behind.
    *
    * @return empty if it is too early, or if the authority itself ends first
    */

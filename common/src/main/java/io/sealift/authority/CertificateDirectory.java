@@ -28,7 +28,8 @@ public final class CertificateDirectory {
   /** The authority's name in options and directories. */
   public static final String AUTHORITY = "ca";
 
-  private static final Duration AUTHORITY_VALID = Duration.ofDays(30 * 365);
+  /** RFC 5280's value for no expiry. An end by the clock could be over before it is corrected. */
+  private static final Instant AUTHORITY_END = Instant.parse("9999-12-31T23:59:59Z");
 
   private final Path root;
   private final Instant now;
@@ -68,7 +69,8 @@ public final class CertificateDirectory {
     }
     List<X509Certificate> trusted = new ArrayList<>();
     TlsCertificate created =
-        CertificateAuthority.create("sealift-ca-" + now.getEpochSecond(), now, AUTHORITY_VALID);
+        CertificateAuthority.create(
+            "sealift-ca-" + now.getEpochSecond(), now, Duration.between(now, AUTHORITY_END));
     trusted.add(created.certificate());
     if (hasAuthority()) {
       trusted.addAll(authorities());

@@ -29,7 +29,12 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /** Builds a certificate. New keys use the curve P-256. */
 final class CertificateTemplate {
-  private static final Duration CLOCK_TOLERANCE = Duration.ofDays(1);
+  /**
+   * The start of every certificate. A start by the clock would make a certificate useless for as
+   * long as that clock was ahead.
+   */
+  private static final Instant START = Instant.EPOCH;
+
   private static final int SERIAL_BITS = 120;
 
   private final X500Name subject;
@@ -53,7 +58,7 @@ final class CertificateTemplate {
   TlsCertificate selfSigned(Instant now, Duration valid) {
     KeyPair keys = newKeyPair();
     return new TlsCertificate(
-        List.of(sign(keys.getPublic(), subject, keys.getPrivate(), now, now.plus(valid))),
+        List.of(sign(keys.getPublic(), subject, keys.getPrivate(), now.plus(valid))),
         keys.getPrivate());
   }
 
@@ -71,16 +76,15 @@ final class CertificateTemplate {
     X500Name issuer =
         X500Name.getInstance(authority.certificate().getSubjectX500Principal().getEncoded());
     Instant wanted = now.plus(valid);
-    return sign(holder, issuer, authority.key(), now, wanted.isBefore(end) ? wanted : end);
+    return sign(holder, issuer, authority.key(), wanted.isBefore(end) ? wanted : end);
   }
 
-  private X509Certificate sign(
-      PublicKey holder, X500Name issuer, PrivateKey key, Instant now, Instant end) {
+  private X509Certificate sign(PublicKey holder, X500Name issuer, PrivateKey key, Instant end) {
     JcaX509v3CertificateBuilder builder =
         new JcaX509v3CertificateBuilder(
             issuer,
             new BigInteger(SERIAL_BITS, new SecureRandom()),
-            Date.from(now.minus(CLOCK_TOLERANCE)),
+            Date.from(START),
             Date.from(end),
             subject,
             holder);

@@ -1,5 +1,6 @@
 package io.sealift.protocol;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AgentName;
@@ -11,6 +12,7 @@ import io.sealift.copy.KeyRingId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.Right;
 import io.sealift.copy.StoreId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -43,14 +45,30 @@ public sealed interface DirectiveMessage {
    * its new key replaces the old one.
    *
    * @param publicKey Ed25519, X.509 encoding in base64
-   * @param at the time of the coordinator's clock
+   * @param at the time for tickets, which never jumps
+   * @param wallClock the coordinator's time of day; absent if it is about {@code at}
+   * @param confirmed the time of day that elapsed time confirms; absent if it is the wall clock's
    */
-  record TicketKey(String coordinatorId, String publicKey, Instant at) implements DirectiveMessage {
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  record TicketKey(
+      String coordinatorId,
+      String publicKey,
+      Instant at,
+      Optional<Instant> wallClock,
+      Optional<Instant> confirmed)
+      implements DirectiveMessage {
     /** The prefix of the keys of these records. */
     public static final String KIND = "ticket-key/";
 
     /** A key is removed after another coordinator has announced its own this often. */
     public static final int MISSED_ANNOUNCEMENTS = 6;
+
+    /** Adds only the times that differ, so that the usual message stays small. */
+    public TicketKey with(Instant now, Instant sure) {
+      var wall = Optional.of(now).filter(time -> Duration.between(at, time).abs().toSeconds() > 0);
+      var differing = Optional.of(sure).filter(time -> !time.equals(now));
+      return new TicketKey(coordinatorId, publicKey, at, wall, differing);
+    }
 
     @Override
     public String key() {

@@ -3,6 +3,8 @@ package io.sealift.ticket;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -15,6 +17,9 @@ public final class CoordinatorTime {
   private volatile Optional<Duration> ahead = Optional.empty();
   private Instant heardAt;
   private volatile boolean isLive;
+
+  /** How far the announced time was ahead of the confirmed time. */
+  private Duration unconfirmed = Duration.ZERO;
 
   /**
    * Starts without a message from a coordinator.
@@ -36,8 +41,9 @@ public final class CoordinatorTime {
    */
   public record Estimate(Instant heardAt, Instant now) {}
 
-  /** Must be called when a coordinator has just announced its time. */
-  public synchronized void heard(Instant at) {
+  /** Must be called when a coordinator has just announced its time, and the confirmed time. */
+  public synchronized void heard(Instant at, Instant confirmed) {
+    unconfirmed = Duration.between(confirmed, at);
     heardAt = at;
     ahead = Optional.of(Duration.between(steady.instant(), at));
     isLive = true;
@@ -73,16 +79,19 @@ public final class CoordinatorTime {
     return ahead.map(more -> steady.instant().plus(more)).orElseGet(wallClock::instant);
   }
 
+  /** Returns the time for the start of a period that must not end early. */
+  public synchronized Instant latest() {
+    return unconfirmed.isNegative() ? now().minus(unconfirmed) : now();
+  }
+
   /**
-   * Returns a time that has certainly come, for actions that cannot be undone: the earlier of this
-   * machine's and the coordinators' time. Before the first announcement, returns the epoch.
+   * Returns a time that has certainly come, for actions that cannot be undone: the earliest of this
+   * machine's, the coordinators' and the confirmed time. Before the first announcement, returns the
+   * epoch.
    */
-  public Instant certain() {
-    if (!isLive) {
-      return Instant.EPOCH;
-    }
-    Instant theirs = now();
-    Instant own = wallClock.instant();
-    return own.isBefore(theirs) ? own : theirs;
+  public synchronized Instant certain() {
+    return isLive
+        ? Collections.min(List.of(wallClock.instant(), now(), now().minus(unconfirmed)))
+        : Instant.EPOCH;
   }
 }

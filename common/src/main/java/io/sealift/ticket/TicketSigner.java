@@ -10,6 +10,7 @@ import java.security.KeyPair;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Base64;
+import java.util.Optional;
 
 /**
  * Signs tickets with a key pair that exists only while the process runs. The text of a ticket is
@@ -60,8 +61,9 @@ public final class TicketSigner {
    * regularly.
    */
   public DirectiveMessage.TicketKey announcement() {
+    String key = Ed25519.encode(keyPair.getPublic());
     return new DirectiveMessage.TicketKey(
-        coordinatorId, Ed25519.encode(keyPair.getPublic()), clock.instant());
+        coordinatorId, key, clock.instant(), Optional.empty(), Optional.empty());
   }
 
   /** The current time, for the expiry of this signer's tickets. */

@@ -5,7 +5,6 @@ import io.sealift.config.ConfigKey;
 import io.sealift.config.ConfigValues;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,13 +17,11 @@ public record CertificateSettings(ConfigKey<Path> certificate, ConfigKey<Path> k
         .flatMap(file -> values.find(key).map(secret -> new CertificateFiles(file, secret)));
   }
 
+  /**
+   * Ignores the expiry: a role with wrong settings is not restarted, and the clock may be wrong.
+   */
   @Override
   public List<String> problems(ConfigValues values) {
-    return problems(values, Instant.now());
-  }
-
-  /** The same, but the certificate must be valid only at this time. */
-  public List<String> problems(ConfigValues values, Instant now) {
     boolean hasCertificate = values.find(certificate).isPresent();
     if (hasCertificate != values.find(key).isPresent()) {
       ConfigKey<Path> given = hasCertificate ? certificate : key;
@@ -34,7 +31,7 @@ public record CertificateSettings(ConfigKey<Path> certificate, ConfigKey<Path> k
     try {
       Optional<CertificateFiles> files = read(values);
       if (files.isPresent()) {
-        TlsCertificate unused = files.get().load(now);
+        TlsCertificate unused = files.get().load(CertificateFiles.IGNORE_EXPIRY);
       }
       return List.of();
     } catch (IOException e) {

@@ -184,7 +184,8 @@ final class TestMessages {
             JOB,
             Map.of(
                 SOUTH, new TargetDirective(TargetDirective.State.PAUSED, Optional.of(1_048_576L)))),
-        new DirectiveMessage.TicketKey("c1", "MCowBQYDK2VwAyEA", NOON),
+        new DirectiveMessage.TicketKey(
+            "c1", "MCowBQYDK2VwAyEA", NOON, Optional.empty(), Optional.empty()),
         new DirectiveMessage.StoreAccepted(SOUTH, new StoreId("st-70"), new ClusterId("cl-1")),
         new DirectiveMessage.KeyRingAccepted(
             SOUTH,

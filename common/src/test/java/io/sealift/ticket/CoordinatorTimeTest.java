@@ -33,7 +33,7 @@ class CoordinatorTimeTest {
 
   @Test
   void anAnnouncementOverridesASavedTime() {
-    time.heard(NOW);
+    time.heard(NOW, NOW);
     time.resume(new CoordinatorTime.Estimate(Instant.MAX, Instant.MAX));
     now = NOW.plusSeconds(5);
 
@@ -43,7 +43,7 @@ class CoordinatorTimeTest {
 
   @Test
   void aClockThatIsAheadIsPutRight() {
-    time.heard(NOW);
+    time.heard(NOW, NOW);
     now = NOW.plusSeconds(60);
 
     assertThat(time.now()).isEqualTo(now);
@@ -53,9 +53,25 @@ class CoordinatorTimeTest {
   @Test
   void ofTwoClocksTheEarlierIsCertain() {
     error = Duration.ofDays(-400);
-    time.heard(NOW);
+    time.heard(NOW, NOW);
 
     assertThat(time.now()).isEqualTo(NOW);
     assertThat(time.certain()).isEqualTo(NOW.plus(error));
+  }
+
+  @Test
+  void aJumpOfBothClocksIsNotCertainUntilItIsConfirmed() {
+    time.heard(NOW.plus(error), NOW);
+
+    assertThat(time.now()).isEqualTo(NOW.plus(error));
+    assertThat(time.certain()).isEqualTo(NOW);
+  }
+
+  @Test
+  void noWaitingPeriodStartsByAClockThatHasJumpedBack() {
+    time.heard(Instant.EPOCH, NOW);
+
+    assertThat(time.latest()).isEqualTo(NOW);
+    assertThat(time.certain()).isEqualTo(Instant.EPOCH);
   }
 }

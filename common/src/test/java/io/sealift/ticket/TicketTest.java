@@ -141,7 +141,9 @@ class TicketTest {
       strings = {"9999-12-31T23:59:59Z", "+1000000000-12-31T23:59:59Z", "0001-01-01T00:00:00Z"})
   void aKeyWhoseTimeIsAbsurdIsRefused(String at) {
     String key = signer.announcement().publicKey();
-    var absurd = new DirectiveMessage.TicketKey("c1", key, Instant.parse(at));
+    var absurd =
+        new DirectiveMessage.TicketKey(
+            "c1", key, Instant.parse(at), Optional.empty(), Optional.empty());
 
     assertThatIllegalArgumentException()
         .isThrownBy(() -> verifier.trust(absurd, Duration.ZERO))

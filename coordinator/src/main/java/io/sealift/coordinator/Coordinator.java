@@ -174,9 +174,8 @@ public final class Coordinator implements AutoCloseable {
     Supplier<Set<RegionId>> regions = () -> followed.regionsWith(policy.knownRegions());
     regionTopics.prepare(regions.get());
     // The engine and the API sign tickets, so agents need the ticket key before they start.
-    TicketKeyAnnouncer announcer =
-        opened(
-            TicketKeyAnnouncer.start(kafka, tickets, health, clock, TicketKeyAnnouncer.INTERVAL));
+    Duration interval = TicketKeyAnnouncer.INTERVAL;
+    var announcer = opened(TicketKeyAnnouncer.start(kafka, tickets, view, health, clock, interval));
     JobEngine engine = opened(startEngine(kafka, tickets, health, followed));
     announcer.stopWhen(() -> engine.failure().isPresent());
     announcer.passOn(agents, clock, () -> engine.isOwner() && !health.isUnreachable());

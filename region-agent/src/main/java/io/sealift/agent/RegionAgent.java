@@ -95,7 +95,7 @@ public final class RegionAgent implements AutoCloseable {
                 telemetry.registry(),
                 new SteadyClock()),
             knownKeys,
-            time::now,
+            time::latest,
             time::certain,
             new SecureRandom());
     this.keyRingWatch =

@@ -16,7 +16,6 @@ import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.telemetry.LogFormat;
-import io.sealift.tls.CertificateFiles;
 import io.sealift.tls.CertificateSettings;
 import java.nio.file.Path;
 import java.util.List;
@@ -157,14 +156,11 @@ public final class RegionAgentConfig {
   private static final CertificateSettings MANAGEMENT_TLS =
       new CertificateSettings(MANAGEMENT_CERTIFICATE, MANAGEMENT_KEY);
 
-  private static final ConfigCheck MANAGEMENT_FILES =
-      values -> MANAGEMENT_TLS.problems(values, CertificateFiles.IGNORE_EXPIRY);
-
   // No check for the other ports: the block port serves encrypted blocks, and the control port
   // always uses TLS.
   private static final List<ConfigCheck> CHECKS =
       List.of(
-          MANAGEMENT_FILES,
+          MANAGEMENT_TLS,
           new ExposedPort(
               List.of(MANAGEMENT_BIND, BIND), MANAGEMENT_CERTIFICATE, MANAGEMENT_CLEAR_TEXT),
           BucketConfig.notIn(STORE),
@@ -187,7 +183,7 @@ public final class RegionAgentConfig {
   /** The same for a backup or a restore, which must work without a usable certificate. */
   public static ConfigValues readWithAnyCertificate(
       Optional<Path> file, Map<String, String> environment) throws ConfigException {
-    List<ConfigCheck> checks = CHECKS.stream().filter(not(MANAGEMENT_FILES::equals)).toList();
+    List<ConfigCheck> checks = CHECKS.stream().filter(not(MANAGEMENT_TLS::equals)).toList();
     return ConfigReader.read(KEYS, KafkaSettings.CLIENT_KEYS, checks, file, environment);
   }
 

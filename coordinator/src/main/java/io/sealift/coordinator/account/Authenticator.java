@@ -14,6 +14,7 @@ import io.sealift.signature.RpcSignature;
 import io.sealift.signature.SignedRequest;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -134,13 +135,13 @@ public final class Authenticator {
   private Authentication judge(Credential credential, boolean matches, Signed signed, Instant now) {
     Identity identity = credential.require(matches, AUTHORIZATION);
     if (Duration.between(signed.date(), now).abs().compareTo(WINDOW) > 0) {
-      throw outOfTime();
+      throw outOfTime(now);
     }
     Instant expires = signed.date().plus(WINDOW);
     return switch (nonces.use(signed.accessKeyId(), signed.nonce(), expires, now)) {
       case FRESH -> new Authentication(identity, Optional.of(signed));
       case USED -> throw new RefusedException(Reason.NONCE_USED, NONCE_HEADER);
-      case FORGOTTEN -> throw outOfTime();
+      case FORGOTTEN -> throw outOfTime(now);
       case FULL ->
           throw new RefusedException(
               Reason.TOO_MANY_REQUESTS, NONCE_HEADER, "too many requests of this access key");
@@ -246,8 +247,9 @@ public final class Authenticator {
     }
   }
 
-  private static RefusedException outOfTime() {
-    return new RefusedException(Reason.OUT_OF_TIME, "x-acs-date");
+  private static RefusedException outOfTime(Instant now) {
+    return new RefusedException(
+        Reason.OUT_OF_TIME, "x-acs-date", now.truncatedTo(ChronoUnit.SECONDS));
   }
 
   private static RefusedException malformed(String field, String text) {

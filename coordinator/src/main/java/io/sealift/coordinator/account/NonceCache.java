@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NonceCache {
   private static final int MAX_NONCES = 600_000;
+  private static final long MAX_FORGOTTEN_MINUTES = Duration.ofDays(7).toMinutes();
   private static final String NO_CLAIM_YET = "";
 
   enum Answer {
@@ -47,7 +49,7 @@ public final class NonceCache {
    */
   private final Map<Long, Map<String, Integer>> counts = new HashMap<>();
 
-  private long forgottenBefore = Long.MIN_VALUE;
+  private final TreeSet<Long> forgottenMinutes = new TreeSet<>();
 
   public NonceCache(ClusterView view) {
     this(
@@ -74,7 +76,7 @@ public final class NonceCache {
     if (holderOf(nonce) != null) {
       return Answer.USED;
     }
-    if (minuteOf(expires) < forgottenBefore) {
+    if (forgottenMinutes.contains(minuteOf(expires))) {
       return Answer.FORGOTTEN;
     }
     if (!hasRoom(account) || !places.take(accessKeyId)) {
@@ -145,7 +147,10 @@ public final class NonceCache {
    * ahead, every request of the next day would be refused.
    */
   private void forgotten(long minute) {
-    forgottenBefore = Math.max(forgottenBefore, minute + 1);
+    forgottenMinutes.add(minute);
+    if (forgottenMinutes.size() > MAX_FORGOTTEN_MINUTES) {
+      forgottenMinutes.remove(forgottenMinutes.first());
+    }
   }
 
   private void forgetBefore(long minute) {

@@ -42,6 +42,7 @@ import java.util.function.Supplier;
  */
 public final class ClusterCertificates implements AutoCloseable {
   private static final Duration SHORTEST_CHECK = Duration.ofSeconds(2);
+  private static final Duration LONGEST_CHECK = Duration.ofMinutes(1);
   private static final int CHECKS_PER_LIFETIME = 30;
   private static final int RENEWAL_BYTES = 1 << 10;
 
@@ -89,11 +90,13 @@ public final class ClusterCertificates implements AutoCloseable {
   }
 
   /**
-   * Watches the certificates of the brokers, and this coordinator's own for Kafka.
+   * Watches the certificates of the brokers, and this coordinator's own for Kafka. With the
+   * authority, renews them first.
    *
-   * @throws IOException if its own has expired
+   * @throws IOException if its own has expired, or the authority cannot be read
    */
   public void watchKafka(KafkaSettings settings, MeterRegistry meters) throws IOException {
+    startRenewals();
     OwnCertificate.open(settings.clientCertificate(), clock.instant())
         .ifPresent(
             own -> {
@@ -110,22 +113,25 @@ public final class ClusterCertificates implements AutoCloseable {
   }
 
   /**
-   * Starts the renewals and the warnings in the log.
-   *
-   * @throws IOException if the authority cannot be read
+   * Renews the certificates in the authority's directory, now and from now on. Kafka does not start
+   * while they are expired, by a right or by a wrong clock.
    */
-  public void start(Sender sender) throws IOException {
-    Duration minute = Duration.ofMinutes(1);
+  private void startRenewals() throws IOException {
     if (authority.isPresent()) {
       AuthoritySettings own = authority.get();
       CertificateAuthority unused = own.at(clock.instant()).authority();
-      timer.repeat(
-          Duration.ZERO,
-          Collections.min(List.of(minute, own.lifetime().dividedBy(CHECKS_PER_LIFETIME))),
-          () -> renewFiles(own));
-      timer.repeat(SHORTEST_CHECK, SHORTEST_CHECK, () -> renewAgents(own, sender));
+      renewFiles(own);
+      Duration check =
+          Collections.min(List.of(LONGEST_CHECK, own.lifetime().dividedBy(CHECKS_PER_LIFETIME)));
+      timer.repeat(check, check, () -> renewFiles(own));
     }
-    timer.repeat(minute.dividedBy(2), minute, this::warn);
+  }
+
+  /** Starts the renewals for agents, and the warnings in the log. */
+  public void start(Sender sender) {
+    authority.ifPresent(
+        own -> timer.repeat(SHORTEST_CHECK, SHORTEST_CHECK, () -> renewAgents(own, sender)));
+    timer.repeat(LONGEST_CHECK.dividedBy(2), LONGEST_CHECK, this::warn);
   }
 
   /** Takes every message of an agent, and ignores all but certificates. */

@@ -5,6 +5,7 @@ import io.sealift.coordinator.job.JobDecider;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.Decision;
 import io.sealift.coordinator.job.batch.EngineTime;
+import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.Generation;
@@ -174,7 +175,14 @@ final class EngineOwnership implements AutoCloseable {
       return false;
     }
     return change(
-        hears, changes -> decide(records, due, new Batch(changes, clock.instant(), start)));
+        hears,
+        changes -> {
+          Instant now = clock.instant();
+          if (hears) {
+            changes.ensure(ClockReading.next(changes.state(), changes.time(), now));
+          }
+          return decide(records, due, new Batch(changes, now, start));
+        });
   }
 
   private boolean decide(ConsumerRecords<String, byte[]> records, boolean due, Batch batch)

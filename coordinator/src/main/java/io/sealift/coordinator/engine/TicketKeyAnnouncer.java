@@ -1,5 +1,7 @@
 package io.sealift.coordinator.engine;
 
+import io.sealift.coordinator.state.ClockReading;
+import io.sealift.coordinator.view.ClusterView;
 import io.sealift.kafka.KafkaHealth;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.SteadyClient;
@@ -7,18 +9,21 @@ import io.sealift.kafka.TopicReader;
 import io.sealift.kafka.Topics;
 import io.sealift.protocol.AgentRegistry;
 import io.sealift.protocol.DirectiveMessage;
+import io.sealift.protocol.DirectiveMessage.TicketKey;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.schedule.Schedule;
 import io.sealift.ticket.TicketSigner;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -44,7 +49,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   private final JsonMessageCodec<DirectiveMessage> codec =
       JsonMessageCodec.of(DirectiveMessage.class);
   private final SteadyClient<KafkaProducer<String, byte @Nullable []>> producer;
-  private final TicketSigner signer;
+  private final Supplier<TicketKey> ticketKey;
   private final DirectiveLeftovers leftovers;
   private final AddressPublisher addresses = new AddressPublisher(this::send);
   private final List<TopicReader> readers;
@@ -53,14 +58,14 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   private volatile BooleanSupplier replaced = () -> false;
 
   private TicketKeyAnnouncer(
-      KafkaSettings settings, TicketSigner signer, KafkaHealth health, Clock clock) {
+      KafkaSettings settings, Supplier<TicketKey> ticketKey, KafkaHealth health, Clock clock) {
     Map<String, Object> properties = settings.producer();
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, (long) TIMEOUT_MILLIS);
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS / 2);
     this.producer = SteadyClient.producer(properties);
-    this.signer = signer;
-    this.leftovers = new DirectiveLeftovers(signer.announcement().key(), clock);
+    this.ticketKey = ticketKey;
+    this.leftovers = new DirectiveLeftovers(ticketKey.get().key(), clock);
     this.readers =
         Stream.of(leftovers, addresses)
             .map(
@@ -79,14 +84,22 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   public static TicketKeyAnnouncer start(
       KafkaSettings settings,
       TicketSigner signer,
+      ClusterView view,
       KafkaHealth health,
       Clock clock,
       Duration interval)
       throws IOException, InterruptedException {
-    TicketKeyAnnouncer announcer = new TicketKeyAnnouncer(settings, signer, health, clock);
+    Supplier<TicketKey> key =
+        () -> {
+          Instant now = clock.instant();
+          return signer
+              .announcement()
+              .with(now, view.read(all -> ClockReading.confirmed(all, now)));
+        };
+    TicketKeyAnnouncer announcer = new TicketKeyAnnouncer(settings, key, health, clock);
     boolean announced = false;
     try {
-      announcer.announce();
+      announcer.publish(key.get());
       announced = true;
     } finally {
       if (!announced) {
@@ -95,10 +108,6 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
     }
     announcer.repeating.repeat(interval, interval, announcer::repeat);
     return announcer;
-  }
-
-  private void announce() throws IOException, InterruptedException {
-    publish(signer.announcement());
   }
 
   /** Sends a directive that is no part of the cluster's state. Waits up to 30 s for Kafka. */
@@ -156,7 +165,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
       return;
     }
     try {
-      announce();
+      publish(ticketKey.get());
     } catch (IOException e) {
       LOGGER.atInfo().addKeyValue("reason", e.getMessage()).log("ticket key not announced");
     }

@@ -6,6 +6,7 @@ import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.ArchivedWork;
+import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Operation;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -144,11 +146,11 @@ record TaskClock(DecisionContext context) implements Decider {
     List<Decision> expiries = new ArrayList<>(new StackDecider(context).expiries(isSkipped));
     expiries.add(Decision.repeated("outcomes and request tokens", this::expire));
     expiries.add(Decision.repeated("abandoned imports", this::endAbandonedImports));
-    // Uses the time of day, not the engine's time, because jobs and operations record their end in
-    // it.
+    // Jobs and operations record their end in the time of day, not in the engine's time.
+    Instant certain = Collections.min(List.of(now(), ClockReading.confirmed(state(), now())));
     state()
         .expiry()
-        .endedBefore(now().minus(policy().archiveAfter()))
+        .endedBefore(certain.minus(policy().archiveAfter()))
         .filter(isSkipped.negate())
         .limit(Policy.ARCHIVED_AT_ONCE)
         .forEach(key -> expiries.add(Decision.repeated(key, () -> archive(key))));
@@ -161,12 +163,15 @@ record TaskClock(DecisionContext context) implements Decider {
   }
 
   private void archive(CopyJob job) {
-    changes().archive(ArchivedWork.of(state(), job));
-    String request = AcceptedRequest.key(job.account(), job.requestToken());
-    state()
-        .find(AcceptedRequest.class, request)
-        .filter(accepted -> accepted.jobId().equals(job.jobId()))
-        .ifPresent(accepted -> changes().remove(request));
+    Optional<AcceptedRequest> request =
+        state()
+            .find(AcceptedRequest.class, AcceptedRequest.key(job.account(), job.requestToken()))
+            .filter(accepted -> accepted.jobId().equals(job.jobId()));
+    // A job with a recent request only seems old: a clock that was behind has dated its end.
+    if (request.stream().allMatch(accepted -> isOver(accepted.at(), policy().archiveAfter()))) {
+      changes().archive(ArchivedWork.of(state(), job));
+      request.ifPresent(accepted -> changes().remove(accepted.key()));
+    }
   }
 
   private void expire() {

@@ -3,25 +3,68 @@ package io.sealift.coordinator.problem;
 import io.sealift.api.CertificateJson;
 import io.sealift.api.RegionJson;
 import io.sealift.api.Remedy;
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.copy.Counted;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.BackupCoverage;
+import io.sealift.schedule.SteadyClock;
 import io.sealift.tls.Expiry;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The problems of restores, backups and certificates. Only administrators see them. */
+/** The problems of restores, backups, certificates and clocks. Only administrators see them. */
 final class ClusterChecks {
   private static final String CLUSTER = "cluster";
   private static final Remedy BACKUP =
       Remedy.of("run on the region's machine", "backup", "BACKUPS", "--passphrase-file", "FILE");
 
+  private static final InstantSource STEADY = new SteadyClock();
+  private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);
+
   private ClusterChecks() {}
+
+  static void clocks(ClusterState state, LiveAgents agents, Instant now, List<Finding> found) {
+    Duration jump = ClockReading.of(state).map(ClockReading::jump).orElse(Duration.ZERO);
+    // A stop of the cluster looks like a jump ahead, and stops of less than a day are usual.
+    boolean wasSeen = isLarge(Duration.between(STEADY.instant(), now));
+    if (isLarge(jump) && (wasSeen || jump.isNegative() || jump.toDays() > 0)) {
+      String message =
+          "The coordinator's clock is %s the time that the cluster has counted. Correct it if it is"
+              + " wrong. After a correction or a long stop, this warning ends by itself.";
+      found.add(
+          new Finding(ProblemCode.CLOCK_JUMPED, CLUSTER, message.formatted(words(jump))).warning());
+    }
+    for (RegionId region : state.regions()) {
+      for (var heard : agents.of(region)) {
+        Duration error = Duration.between(heard.at(), heard.agent().at());
+        if (isLarge(error) && agents.isAlive(heard.agent().name(), now)) {
+          String message =
+              "The clock of agent %s in region %s is %s the coordinator's. Correct the wrong one."
+                  .formatted(heard.agent().agentId(), region, words(error));
+          found.add(new Finding(ProblemCode.CLOCK_WRONG, region, message).in(region));
+          break;
+        }
+      }
+    }
+  }
+
+  private static boolean isLarge(Duration error) {
+    return error.abs().compareTo(CLOCK_TOLERANCE) > 0;
+  }
+
+  private static String words(Duration error) {
+    Duration size = error.abs().plusSeconds(30);
+    return (size.toDays() > 1 ? size.toDays() + " days" : size.toMinutes() + " minutes")
+        + (error.isNegative() ? " behind" : " ahead of");
+  }
 
   static void restore(ClusterState state, List<Finding> found) {
     Optional<Instant> unconfirmed = HeldFamily.waitingSince(state);

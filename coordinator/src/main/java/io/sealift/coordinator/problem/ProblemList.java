@@ -75,6 +75,7 @@ public final class ProblemList implements AutoCloseable {
           all.forEach(region -> images.checkRegion(region, found));
           images.faultySources(found);
           found.addAll(rules.next(state, images::stuckRule));
+          ClusterChecks.clocks(state, regions.agents(), now, found);
           ClusterChecks.restore(state, found);
           ClusterChecks.backups(all, found);
         });
@@ -82,7 +83,7 @@ public final class ProblemList implements AutoCloseable {
     Map<String, Instant> before = Map.copyOf(firstSeen);
     firstSeen.clear();
     for (Finding finding : found) {
-      finding.since(before.getOrDefault(finding.identity(), now));
+      finding.since(now).since(before.getOrDefault(finding.identity(), now));
       firstSeen.put(finding.identity(), finding.since());
     }
     return found;

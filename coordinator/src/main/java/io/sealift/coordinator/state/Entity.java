@@ -15,6 +15,7 @@ import java.util.Set;
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public sealed interface Entity
     permits EngineClaim,
+        ClockReading,
         Account,
         AccessKeyUse,
         Quota,

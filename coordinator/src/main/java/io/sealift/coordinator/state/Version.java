@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param label free text of the user, such as a build number
  * @param importer empty if it was not imported, or is a copy from another account
  * @param pinned whether retention must keep it
- * @param expiredAt when retention stopped keeping it
+ * @param expiredAt when retention stopped keeping it, in {@code EngineTime}
  * @param copies the rule's last job for each region that lacks it
  */
 @JsonTypeName("image-version")

@@ -14,6 +14,7 @@ import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.rules.RuleCopies.Blocked;
 import io.sealift.coordinator.state.AccessScope;
+import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
@@ -175,18 +176,14 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
     List<Image> images = family.images(version.id()).toList();
     Optional<RuleCopies> wanted =
         ruled.filter(rule -> rule.kept().wanted().contains(version.id())).map(Ruled::copies);
+    var expiredAt = version.expiredAt().map(at -> ClockReading.timeOfDay(family.state(), at));
     Optional<Instant> deleteAt =
         ruled
             .filter(
                 rule ->
                     rule.kept().expired().contains(version.id())
                         && !HeldFamily.isHeld(family.state(), family.id()))
-            .map(
-                rule ->
-                    version
-                        .expiredAt()
-                        .orElse(now)
-                        .plusSeconds(rule.copies().rule().graceSeconds()));
+            .map(rule -> expiredAt.orElse(now).plusSeconds(rule.copies().rule().graceSeconds()));
     Optional<String> spared =
         ruled
             .filter(rule -> rule.kept().spared().contains(version.id()))

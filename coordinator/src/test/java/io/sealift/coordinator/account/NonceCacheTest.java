@@ -143,4 +143,14 @@ final class NonceCacheTest {
     assertThat(cache.use("a", "2", NOW.plus(WINDOW), NOW)).isEqualTo(Answer.USED);
     assertThat(cache.use("a", "3", NOW.plus(WINDOW), NOW)).isEqualTo(Answer.FULL);
   }
+
+  @Test
+  void noncesThatExpiredWhileTheClockWasAheadRefuseNothingAfterItsCorrection() {
+    NonceCache cache = new NonceCache(30, key -> key);
+    for (Instant ahead : List.of(NOW.plus(Duration.ofDays(180)), NOW.plus(Duration.ofDays(181)))) {
+      assertThat(cache.use("a", "n" + ahead, ahead.plus(WINDOW), ahead)).isEqualTo(Answer.FRESH);
+    }
+
+    assertThat(cache.use("a", "o", NOW.plus(WINDOW), NOW)).isEqualTo(Answer.FRESH);
+  }
 }

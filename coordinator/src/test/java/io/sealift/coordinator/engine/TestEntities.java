@@ -9,6 +9,7 @@ import io.sealift.api.Reason;
 import io.sealift.api.Refusal;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.EngineClaim;
@@ -78,6 +79,7 @@ final class TestEntities {
 
   static Map<String, Entity> all() {
     Map<String, Entity> all = new LinkedHashMap<>();
+    all.put("clock-reading", new ClockReading(AT, AT.plusSeconds(600), AT.plusSeconds(60), 300));
     all.put("engine-claim", new EngineClaim(new Generation(7), "coordinator-1", AT));
     all.put(
         "account",

@@ -15,6 +15,7 @@ import io.sealift.coordinator.command.StackCommand.CreateStack;
 import io.sealift.coordinator.command.StackCommand.OnFailure;
 import io.sealift.coordinator.command.StackCommand.StackRequest;
 import io.sealift.coordinator.state.ArchivedWork;
+import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
@@ -132,5 +133,29 @@ class ArchiveTest {
 
     Stack found = cluster.state.find(Stack.class, Stack.KIND + stack).orElseThrow();
     assertThat(cluster.state.job(found.jobId())).isPresent();
+  }
+
+  @Test
+  void aClockThatJumpsAheadArchivesNothing() {
+    TargetCopy target = copied(copy("token-1", source, to(SOUTH)));
+    cluster.pass(Duration.ofDays(20));
+    cluster.state.apply(
+        ClockReading.KEY, ClockReading.next(cluster.state, cluster.now, cluster.now));
+    cluster.clockError = Duration.ofDays(180);
+
+    cluster.pass(Duration.ofMinutes(1));
+
+    assertThat(cluster.state.job(target.jobId())).isPresent();
+  }
+
+  @Test
+  void aJobThatEndedWhileTheClockWasBehindStaysAfterTheCorrection() {
+    cluster.clockError = Duration.ofDays(-20_000);
+    TargetCopy target = copied(copy("token-1", source, to(SOUTH)));
+    cluster.clockError = Duration.ZERO;
+
+    cluster.pass(Duration.ofDays(1));
+
+    assertThat(cluster.state.job(target.jobId())).isPresent();
   }
 }

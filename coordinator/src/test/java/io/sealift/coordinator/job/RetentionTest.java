@@ -32,6 +32,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which versions a rule deletes, and when. */
 class RetentionTest {
@@ -229,5 +231,29 @@ class RetentionTest {
     JobReader jobs = new JobReader(new ProgressAggregator(), new LiveAgents(), Duration.ZERO);
     assertThat(jobs.job(cluster.state, source.account(), id, cluster.now).flatMap(JobJson::name))
         .contains("shop");
+  }
+
+  @Test
+  void aClockThatJumpsAheadDoesNotShortenTheGracePeriod() {
+    web.set(TestRule.to().keep(2));
+    cluster.clockError = Duration.ofDays(2);
+
+    web.pass(Duration.ofHours(23));
+
+    assertThat(web.availableIn(SOUTH)).containsExactly(1, 2, 3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-20_000, 180})
+  void aGracePeriodThatStartsWithAWrongClockLastsADay(int days) {
+    cluster.clockError = Duration.ofDays(days);
+    web.set(TestRule.to().keep(2));
+    cluster.clockError = Duration.ZERO;
+    web.pass(Duration.ofHours(23));
+    assertThat(web.availableIn(SOUTH)).containsExactly(1, 2, 3);
+
+    web.pass(Duration.ofHours(1));
+
+    assertThat(web.availableIn(SOUTH)).containsExactly(2, 3);
   }
 }

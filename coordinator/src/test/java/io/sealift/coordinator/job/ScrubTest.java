@@ -244,4 +244,16 @@ class ScrubTest {
 
     assertThat(world.now(image)).isEqualTo(image);
   }
+
+  @Test
+  void aSnapshotFromTheFutureIsCheckedOnceInEachPeriod() {
+    cluster.clockError = Duration.ofDays(4_000);
+    SnapshotId misdated = cluster.image(0).snapshots().get(0);
+    cluster.clockError = Duration.ZERO;
+
+    for (int month = 0; month < 2; month++) {
+      world.pass(MONTH);
+      assertThat(finishPass()).extracting(SnapshotCheck::snapshotId).containsExactly(misdated);
+    }
+  }
 }

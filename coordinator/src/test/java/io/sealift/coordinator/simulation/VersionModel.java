@@ -73,7 +73,10 @@ final class VersionModel {
     }
   }
 
-  private void around(Changes changes, Optional<Command> command, Instant now, Runnable decision) {
+  private void around(
+      Changes changes, Optional<Command> command, Instant unused, Runnable decision) {
+    // Grace periods count in the engine's time.
+    Instant now = changes.time();
     ClusterState state = changes.state();
     Changes.Mark start = changes.mark();
     decision.run();

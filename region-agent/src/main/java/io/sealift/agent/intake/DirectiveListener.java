@@ -17,6 +17,7 @@ import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.MessageFormatException;
 import io.sealift.ticket.CoordinatorTime;
 import io.sealift.ticket.TicketVerifier;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -114,10 +115,12 @@ public final class DirectiveListener extends AgeAwareHandler {
     if (message instanceof TicketKey key) {
       tickets.trust(key, ageOf(record));
       forgetSilent(key.coordinatorId());
+      Instant now = key.wallClock().orElse(key.at());
+      Instant confirmed = key.confirmed().orElse(now);
       if (isNew(record)) {
-        time.heard(key.at());
+        time.heard(now, confirmed);
       } else {
-        time.resume(new CoordinatorTime.Estimate(key.at(), key.at()));
+        time.resume(new CoordinatorTime.Estimate(confirmed, confirmed));
       }
     } else if (message instanceof JobDirectives newest) {
       directives.apply(newest);

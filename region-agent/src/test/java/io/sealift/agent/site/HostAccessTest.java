@@ -52,7 +52,7 @@ class HostAccessTest extends WithHostService {
     assertThat(access.secondsAlone()).isEqualTo(59);
     steady = steady.plusSeconds(1);
     isRefused(Reason.UNAVAILABLE, this::read);
-    time.heard(NOON.plusSeconds(60));
+    time.heard(NOON.plusSeconds(60), NOON.plusSeconds(60));
     assertThat(read()).isEqualTo(DIGEST);
   }
 
@@ -63,7 +63,7 @@ class HostAccessTest extends WithHostService {
     maxOffline = Optional.of(3_600L);
     apply(1, KEYS, IMAGES);
     restart();
-    Runnable hear = () -> time.heard(NOON);
+    Runnable hear = () -> time.heard(NOON, NOON);
     Runnable catchUp = service.listener(answer -> {})::caughtUp;
 
     (hearsFirst ? hear : catchUp).run();

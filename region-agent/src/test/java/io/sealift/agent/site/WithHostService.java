@@ -109,7 +109,7 @@ abstract class WithHostService {
   }
 
   void join() throws Exception {
-    time.heard(NOON);
+    time.heard(NOON, NOON);
     known.heard(ring.createAlone(new RandomIdSource()));
     service.joined();
     service.listener(answer -> {}).caughtUp();

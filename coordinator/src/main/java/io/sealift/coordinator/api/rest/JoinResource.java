@@ -17,6 +17,7 @@ import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.command.JoinTokenCommand;
 import io.sealift.coordinator.rules.JoinRules;
+import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionStore;
@@ -94,7 +95,9 @@ public record JoinResource(
    */
   private String sign(JoinTokens tokens, PublicKey key) {
     AuthoritySettings own = certificates.requireAuthority();
-    Instant now = clock.instant();
+    // By a clock that is behind, the certificate would be expired once the clock is corrected.
+    Instant confirmed = view.read(state -> ClockReading.confirmed(state, clock.instant()));
+    Instant now = confirmed.isAfter(clock.instant()) ? confirmed : clock.instant();
     try {
       return Pem.of(
           List.of(

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job.batch;
 
+import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import java.time.Duration;
@@ -38,7 +39,11 @@ public final class EngineTime {
     Stream<Instant> tasks =
         state.all(CopyTask.class, CopyTask.KIND).stream().map(CopyTask::phaseSince);
     Instant newest =
-        Stream.of(tasks, state.expiry().newest().stream(), state.stacks().newest().stream())
+        Stream.of(
+                tasks,
+                ClockReading.of(state).map(ClockReading::engineTime).stream(),
+                state.expiry().newest().stream(),
+                state.stacks().newest().stream())
             .flatMap(times -> times)
             .max(Instant::compareTo)
             .orElse(wallClock);

@@ -75,15 +75,34 @@ public record Scrubs(DecisionContext context) implements Decider {
                 changes().put(scrub.at(new Scrub.Pass(now(), Scrub.Position.of(oldest, 0), 0))));
   }
 
-  /**
-   * A pass that started in the future was dated by a wrong clock, and must not delay the next one.
-   */
+  /** A pass or a snapshot from the future was dated by a wrong clock, and must not delay a pass. */
   private boolean isDue(Scrub scrub, Instant due) {
-    return !due.isAfter(now())
-        || scrub
+    Instant recent = now().minusSeconds(scrub.everySeconds());
+    boolean hasRun =
+        scrub
             .last()
-            .filter(last -> last.startedAt().isAfter(now().plus(Duration.ofDays(1))))
+            .map(Scrub.Ended::startedAt)
+            .filter(at -> at.isAfter(recent) && at.isBefore(future()))
             .isPresent();
+    return !due.isAfter(now())
+        || (due.minusSeconds(scrub.everySeconds()).isAfter(future()) && !hasRun);
+  }
+
+  private Instant future() {
+    return now().plus(Duration.ofDays(1));
+  }
+
+  /** Leaves out snapshots that are newer than the pass, but not those from the future. */
+  private Optional<Snapshot> next(RegionId region, Scrub.Pass pass, Scrub.Position position) {
+    Optional<Snapshot> found = state().health().at(region, position);
+    return found
+        .filter(
+            next ->
+                next.createdAt().isAfter(pass.startedAt()) && next.createdAt().isBefore(future()))
+        .map(
+            newer ->
+                state().health().at(region, new Scrub.Position(future(), newer.snapshotId(), 0)))
+        .orElse(found);
   }
 
   private void step(Scrub scrub, Scrub.Pass from) {
@@ -97,11 +116,7 @@ public record Scrubs(DecisionContext context) implements Decider {
         && segments < SEGMENTS_PER_STEP
         && checks.size() < SNAPSHOTS_PER_STEP
         && skipped < SKIPPED_PER_STEP) {
-      Optional<Snapshot> found =
-          state()
-              .health()
-              .at(scrub.region(), next)
-              .filter(snapshot -> !snapshot.createdAt().isAfter(from.startedAt()));
+      Optional<Snapshot> found = next(scrub.region(), from, next);
       if (found.isEmpty()) {
         break;
       }

@@ -31,7 +31,6 @@ import io.sealift.copy.RequestToken;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -47,9 +46,6 @@ public record Replicator(DecisionContext context) implements Decider {
    * time.
    */
   public static final Duration PAUSE = Duration.ofSeconds(3);
-
-  /** Grace periods use the time of day, which may jump. So they are checked at least this often. */
-  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(10);
 
   private static final int DELETED_AT_ONCE = 50;
 
@@ -196,8 +192,8 @@ public record Replicator(DecisionContext context) implements Decider {
   }
 
   /**
-   * Deletes expired versions after their grace period. A restore may have lost pins, so each grace
-   * period starts again with its confirmation.
+   * Deletes expired versions after their grace period, which counts in the engine's time. A restore
+   * may have lost pins, so each grace period starts again with its confirmation.
    */
   private Optional<Duration> retain(
       FamilyVersions family, ReplicationRule rule, Set<VersionId> expired) {
@@ -207,17 +203,17 @@ public record Replicator(DecisionContext context) implements Decider {
     for (Version version : family.newestFirst().toList()) {
       Optional<Instant> since =
           !isHeld && expired.contains(version.id())
-              ? Optional.of(version.expiredAt().orElse(now()))
+              ? Optional.of(version.expiredAt().filter(engineTime()::isAfter).orElse(engineTime()))
               : Optional.empty();
       if (!since.equals(version.expiredAt())) {
         changes().put(version.withExpiredAt(since));
       }
       since
-          .map(at -> Duration.between(now(), at.plusSeconds(rule.graceSeconds())))
+          .map(at -> Duration.between(engineTime(), at.plusSeconds(rule.graceSeconds())))
           .ifPresent(
               left -> {
                 if (left.compareTo(Duration.ZERO) > 0) {
-                  pauses.add(Collections.min(List.of(left, LONGEST_PAUSE)));
+                  pauses.add(left);
                 } else {
                   family
                       .images(version.id())

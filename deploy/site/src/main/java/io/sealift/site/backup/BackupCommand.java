@@ -104,9 +104,9 @@ public final class BackupCommand implements Callable<Integer> {
                         .formatted(kept.file())));
     series.prune(days, now);
     if (written.backup().at().isAfter(now.plus(Duration.ofDays(1)))) {
-      throw new CommandFailure(
-          ExitCode.FAILED,
-          "%s has backups from the future, so daily ones are not kept: set the clock, or move these files away and back up again"
+      report.unchanged(
+          part.name(),
+          "%s has backups from the future, so the names of new ones are later still: check the clock"
               .formatted(series.directory()));
     }
   }

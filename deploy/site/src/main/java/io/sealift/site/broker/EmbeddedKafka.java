@@ -119,8 +119,9 @@ public final class EmbeddedKafka implements AutoCloseable {
     guard.setDaemon(true);
     guard.start();
     try {
+      KafkaConfig config = new KafkaConfig(settings, false);
       KafkaRaftServer fresh =
-          new KafkaRaftServer(new KafkaConfig(settings, false), new SteadyTime());
+          new KafkaRaftServer(config, new SteadyTime(Path.of(config.logDirs().get(0))));
       fresh.startup();
       server = fresh;
       KafkaSockets.install(fresh, connections);

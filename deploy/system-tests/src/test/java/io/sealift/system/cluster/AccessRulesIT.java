@@ -367,13 +367,7 @@ class AccessRulesIT {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {
-        "expired",
-        "not yet valid",
-        "of another authority",
-        "signed by itself",
-        "for servers only"
-      })
+      strings = {"expired", "of another authority", "signed by itself", "for servers only"})
   void nobodyIsHeardWithABadCertificate(String defect) throws Exception {
     BadCertificates bad =
         new BadCertificates(

@@ -47,9 +47,6 @@ final class BadCertificates {
     CertificateAuthority own = new CertificateAuthority(authority);
     return switch (defect) {
       case "expired" -> own.issue(role, List.of(), now.minus(DAY.multipliedBy(3)), DAY);
-      // Certificates begin a day earlier than they say, for clocks that are late.
-      case "not yet valid" ->
-          own.issue(role, List.of(), now.plus(DAY.multipliedBy(3)), DAY.multipliedBy(9));
       case "of another authority" ->
           new CertificateAuthority(CertificateAuthority.create("sealift-ca", now, DAY))
               .issue(role, List.of(), now, DAY);

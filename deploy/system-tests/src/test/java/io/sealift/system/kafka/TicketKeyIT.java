@@ -8,6 +8,7 @@ import io.sealift.agent.intake.DirectiveListener;
 import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.store.StoreAdmission;
 import io.sealift.coordinator.engine.TicketKeyAnnouncer;
+import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
@@ -117,7 +118,8 @@ class TicketKeyIT {
   }
 
   private TicketKeyAnnouncer coordinator(TicketSigner signer) throws Exception {
-    return TicketKeyAnnouncer.start(settings, signer, health, Clock.systemUTC(), INTERVAL);
+    return TicketKeyAnnouncer.start(
+        settings, signer, new ClusterView(), health, Clock.systemUTC(), INTERVAL);
   }
 
   private void write(String key, byte[] value) throws Exception {

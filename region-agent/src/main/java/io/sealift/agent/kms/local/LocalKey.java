@@ -220,11 +220,15 @@ record LocalKey(
     return with(state, deletionAt, description, Optional.of(next), changes);
   }
 
-  /** Whether the key must be rotated automatically now. */
+  /**
+   * Whether the key must be rotated automatically now. A date from a wrong clock delays nothing.
+   */
   boolean isDue(Instant now) {
+    KeyRotation plan = rotation.orElse(KeyRotation.NONE);
+    Instant implausible = now.plusSeconds(2 * plan.intervalSeconds().orElse(0L));
     return state == KeyState.ENABLED
         && version < KeyRotation.MAX_VERSIONS
-        && rotation.flatMap(KeyRotation::nextAt).filter(at -> !now.isBefore(at)).isPresent();
+        && plan.nextAt().filter(at -> !now.isBefore(at) || at.isAfter(implausible)).isPresent();
   }
 
   /** Returns the key with one more version, which seals from now on. */

@@ -355,4 +355,16 @@ class RegionKeyRingTest {
     full.requireRoomFor(full.with(new KeyRing.Entry(old.key().disabled(), old.material())));
     full.requireRoomFor(full.destroying(KEY));
   }
+
+  @Test
+  void aRotationByAClockThatWasAheadDelaysNoFurtherOne() throws KmsException {
+    Instant now = clock.instant();
+    LocalKey misdated =
+        LocalKey.ofCustomer(KEY, OWNER, "", now)
+            .rotatedEvery(Optional.of(Duration.ofDays(7).toSeconds()), now)
+            .rotated(now.plus(Duration.ofDays(400)));
+
+    assertThat(misdated.isDue(now)).isTrue();
+    assertThat(misdated.rotated(now).isDue(now)).isFalse();
+  }
 }

@@ -182,7 +182,12 @@ public record BackupSeries(Path root, String part) {
     List<Backup> backups = list();
     for (int index = 0; index < backups.size(); index++) {
       Backup backup = backups.get(index);
-      boolean lastOfDay = seen.add(backup.at().truncatedTo(ChronoUnit.DAYS)) && seen.size() <= days;
+      // After one backup by a clock that was ahead, the names of all later ones are on its day.
+      Instant at =
+          backup.at().isAfter(now)
+              ? Files.getLastModifiedTime(backup.file()).toInstant()
+              : backup.at();
+      boolean lastOfDay = seen.add(at.truncatedTo(ChronoUnit.DAYS)) && seen.size() <= days;
       if (index >= NEWEST_KEPT && !lastOfDay && !backup.kept()) {
         Files.deleteIfExists(backup.file());
       }

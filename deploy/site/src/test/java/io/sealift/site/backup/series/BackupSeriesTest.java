@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -158,5 +159,18 @@ class BackupSeriesTest {
     assertThatThrownBy(() -> series().read(forged, PASSPHRASE))
         .hasMessageContainingAll("was not made at the time in its name", "--at " + NOW);
     assertThat(series().read(write(Map.of(), NOW).backup(), PASSPHRASE).part()).isEqualTo("part");
+  }
+
+  @Test
+  void dailyBackupsAreKeptAfterABackupFromTheFuture() throws IOException {
+    write(Map.of(), NOW.plus(Duration.ofDays(180)));
+    Backup ofFirstDay = write(Map.of(), NOW).backup();
+    Files.setLastModifiedTime(ofFirstDay.file(), FileTime.from(NOW));
+
+    for (int count = 0; count <= BackupSeries.NEWEST_KEPT; count++) {
+      write(Map.of(), NOW.plus(Duration.ofDays(1)));
+    }
+
+    assertThat(series().list()).contains(ofFirstDay);
   }
 }
