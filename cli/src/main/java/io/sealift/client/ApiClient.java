@@ -271,6 +271,11 @@ public final class ApiClient {
     RestFailure refusal = refusal(answer.status(), answer.body());
     if (!refusal.isOutage()) {
       outage.reached();
+      // The nonce is new, so the JDK has sent the request twice, and the first answer was lost.
+      if (String.valueOf(refusal.getMessage()).endsWith("nonce: used before")) {
+        throw unreachable(
+            "the connection broke; check whether the request was carried out", refusal);
+      }
       throw refusal;
     }
     throw outage.isReached()

@@ -7,9 +7,13 @@ import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.sealift.api.ErrorJson;
 import io.sealift.api.ImageApi;
 import io.sealift.api.JobApi;
+import io.sealift.api.Reason;
+import io.sealift.api.Refusal;
 import io.sealift.authority.CertificateAuthority;
+import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
 import io.sealift.tls.Pem;
 import io.sealift.tls.TlsCertificate;
@@ -101,6 +105,24 @@ class ApiClientTest {
   }
 
   /** Otherwise a command that waits would take the empty answer for a job that has failed. */
+  @Test
+  void aRequestThatTheJdkHasSentTwiceIsNoRefusal() {
+    byte[] refusal =
+        StrictJson.bytes(
+            ErrorJson.of(Refusal.of(Reason.NONCE_USED, "x-acs-signature-nonce"), "r-1"));
+    ApiClient client =
+        clientOf(
+            exchange -> {
+              exchange.sendResponseHeaders(401, refusal.length);
+              exchange.getResponseBody().write(refusal);
+              exchange.close();
+            });
+
+    assertThatThrownBy(() -> client.call(JobApi.GET_JOB.of("j-1")))
+        .isNotInstanceOf(RestFailure.class)
+        .hasMessageContaining("check whether the request was carried out");
+  }
+
   @Test
   void anAnswerThatEndsAfterItsHeadIsABrokenConnection() {
     ApiClient client =
