@@ -7,9 +7,11 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.engine.KafkaCommandSender;
 import io.sealift.coordinator.engine.RequestAuthenticator;
+import io.sealift.coordinator.job.JobDecider;
+import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.TestSigner;
 import io.sealift.coordinator.view.ClusterView;
-import io.sealift.copy.AccountId;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
@@ -26,8 +28,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
+import java.util.function.Supplier;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,33 +45,37 @@ class LateCommandIT {
   private final Traces traces = new Traces();
 
   @Test
-  void aCommandThatWaitedForTheEngineUntilItsRefusalIsNotCarriedOut() throws Exception {
-    CompletableFuture<Boolean> hangs = new CompletableFuture<>();
-    CompletableFuture<AccountId> signer = new CompletableFuture<>();
-    RequestAuthenticator authenticator =
-        (state, headers, value, now) -> {
-          hangs.complete(true);
-          return signer.join();
+  void aCommandThatTheEngineFinishesAfterItsRefusalIsNotCarriedOut() throws Exception {
+    // The decision about the command needs an id, so the engine hangs in the middle of it.
+    CompletableFuture<Boolean> refused = new CompletableFuture<>();
+    IdSource slowIds =
+        () -> {
+          refused.join();
+          return ids.next();
         };
+    Supplier<JobDecider> deciders =
+        () ->
+            new JobDecider(Policy.defaults(Set.of(REGION)), slowIds, TestSigner.SIGNER.verifier());
+    RequestAuthenticator authenticator = (state, headers, value, now) -> TestEngine.ACCOUNT;
     try (EmbeddedKafka broker = new EmbeddedKafka(directory, 0)) {
       KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
       new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
       ClusterView view = new ClusterView();
       try (TestEngine engine =
-              TestEngine.start(
-                  directory, kafka, "coordinator-1", Set.of(REGION), health, authenticator);
+              TestEngine.start(directory, kafka, "coordinator-1", deciders, health, authenticator);
           KafkaCommandSender sender = new KafkaCommandSender(kafka, ids);
           TopicReader reader =
               TopicReader.fromBeginning(
-                  kafka, List.of(Topics.JOURNAL), health, new JournalFollower(view, sender::seen));
-          KafkaProducer<String, byte[]> producer = new KafkaProducer<>(kafka.producer())) {
+                  kafka,
+                  List.of(Topics.JOURNAL),
+                  health,
+                  new JournalFollower(view, sender::seen))) {
         try {
-          producer.send(new ProducerRecord<>(Topics.COPY_REQUESTS, new byte[1])).get();
-          assertThat(hangs).succeedsWithin(Duration.ofSeconds(30));
+          Awaitility.await().atMost(Duration.ofSeconds(30)).until(engine::isOwner);
           assertThat(sender.send(TestEngine.ACCOUNT, traces.begin(), COMMAND))
               .failsWithin(Duration.ofSeconds(30));
         } finally {
-          signer.complete(TestEngine.ACCOUNT);
+          refused.complete(true);
         }
 
         String next =

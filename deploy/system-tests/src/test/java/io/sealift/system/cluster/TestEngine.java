@@ -32,6 +32,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** A coordinator's engine, with the reader of the journal that it follows. */
 record TestEngine(TopicReader reader, JobEngine engine) implements AutoCloseable {
@@ -63,6 +64,21 @@ record TestEngine(TopicReader reader, JobEngine engine) implements AutoCloseable
       KafkaHealth health,
       RequestAuthenticator authenticator)
       throws IOException {
+    Supplier<JobDecider> deciders =
+        () ->
+            new JobDecider(
+                Policy.defaults(regions), new RandomIdSource(), TestSigner.SIGNER.verifier());
+    return start(directory, kafka, id, deciders, health, authenticator);
+  }
+
+  static TestEngine start(
+      Path directory,
+      KafkaSettings kafka,
+      String id,
+      Supplier<JobDecider> deciders,
+      KafkaHealth health,
+      RequestAuthenticator authenticator)
+      throws IOException {
     IdSource ids = new RandomIdSource();
     JournalFollower journal = new JournalFollower(new ClusterView(), entity -> {});
     AuditTrail trail =
@@ -77,7 +93,7 @@ record TestEngine(TopicReader reader, JobEngine engine) implements AutoCloseable
         JobEngine.start(
             kafka,
             new JobEngine.Member(id, Duration.ofSeconds(6)),
-            () -> new JobDecider(Policy.defaults(regions), ids, TestSigner.SIGNER.verifier()),
+            deciders,
             authenticator,
             new EffectMessages(
                 new TicketSigner("tk" + ids.next()), TestSigner.SIGNER, ADMINISTRATOR),
