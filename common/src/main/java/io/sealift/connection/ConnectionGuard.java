@@ -1,158 +1,229 @@
 package io.sealift.connection;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelPipeline;
+import io.netty.util.AttributeKey;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.impl.ConnectionBase;
+import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the number of a server's connections, and the time that a client may take to send a
- * request.
+ * Limits the number of a process's connections, and the time that a client may take to send a
+ * request. Safe for use by many threads.
+ *
+ * <p>A connection is anonymous until one of its requests has valid credentials. From then on, its
+ * address is known. Each port has few places for anonymous connections, and known addresses have
+ * further ones. So a flood needs little memory, and does not keep known addresses out.
  *
  * <p>If there are too many connections, the client with the most loses one: its oldest that waits
  * for a request, or otherwise its oldest. Clients behind one address count as one client.
  *
  * <p>An idle timeout alone is not enough, because a client can send a byte now and then. So each
  * head and each body has its own deadline.
- *
- * @param <C> a connection, which must be equal only to itself
  */
-public final class ConnectionGuard<C> {
+public final class ConnectionGuard {
+  /** For each port. Each of them can occupy about 256 KiB with a request or a response. */
+  static final int MAX_ANONYMOUS = 200;
+
+  /** The further places of a known address. An agent opens up to 32 connections at once. */
+  static final int KNOWN_PLACES = 64;
+
+  /** Above this, the event loops are too slow for the flood, and its sockets would pile up. */
+  static final int MAX_CLOSING = 200;
+
+  private static final int MAX_KNOWN = 10_000;
+
   // A client with one IPv6 address usually controls all addresses that start with these bytes.
   private static final int IPV6_NETWORK_BYTES = 8;
   private static final Duration LINGER = Duration.ofSeconds(1);
-
-  /** Starts a timer, and returns an action that stops it. */
-  @FunctionalInterface
-  public interface Timers {
-    Runnable start(Duration delay, Runnable action);
-  }
+  private static final AttributeKey<Place> PLACE = AttributeKey.valueOf(Place.class.getName());
 
   /**
-   * The limits of a server.
+   * The limits of a process.
    *
    * @param head how long a new connection may take to send its first request head
    * @param idle how long a connection may be silent, and how long a body may take
    */
   public record Limits(int connections, Duration head, Duration idle) {}
 
-  private static final class Entry {
-    final String client;
-    boolean isWaiting = true;
-    Runnable stopTimer = () -> {};
-
-    Entry(String client) {
-      this.client = client;
-    }
-  }
-
   private final Limits limits;
-  private final Timers timers;
-  private final Consumer<C> close;
+
   // Oldest first.
-  private final Map<C, Entry> entries = new LinkedHashMap<>();
+  private final Set<Place> places = new LinkedHashSet<>();
+  private final Set<Place> closing = new HashSet<>();
+  private final Cache<String, Boolean> known =
+      Caffeine.newBuilder().maximumSize(MAX_KNOWN).executor(Runnable::run).build();
 
-  public ConnectionGuard(Limits limits, Timers timers, Consumer<C> close) {
+  ConnectionGuard(Limits limits) {
     this.limits = limits;
-    this.timers = timers;
-    this.close = close;
   }
 
-  /** Adds a new connection. If there are too many, closes one of them. */
-  public void opened(C connection, String address) {
-    add(connection, client(address)).ifPresent(close);
+  /** Returns the place of a request's connection. Needs the Vert.x of {@link WatchedTransport}. */
+  public static Place placeOf(HttpServerRequest request) {
+    return placeOf(((ConnectionBase) request.connection()).channel());
   }
 
-  private synchronized Optional<C> add(C connection, String client) {
-    entries.put(connection, new Entry(client));
-    await(connection, limits.head());
-    if (entries.size() <= limits.connections()) {
-      return Optional.empty();
+  static Place placeOf(Channel channel) {
+    return channel.attr(PLACE).get();
+  }
+
+  /** Limits the requests that wait on a connection. A server calls it for each new connection. */
+  public static void watch(HttpConnection connection) {
+    // It is normal that a client goes away. Without this handler, the library logs each one.
+    connection.exceptionHandler(gone -> {});
+    ChannelPipeline pipeline = ((ConnectionBase) connection).channel().pipeline();
+    // Vert.x is the last handler.
+    pipeline.addBefore(pipeline.lastContext().name(), null, new BacklogLimit());
+  }
+
+  /**
+   * Adds a connection that has no event loop yet. If there are too many, closes another one, or
+   * returns false.
+   */
+  synchronized boolean admit(Channel channel) {
+    Place place = new Place(channel);
+    places.add(place);
+    List<Place> anonymous =
+        places.stream()
+            .filter(other -> other.isAnonymous && other.channel.parent() == channel.parent())
+            .toList();
+    boolean isCrowded =
+        demands(anonymous).values().stream().mapToInt(own -> Math.max(0, own)).sum()
+            > MAX_ANONYMOUS;
+    if ((isCrowded || places.size() > limits.connections())
+        && !makeRoom(place, isCrowded ? anonymous : places)) {
+      places.remove(place);
+      return false;
     }
+    channel.attr(PLACE).set(place);
+    channel.pipeline().addFirst(place.new Start());
+    return true;
+  }
+
+  /** Counts each client's connections, less the further places of a known address. */
+  private Map<String, Integer> demands(Collection<Place> rivals) {
     Map<String, Integer> counts = new HashMap<>();
-    entries.values().forEach(entry -> counts.merge(entry.client, 1, Integer::sum));
-    String greediest =
-        counts.entrySet().stream()
-            .max(
-                Map.Entry.<String, Integer>comparingByValue()
-                    .thenComparing(count -> count.getKey().equals(client)))
-            .map(Map.Entry::getKey)
-            .orElseThrow();
-    Optional<C> loser =
-        oldest(entry -> entry.client.equals(greediest) && entry.isWaiting)
-            .or(() -> oldest(entry -> entry.client.equals(greediest)));
-    loser.ifPresent(this::closed);
-    return loser;
+    rivals.forEach(place -> counts.merge(place.client, 1, Integer::sum));
+    counts.replaceAll(
+        (client, count) -> known.asMap().containsKey(client) ? count - KNOWN_PLACES : count);
+    return counts;
   }
 
-  private Optional<C> oldest(Predicate<Entry> choice) {
-    return entries.entrySet().stream()
-        .filter(entry -> choice.test(entry.getValue()))
-        .map(Map.Entry::getKey)
-        .findFirst();
-  }
-
-  /** Starts the deadline for the body, after the head has arrived. */
-  public synchronized void awaitBody(C connection) {
-    await(connection, limits.idle());
-  }
-
-  /** Ends the deadline, because the whole request has arrived. */
-  public synchronized void arrived(C connection) {
-    @Nullable Entry entry = entries.get(connection);
-    if (entry != null) {
-      entry.isWaiting = false;
-      entry.stopTimer.run();
+  private boolean makeRoom(Place newcomer, Collection<Place> rivals) {
+    Map<String, Integer> demands = demands(rivals);
+    Comparator<Place> byDemand = Comparator.comparing(place -> demands.get(place.client));
+    // Of equal ones, this returns the first.
+    Place loser = Collections.max(rivals, byDemand.thenComparing(place -> place.isWaiting));
+    if (loser == newcomer
+        || (closing.size() >= MAX_CLOSING && byDemand.compare(newcomer, loser) == 0)) {
+      return false;
     }
+    places.remove(loser);
+    closing.add(loser);
+    loser.cut();
+    return true;
   }
 
-  /** Starts the deadline for the next request. */
-  public synchronized void answered(C connection) {
-    @Nullable Entry entry = entries.get(connection);
-    if (entry != null) {
-      entry.isWaiting = true;
-      await(connection, limits.idle().plus(limits.head()));
+  private synchronized void closed(Place place) {
+    places.remove(place);
+    closing.remove(place);
+    place.stopDeadline();
+  }
+
+  /** One connection. Its server reports the steps of each request. */
+  public final class Place {
+    private final Channel channel;
+    private final String client;
+    private volatile boolean isAnonymous = true;
+    private volatile boolean isWaiting = true;
+    private @Nullable Future<?> deadline;
+
+    private Place(Channel channel) {
+      this.channel = channel;
+      byte[] address = ((InetSocketAddress) channel.remoteAddress()).getAddress().getAddress();
+      this.client =
+          HexFormat.of().formatHex(address, 0, Math.min(address.length, IPV6_NETWORK_BYTES));
     }
-  }
 
-  /** Closes the connection soon, because the response was sent before the whole request arrived. */
-  public synchronized void closeSoon(C connection) {
-    await(connection, LINGER);
-  }
-
-  public synchronized void closed(C connection) {
-    @Nullable Entry entry = entries.remove(connection);
-    if (entry != null) {
-      entry.stopTimer.run();
+    /** Runs when the connection has its event loop. */
+    private final class Start extends ChannelInitializer<Channel> {
+      @Override
+      protected void initChannel(Channel same) {
+        await(limits.head());
+        channel.pipeline().addFirst(new BacklogLimit());
+        var unused = channel.closeFuture().addListener(done -> closed(Place.this));
+      }
     }
-  }
 
-  private void await(C connection, Duration deadline) {
-    @Nullable Entry entry = entries.get(connection);
-    if (entry != null) {
-      entry.stopTimer.run();
-      entry.stopTimer = timers.start(deadline, () -> close.accept(connection));
+    boolean isAnonymous() {
+      return isAnonymous;
     }
-  }
 
-  private static String client(String address) {
-    if (!address.contains(":")) {
-      return address;
+    /** A request had valid credentials. */
+    public void authenticated() {
+      isAnonymous = false;
+      known.put(client, true);
     }
-    try {
-      byte[] network =
-          Arrays.copyOf(InetAddress.getByName(address).getAddress(), IPV6_NETWORK_BYTES);
-      return HexFormat.of().formatHex(network);
-    } catch (UnknownHostException e) {
-      return address;
+
+    /** Starts the deadline for the body, after the head has arrived. */
+    public void awaitBody() {
+      await(limits.idle());
+    }
+
+    /** Ends the deadline, because the whole request has arrived. */
+    public void arrived() {
+      isWaiting = false;
+      stopDeadline();
+    }
+
+    /** Starts the deadline for the next request. */
+    public void answered() {
+      isWaiting = true;
+      await(limits.idle().plus(limits.head()));
+    }
+
+    /** Closes soon, because the response was sent before the whole request arrived. */
+    public void closeSoon() {
+      await(LINGER);
+    }
+
+    /** Closes at once. Vert.x would first wait until the client has read all that was written. */
+    public void cut() {
+      channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise()));
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The listener of the close does the rest.
+    private synchronized void await(Duration limit) {
+      stopDeadline();
+      if (channel.isOpen()) {
+        // On a slow link, a client with credentials may still be reading its last response.
+        Runnable end = isAnonymous ? this::cut : channel::close;
+        deadline = channel.eventLoop().schedule(end, limit.toMillis(), TimeUnit.MILLISECONDS);
+      }
+    }
+
+    private synchronized void stopDeadline() {
+      if (deadline != null) {
+        deadline.cancel(false);
+      }
     }
   }
 }

@@ -1,119 +1,239 @@
 package io.sealift.connection;
 
+import static io.sealift.connection.ConnectionGuard.KNOWN_PLACES;
+import static io.sealift.connection.ConnectionGuard.MAX_ANONYMOUS;
+import static io.sealift.connection.ConnectionGuard.MAX_CLOSING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.DefaultChannelId;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ConnectionGuardTest {
   private static final String GREEDY = "10.0.0.1";
   private static final String OTHER = "10.0.0.2";
-  private final List<String> closed = new ArrayList<>();
-  private final Map<Runnable, Duration> timers = new LinkedHashMap<>();
-  private final ConnectionGuard<String> guard =
-      new ConnectionGuard<>(
-          new ConnectionGuard.Limits(3, Duration.ofSeconds(10), Duration.ofSeconds(60)),
-          (delay, action) -> {
-            timers.put(action, delay);
-            return () -> timers.remove(action);
-          },
-          closed::add);
+  private final List<Connection> all = new ArrayList<>();
+  private Channel port = new EmbeddedChannel();
+  private ConnectionGuard guard = guard(3);
+
+  private static ConnectionGuard guard(int connections) {
+    return new ConnectionGuard(
+        new ConnectionGuard.Limits(connections, Duration.ofSeconds(10), Duration.ofSeconds(60)));
+  }
+
+  /** Its event loop runs only when the test asks whether it is alive. */
+  private final class Connection extends EmbeddedChannel {
+    private final String address;
+    private boolean isAdmitted;
+
+    Connection(String address) {
+      super(port, DefaultChannelId.newInstance(), false, false);
+      this.address = address;
+    }
+
+    @Override
+    public SocketAddress remoteAddress() {
+      return new InetSocketAddress(address, 1);
+    }
+
+    ConnectionGuard.Place place() {
+      return ConnectionGuard.placeOf(this);
+    }
+
+    boolean isAlive() {
+      runPendingTasks();
+      return isAdmitted && isOpen();
+    }
+
+    boolean isAliveAfter(int seconds) {
+      advanceTimeBy(seconds, TimeUnit.SECONDS);
+      runPendingTasks();
+      return isAlive();
+    }
+  }
+
+  @SuppressWarnings("checkstyle:IllegalCatch") // Netty declares it.
+  private Connection open(String address) {
+    Connection connection = new Connection(address);
+    connection.isAdmitted = guard.admit(connection);
+    try {
+      connection.register();
+    } catch (Exception e) {
+      throw new AssertionError(e);
+    }
+    connection.freezeTime();
+    all.add(connection);
+    return connection;
+  }
+
+  private List<Connection> open(String address, int count) {
+    return IntStream.range(0, count).mapToObj(n -> open(address)).toList();
+  }
+
+  private void floodFromManyAddresses() {
+    for (int n = 0; n < 1000; n++) {
+      open("10.1.%d.%d".formatted(n / 250, n % 250));
+      all.forEach(Connection::runPendingTasks);
+    }
+  }
+
+  private List<Connection> lost() {
+    return all.stream().filter(connection -> !connection.isAlive()).toList();
+  }
 
   @Test
   void theOldestThatWaitsGoesFirst() {
-    guard.opened("a1", GREEDY);
-    guard.opened("a2", GREEDY);
-    guard.opened("a3", GREEDY);
-    guard.arrived("a1");
+    List<Connection> first = open(GREEDY, 3);
+    first.get(0).place().arrived();
 
-    guard.opened("a4", GREEDY);
-    assertThat(closed).endsWith("a2");
-    guard.opened("a5", GREEDY);
-    assertThat(closed).endsWith("a3");
+    open(GREEDY);
+    assertThat(lost()).containsExactly(first.get(1));
+    open(GREEDY);
+    assertThat(lost()).containsExactly(first.get(1), first.get(2));
   }
 
   @Test
   void whoHasTheMostLosesOneEvenWhileItIsServed() {
-    for (String connection : new String[] {"a1", "a2", "a3"}) {
-      guard.opened(connection, GREEDY);
-      guard.arrived(connection);
-    }
+    List<Connection> served = open(GREEDY, 3);
+    served.forEach(connection -> connection.place().arrived());
 
-    guard.opened("b1", OTHER);
-    assertThat(closed).endsWith("a1");
+    open(OTHER);
+    assertThat(lost()).containsExactly(served.get(0));
   }
 
   @Test
   void whoIsServedKeepsTheConnectionWhenTheSameClientOpensMore() {
-    for (String connection : new String[] {"a1", "a2", "a3"}) {
-      guard.opened(connection, GREEDY);
-      guard.arrived(connection);
-    }
+    open(GREEDY, 3).forEach(connection -> connection.place().arrived());
 
-    guard.opened("a4", GREEDY);
-    assertThat(closed).endsWith("a4");
+    Connection fourth = open(GREEDY);
+    assertThat(lost()).containsExactly(fourth);
   }
 
   @Test
   void aClientWithOneConnectionIsNeverPutOutByOneWithMany() {
-    guard.opened("b1", OTHER);
-    for (int i = 0; i < 100; i++) {
-      guard.opened("a" + i, GREEDY);
-    }
+    Connection single = open(OTHER);
+    open(GREEDY, 100);
 
-    assertThat(closed).hasSize(98).doesNotContain("b1");
+    assertThat(lost()).hasSize(98).doesNotContain(single);
   }
 
   @Test
   void addressesOfOneNetworkOfVersion6AreOneClient() {
-    guard.opened("b1", "2001:db8:1:2::1");
-    guard.opened("a1", "2001:db8:1:1::1");
-    guard.opened("a2", "2001:db8:1:1::2");
+    Connection b1 = open("2001:db8:1:2::1");
+    Connection a1 = open("2001:db8:1:1::1");
+    open("2001:db8:1:1::2");
 
-    guard.opened("b2", "2001:db8:1:2:ffff::9");
-    assertThat(closed).endsWith("b1");
-    guard.opened("a3", "2001:db8:1:1::3");
-    assertThat(closed).endsWith("a1");
+    open("2001:db8:1:2:ffff::9");
+    assertThat(lost()).containsExactly(b1);
+    open("2001:db8:1:1::3");
+    assertThat(lost()).containsExactly(b1, a1);
   }
 
   @Test
   void whatWasClosedMakesRoom() {
-    guard.opened("a1", GREEDY);
-    guard.opened("a2", GREEDY);
-    guard.opened("a3", GREEDY);
-    guard.closed("a1");
+    Connection gone = open(GREEDY, 3).get(2);
+    gone.close().syncUninterruptibly();
 
-    guard.opened("a4", GREEDY);
-    assertThat(closed).isEmpty();
+    open(GREEDY);
+    assertThat(lost()).containsExactly(gone);
+  }
+
+  @Test
+  void aKnownAddressKeepsItsConnectionsInAFloodAndOpensMore() {
+    guard = guard(1000);
+    open(OTHER).place().authenticated();
+    List<Connection> before = open(OTHER, KNOWN_PLACES / 2);
+
+    floodFromManyAddresses();
+    List<Connection> during = open(OTHER, KNOWN_PLACES / 2);
+    floodFromManyAddresses();
+
+    assertThat(before).allMatch(Connection::isAlive);
+    assertThat(during).allMatch(Connection::isAlive);
+    assertThat(all).filteredOn(Connection::isAlive).hasSize(1 + KNOWN_PLACES + MAX_ANONYMOUS);
+  }
+
+  @Test
+  void aKnownAddressThatFloodsKeepsNoNewClientOut() {
+    guard = guard(1000);
+    open(GREEDY).place().authenticated();
+    Connection newcomer = open(OTHER);
+
+    open(GREEDY, 900);
+
+    assertThat(newcomer.isAlive()).isTrue();
+    assertThat(all).filteredOn(Connection::isAlive).hasSize(1 + KNOWN_PLACES + MAX_ANONYMOUS);
+  }
+
+  @Test
+  void aFloodAtOnePortLeavesTheOthersAlone() {
+    guard = guard(1000);
+    Connection monitoring = open(OTHER);
+    port = new EmbeddedChannel();
+
+    floodFromManyAddresses();
+
+    assertThat(monitoring.isAlive()).isTrue();
+  }
+
+  @Test
+  void socketsDoNotPileUpWhileTheEventLoopIsBusy() {
+    guard = guard(1000);
+
+    assertThat(open(GREEDY, 2000))
+        .filteredOn(connection -> connection.isAdmitted)
+        .hasSize(MAX_ANONYMOUS + MAX_CLOSING);
+    assertThat(open(OTHER).isAdmitted).isTrue();
+  }
+
+  @Test
+  void anAnonymousClientThatSendsWithoutReadingIsCut() {
+    List<Connection> both = open(OTHER, 2);
+    both.get(0).place().authenticated();
+
+    for (Connection connection : both) {
+      connection.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+      connection.pipeline().fireChannelRead(Unpooled.wrappedBuffer(new byte[1]));
+    }
+
+    assertThat(lost()).containsExactly(both.get(1));
   }
 
   @Test
   void eachPartOfARequestHasItsDeadline() {
-    guard.opened("a1", GREEDY);
-    assertThat(timers.values()).containsExactly(Duration.ofSeconds(10));
+    Connection silent = open(GREEDY);
+    assertThat(silent.isAliveAfter(1)).isTrue();
+    assertThat(silent.isAliveAfter(9)).isFalse();
 
-    guard.awaitBody("a1");
-    assertThat(timers.values()).containsExactly(Duration.ofSeconds(60));
+    Connection slow = open(GREEDY);
+    slow.place().awaitBody();
+    assertThat(slow.isAliveAfter(59)).isTrue();
+    assertThat(slow.isAliveAfter(1)).isFalse();
 
-    guard.arrived("a1");
-    assertThat(timers).isEmpty();
-
-    guard.answered("a1");
-    assertThat(timers.values()).containsExactly(Duration.ofSeconds(70));
-    timers.keySet().iterator().next().run();
-    assertThat(closed).containsExactly("a1");
+    Connection served = open(GREEDY);
+    served.place().authenticated();
+    served.place().arrived();
+    assertThat(served.isAliveAfter(1000)).isTrue();
+    served.place().answered();
+    assertThat(served.isAliveAfter(69)).isTrue();
+    assertThat(served.isAliveAfter(1)).isFalse();
   }
 
   @Test
   void aClosedConnectionHasNoDeadline() {
-    guard.opened("a1", GREEDY);
-    guard.closed("a1");
-    guard.answered("a1");
+    Connection gone = open(GREEDY);
+    gone.close().syncUninterruptibly();
+    gone.place().answered();
 
-    assertThat(timers).isEmpty();
+    assertThat(gone.runScheduledPendingTasks()).isEqualTo(-1);
   }
 }

@@ -32,6 +32,7 @@ import io.sealift.coordinator.engine.TaskLag;
 import io.sealift.coordinator.engine.TicketKeyAnnouncer;
 import io.sealift.coordinator.job.JobDecider;
 import io.sealift.coordinator.job.batch.Policy;
+import io.sealift.coordinator.problem.CoordinatorHealth;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.ProgressFeed;
@@ -70,7 +71,6 @@ import io.sealift.tls.CertificateFiles;
 import io.sealift.tls.CertificateMonitor;
 import io.sealift.tls.TlsCertificate;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Clock;
@@ -199,7 +199,7 @@ public final class Coordinator implements AutoCloseable {
           nonceLog.recreated(topic);
           archive.recreated(topic);
         });
-    Supplier<Optional<String>> whyNotReady =
+    Supplier<Optional<String>> failure =
         () ->
             journal
                 .failure()
@@ -207,15 +207,14 @@ public final class Coordinator implements AutoCloseable {
                 .or(view::outdated)
                 .or(nonceLog::failure)
                 .or(engine::failure)
-                .or(engine::standstill)
-                .or(health::problem);
+                .or(engine::standstill);
     checks.awaitAccounts(accounts, engine, regions.get());
     regionTopics.start();
     certificates.start(announcer::publish);
     views.start(policy.catalog(), sealer, agents.views(), clock);
     opened(new Schedule("last-uses"))
         .repeat(LastUses.INTERVAL, LastUses.INTERVAL, () -> lastUses.record(view, sender));
-    startApi(sender, archive, nonceLog, tickets, whyNotReady);
+    startApi(sender, archive, nonceLog, tickets, health, failure);
     LOGGER
         .atInfo()
         .addKeyValue("coordinatorId", coordinatorId)
@@ -309,15 +308,17 @@ public final class Coordinator implements AutoCloseable {
       Archive archive,
       NonceLog nonceLog,
       TicketSigner tickets,
-      Supplier<Optional<String>> whyNotReady)
+      KafkaHealth kafka,
+      Supplier<Optional<String>> failure)
       throws IOException, InterruptedException {
-    Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2).setWorkerPoolSize(4));
+    Vertx vertx = ApiServer.newVertx(settings.api());
     closers.push(() -> vertx.close().toCompletionStage().toCompletableFuture().join());
     long reserve = settings.diskReserve().bytes();
     BrokerDisks disks = opened(BrokerDisks.start(settings.kafka(), reserve, telemetry.registry()));
+    CoordinatorHealth health = new CoordinatorHealth(kafka, failure, disks::shortage);
     ApiServices services =
         new ApiServices(
-            new RoomForCommands(sender, disks::shortage, clock),
+            new RoomForCommands(health.watching(sender), disks::shortage, clock),
             view,
             archive,
             agents,
@@ -333,7 +334,7 @@ public final class Coordinator implements AutoCloseable {
             telemetry,
             audits,
             AuditReader.of(settings.audit()),
-            whyNotReady,
+            health,
             regionTopics,
             certificates,
             ids,

@@ -26,6 +26,7 @@ import io.sealift.agent.server.BlockServer;
 import io.sealift.agent.server.ControlServer;
 import io.sealift.agent.server.DownloadHandler;
 import io.sealift.agent.server.Futures;
+import io.sealift.agent.server.HttpPort;
 import io.sealift.agent.server.ManagementPort;
 import io.sealift.agent.server.ManagementServer;
 import io.sealift.agent.server.OwnAddress;
@@ -67,7 +68,6 @@ import io.sealift.ticket.TicketVerifier;
 import io.sealift.tls.TlsCertificate;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Base64;
@@ -76,13 +76,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Wires together all parts of an agent except Kafka: store, servers and attempts. */
 final class AgentServices implements AutoCloseable {
-  private static final Logger LOGGER = LoggerFactory.getLogger(AgentServices.class);
-
   private final RegionAgentSettings settings;
   private final TransferMemory memory;
   private final Clock clock = Clock.systemUTC();
@@ -92,8 +88,9 @@ final class AgentServices implements AutoCloseable {
   private final StoreLock storeLock;
   private final SegmentStore store;
 
+  private final StoreWatch storeWatch;
   private final StoreAdmission admission;
-  private final Vertx vertx = Vertx.vertx(new VertxOptions().setPreferNativeTransport(true));
+  private final Vertx vertx = HttpPort.newVertx();
   private final AgentRegistry agents = new AgentRegistry();
   private final SourceAgents sources = new SourceAgents(agents, steady);
   private final TicketVerifier tickets = new TicketVerifier(steady);
@@ -137,6 +134,7 @@ final class AgentServices implements AutoCloseable {
     this.links = new Links(memory);
     this.admission = new StoreAdmission(settings.region(), opened.marker().identity());
     this.store = opened.store();
+    this.storeWatch = new StoreWatch(store);
     this.directives = new TargetDirectives(settings.region());
     this.signer = new AgentSigner(settings.agentId(), tickets);
     this.certificate = ClientCertificates.create(settings.agentId(), clock);
@@ -179,7 +177,7 @@ final class AgentServices implements AutoCloseable {
             new BlockServer.Packing(BlockServer.PackedSegments.of(snapshots), memory.answers()),
             transfers::carry,
             telemetry.registry());
-    AgentGauges.register(telemetry.registry(), this::space, certificate, selfTest, clock);
+    AgentGauges.register(telemetry.registry(), storeWatch::space, certificate, selfTest, clock);
     RegionAgentSettings.Ports ports = settings.ports();
     this.blockEndpoint = endpoint(blockServer::listen, ports.block(), ports.advertisedBlock());
     this.controlServer =
@@ -220,6 +218,7 @@ final class AgentServices implements AutoCloseable {
     store.watch(stallTimeout, suspicions::add);
     blockServer.watch(suspicions::add);
     runner.running().watch(stallTimeout);
+    storeWatch.tick(runner.running().message(settings.agentId(), settings.region()).isPresent());
   }
 
   private Runnable sweeper(CommittedSnapshots snapshots, Reporter reporter) {
@@ -261,6 +260,7 @@ final class AgentServices implements AutoCloseable {
   /** Starts the timers that an agent also needs without the cluster. */
   void startTimers() {
     housekeeping.repeat(settings.limits().sweepPeriod(), this::expire);
+    housekeeping.ask(storeWatch);
     housekeeping.watchStalls(() -> watch(settings.limits().stallTimeout()));
   }
 
@@ -334,7 +334,7 @@ final class AgentServices implements AutoCloseable {
 
   /** Describes the agent for its registration, with its current free slots and free space. */
   AgentRegistered registration(int freeSlots, StoreStatus status, KeyProtection keyProtection) {
-    StoreSpace space = space();
+    StoreSpace space = storeWatch.space();
     return new AgentRegistered(
         settings.agentId(),
         settings.region(),
@@ -357,13 +357,9 @@ final class AgentServices implements AutoCloseable {
         clock.instant());
   }
 
-  private StoreSpace space() {
-    try {
-      return store.space();
-    } catch (StoreException e) {
-      LOGGER.atWarn().setCause(e).log("free space is unknown");
-      return new StoreSpace(0, 0);
-    }
+  /** Why the store does not work. Never waits. */
+  Optional<String> storeProblem() {
+    return storeWatch.problem();
   }
 
   /** Makes running attempts stop and give their tasks back. */

@@ -120,7 +120,8 @@ final class ClusterSession {
 
   private AgentRegistered registration() {
     KeyProtection keys = site.keyRingWatch().protection();
-    return services.registration(tasks.freeSlots(), site.entry().status(keys), keys);
+    return services.registration(
+        tasks.freeSlots(), site.entry().status(keys, services.storeProblem()), keys);
   }
 
   /** Returns at once. The status shows the result. */

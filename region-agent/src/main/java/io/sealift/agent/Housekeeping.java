@@ -19,6 +19,7 @@ final class Housekeeping implements AutoCloseable {
 
   private final Schedule timer = new Schedule("housekeeping");
   private final Schedule checks = new Schedule("store");
+  private final Schedule space = new Schedule("store-space");
   private final Schedule sweeps = new Schedule("sweep");
   private final Schedule stalls = new Schedule("stalls");
 
@@ -29,6 +30,10 @@ final class Housekeeping implements AutoCloseable {
 
   void watchStalls(Schedule.Work watch) {
     stalls.repeat(RunningAttempts.WATCH_INTERVAL, RunningAttempts.WATCH_INTERVAL, watch);
+  }
+
+  void ask(StoreWatch store) {
+    space.repeat(STORE_WATCH, STORE_WATCH, store::ask);
   }
 
   void sweep(Duration period, Schedule.Work sweep) {
@@ -56,6 +61,7 @@ final class Housekeeping implements AutoCloseable {
   public void close() {
     timer.close();
     checks.close();
+    space.close();
     sweeps.close();
     stalls.close();
   }

@@ -128,7 +128,7 @@ public final class RegionAgent implements AutoCloseable {
           new AgentDependencies(
               kms, reports, new HostHandler(access, kms, audit, telemetry.registry()));
       AgentServices wired =
-          new AgentServices(settings, entry.opened(), parts, telemetry, status::whyNotReady);
+          new AgentServices(settings, entry.opened(), parts, telemetry, this::whyNotReady);
       made = true;
       return wired;
     } finally {
@@ -259,9 +259,16 @@ public final class RegionAgent implements AutoCloseable {
     return status.failure();
   }
 
-  /** Returns true while the agent takes tasks and Kafka works. */
+  /** Returns true while the agent takes tasks, and Kafka, its store and its keys work. */
   public boolean isReady() {
-    return status.whyNotReady().isEmpty();
+    return whyNotReady().isEmpty();
+  }
+
+  private Optional<String> whyNotReady() {
+    // The other parts exist only when the agent takes tasks.
+    return status
+        .whyNotReady()
+        .or(() -> services.storeProblem().or(keyRingWatch.protection()::problem));
   }
 
   /**

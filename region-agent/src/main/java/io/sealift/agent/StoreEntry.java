@@ -85,15 +85,16 @@ final class StoreEntry implements AutoCloseable {
   }
 
   /** Never waits for the store. */
-  StoreStatus status(KeyProtection keys) {
+  StoreStatus status(KeyProtection keys, Optional<String> problem) {
     if (settings.bucket().isEmpty()) {
-      return StoreStatus.directory(location.toString());
+      return new StoreStatus(
+          StoreStatus.Kind.DIRECTORY, location.toString(), Optional.empty(), problem);
     }
     return new StoreStatus(
         StoreStatus.Kind.S3,
         location.toString(),
         KeyRingPlace.whyNotShared(opened.hasConditions(), keys.kind() == KeyProtection.Kind.VAULT),
-        opened.store().problem());
+        problem);
   }
 
   /** Waits until a coordinator has accepted the store. Fails if the region has another store. */

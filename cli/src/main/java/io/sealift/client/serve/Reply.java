@@ -1,5 +1,6 @@
 package io.sealift.client.serve;
 
+import io.sealift.connection.ConnectionGuard;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.vertx.core.Future;
@@ -79,7 +80,7 @@ final class Reply implements ComputedFile.Sink {
    */
   void text(int status, String lines, Map<CharSequence, String> headers) {
     if (response.headWritten() || response.closed()) {
-      WatchedTransport.cut(WatchedTransport.channelOf(request));
+      ConnectionGuard.placeOf(request).cut();
       return;
     }
     Buffer body = Buffer.buffer(lines + "\n");

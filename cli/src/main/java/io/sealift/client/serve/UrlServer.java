@@ -1,10 +1,10 @@
 package io.sealift.client.serve;
 
-import io.netty.channel.Channel;
 import io.sealift.api.ImageJson;
 import io.sealift.client.remote.RemoteImages;
 import io.sealift.connection.ConnectionGuard;
 import io.sealift.connection.FairPlaces;
+import io.sealift.connection.WatchedTransport;
 import io.sealift.tls.CertificateFiles;
 import io.sealift.tls.CertificateMonitor;
 import io.sealift.tls.TlsCertificate;
@@ -18,7 +18,6 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.KeyCertOptions;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -51,18 +50,14 @@ public final class UrlServer implements AutoCloseable {
   private static final int START_SECONDS = 30;
 
   private final Vertx vertx =
-      Vertx.builder()
-          .withTransport(new WatchedTransport(this::opened))
-          .with(
-              new VertxOptions()
-                  .setEventLoopPoolSize(1)
-                  .setFileSystemOptions(
-                      new FileSystemOptions()
-                          .setClassPathResolvingEnabled(false)
-                          .setFileCachingEnabled(false)))
-          .build();
-  private final ConnectionGuard<Channel> guard =
-      new ConnectionGuard<>(LIMITS, this::timer, WatchedTransport::cut);
+      WatchedTransport.vertx(
+          new VertxOptions()
+              .setEventLoopPoolSize(1)
+              .setFileSystemOptions(
+                  new FileSystemOptions()
+                      .setClassPathResolvingEnabled(false)
+                      .setFileCachingEnabled(false)),
+          LIMITS);
   private final FairPlaces<String> places = new FairPlaces<>(MAX_REQUESTS);
   private final ExecutorService threads =
       Executors.newCachedThreadPool(task -> new Thread(task, "url-request"));
@@ -89,7 +84,7 @@ public final class UrlServer implements AutoCloseable {
     HttpServer server =
         vertx
             .createHttpServer(options(shown))
-            .connectionHandler(connection -> connection.exceptionHandler(gone -> {}))
+            .connectionHandler(ConnectionGuard::watch)
             .requestHandler(this::handle)
             .exceptionHandler(handshake -> {});
     try {
@@ -143,16 +138,6 @@ public final class UrlServer implements AutoCloseable {
     return FilePath.of(image).stream().map(path -> secret.root() + path.latestOf(image)).toList();
   }
 
-  private Runnable timer(Duration delay, Runnable action) {
-    long timer = vertx.setTimer(delay.toMillis(), late -> action.run());
-    return () -> vertx.cancelTimer(timer);
-  }
-
-  private void opened(Channel connection) {
-    guard.opened(connection, ((InetSocketAddress) connection.remoteAddress()).getHostString());
-    var unused = connection.closeFuture().addListener(closed -> guard.closed(connection));
-  }
-
   private void handle(HttpServerRequest request) {
     Reply reply = new Reply(request);
     Optional<String> path = secret.below(String.valueOf(request.path()));
@@ -165,13 +150,14 @@ public final class UrlServer implements AutoCloseable {
       reply.refuse(
           503, "too many downloads at once; try again later", Map.of(HttpHeaders.RETRY_AFTER, "5"));
     } else {
-      Channel connection = WatchedTransport.channelOf(request);
-      guard.arrived(connection);
+      ConnectionGuard.Place connection = ConnectionGuard.placeOf(request);
+      connection.authenticated();
+      connection.arrived();
       FutureTask<Boolean> work = new FutureTask<>(() -> answer(request, path.get(), reply));
       request
           .response()
           .closeHandler(gone -> work.cancel(true))
-          .endHandler(ended -> guard.answered(connection));
+          .endHandler(ended -> connection.answered());
       threads.execute(
           () -> {
             work.run();

@@ -2,6 +2,7 @@ package io.sealift.coordinator.api;
 
 import io.sealift.config.Loopback;
 import io.sealift.connection.ConnectionGuard;
+import io.sealift.connection.WatchedTransport;
 import io.sealift.coordinator.alibaba.ecs.EcsServices;
 import io.sealift.coordinator.alibaba.kms.KmsServices;
 import io.sealift.coordinator.alibaba.rpc.RpcActions;
@@ -56,7 +57,7 @@ import io.sealift.tls.TlsCertificate;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpConnection;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
@@ -103,23 +104,15 @@ public final class ApiServer implements AutoCloseable {
   private final Map<String, List<String>> methods;
   private boolean hasLoopback;
 
+  /** Needs a Vert.x from {@link #newVertx}. */
   public ApiServer(Vertx vertx, ApiSettings settings, ApiServices services) {
     this.settings = settings;
     this.workers = workers(settings);
-    ConnectionGuard<HttpConnection> guard =
-        new ConnectionGuard<>(
-            settings.limits(),
-            (delay, action) -> {
-              long timer = vertx.setTimer(delay.toMillis(), late -> action.run());
-              return () -> vertx.cancelTimer(timer);
-            },
-            HttpConnection::close);
     SessionCookie cookie =
         settings.certificate().isPresent() ? SessionCookie.OVER_TLS : SessionCookie.IN_THE_CLEAR;
     RequestPipeline pipeline =
         new RequestPipeline(
             services.authenticator(),
-            guard,
             new RequestPipeline.Services(
                 workers, services.clock(), services.audits(), settings.maxEventStreams()));
     Function<SessionCookie, Routes> newRoutes =
@@ -132,34 +125,35 @@ public final class ApiServer implements AutoCloseable {
     Function<SessionCookie, Routes> api =
         own -> addResources(newRoutes.apply(own), own, services, calls, uploads);
     RpcServer rpc = rpc(pipeline, services, calls);
-    ConsoleServer console = new ConsoleServer(guard);
+    ConsoleServer console = new ConsoleServer();
     Routes routes = api.apply(cookie);
     this.methods = routes.methods();
     this.server =
-        server(vertx, guard, ListenerOptions.of(settings))
+        server(vertx, ListenerOptions.of(settings))
             .requestHandler(byPath(rpc, console, routes.handler()));
     this.newPlainServer =
         () ->
-            server(vertx, guard, ListenerOptions.plain(settings))
+            server(vertx, ListenerOptions.plain(settings))
                 .requestHandler(
                     byPath(rpc, console, api.apply(SessionCookie.IN_THE_CLEAR).handler()));
     Handler<HttpServerRequest> page =
         MetricsRoute.addTo(newRoutes.apply(cookie), services, problems).handler();
-    this.metrics = server(vertx, guard, ListenerOptions.of(settings)).requestHandler(page);
-    this.plainMetrics = server(vertx, guard, ListenerOptions.plain(settings)).requestHandler(page);
+    this.metrics = server(vertx, ListenerOptions.of(settings)).requestHandler(page);
+    this.plainMetrics = server(vertx, ListenerOptions.plain(settings)).requestHandler(page);
   }
 
-  private static HttpServer server(
-      Vertx vertx, ConnectionGuard<HttpConnection> guard, HttpServerOptions options) {
+  public static Vertx newVertx(ApiSettings settings) {
+    VertxOptions options = new VertxOptions().setEventLoopPoolSize(2).setWorkerPoolSize(4);
+    return WatchedTransport.vertx(options, settings.limits());
+  }
+
+  private static HttpServer server(Vertx vertx, HttpServerOptions options) {
     return vertx
         .createHttpServer(options)
         .connectionHandler(
             connection -> {
               StrictRequestDecoder.decode(connection, options.getHttp1Config());
-              connection.closeHandler(closed -> guard.closed(connection));
-              // Without this handler, the library logs every client that disconnects.
-              connection.exceptionHandler(gone -> {});
-              guard.opened(connection, connection.remoteAddress().hostAddress());
+              ConnectionGuard.watch(connection);
             });
   }
 
@@ -249,7 +243,7 @@ public final class ApiServer implements AutoCloseable {
         .addTo(routes);
     new TokensResource(services.authenticator().tokens(), services.clock()).addTo(routes);
     new OpenApiResource().addTo(routes);
-    new HealthResource(services.whyNotReady()).addTo(routes);
+    new HealthResource(services.health()::whyNotReady).addTo(routes);
     new ProblemsResource(problems).addTo(routes);
     new SessionsResource(
             services.authenticator().sessions(), cookie, services.clock(), services.ids())

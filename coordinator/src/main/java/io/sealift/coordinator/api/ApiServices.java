@@ -7,6 +7,7 @@ import io.sealift.coordinator.api.rest.DryRun;
 import io.sealift.coordinator.audit.CoordinatorAudit;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.engine.CommandSender;
+import io.sealift.coordinator.problem.CoordinatorHealth;
 import io.sealift.coordinator.problem.ProblemList;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
@@ -21,13 +22,11 @@ import io.sealift.telemetry.Telemetry;
 import io.sealift.ticket.TicketSigner;
 import java.time.InstantSource;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * The services that the API uses.
  *
  * @param auditLog reads the audit log, if it is written to a file
- * @param whyNotReady why the coordinator cannot take requests; empty if it can
  */
 public record ApiServices(
     CommandSender commands,
@@ -45,13 +44,13 @@ public record ApiServices(
     Telemetry telemetry,
     CoordinatorAudit audits,
     Optional<AuditReader> auditLog,
-    Supplier<Optional<String>> whyNotReady,
+    CoordinatorHealth health,
     RegionTopics regionTopics,
     ClusterCertificates certificates,
     IdSource ids,
     InstantSource clock) {
   ProblemList newProblemList() {
     return new ProblemList(
-        view, new RegionReader(agents, progress), catalogPolicy, certificates, clock);
+        view, new RegionReader(agents, progress), catalogPolicy, certificates, health, clock);
   }
 }

@@ -29,25 +29,9 @@ public record ApiSettings(
     Optional<TlsCertificate> certificate)
     implements ApiSettingsBuilder.With {
 
-  public ApiSettings(
-      String bindHost,
-      int port,
-      int maxConnections,
-      int maxEventStreams,
-      Duration headDeadline,
-      Duration idleTimeout) {
-    this(
-        bindHost,
-        port,
-        new ConnectionGuard.Limits(maxConnections, headDeadline, idleTimeout),
-        maxEventStreams,
-        OldSignature.ACCEPTED,
-        Optional.empty(),
-        Optional.empty());
-  }
-
   public static ApiSettings listeningOn(String bindHost, int port) {
+    var limits = new ConnectionGuard.Limits(1000, Duration.ofSeconds(10), Duration.ofSeconds(30));
     return new ApiSettings(
-        bindHost, port, 1000, 200, Duration.ofSeconds(10), Duration.ofSeconds(30));
+        bindHost, port, limits, 200, OldSignature.ACCEPTED, Optional.empty(), Optional.empty());
   }
 }

@@ -18,17 +18,15 @@ final class ListenerOptions {
 
   static HttpServerOptions of(ApiSettings settings) {
     HttpServerOptions options = plain(settings);
-    settings.certificate().ifPresent(shown -> overTls(options, shown));
-    return options;
+    return settings.certificate().map(shown -> overTls(options, shown)).orElse(options);
   }
 
   static HttpServerOptions overTls(HttpServerOptions options, TlsCertificate shown) {
-    options
+    return options
         .setSsl(true)
         .setUseAlpn(false)
         .setEnabledSecureTransportProtocols(TLS_VERSIONS)
         .setKeyCertOptions(KeyCertOptions.wrap(shown.keyManagers()));
-    return options;
   }
 
   static HttpServerOptions plain(ApiSettings settings) {

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  * otherwise, it needs a person, and only administrators see it. Guarded by its {@link ProblemList}.
  */
 final class Finding {
-  private final ProblemCode code;
+  final ProblemCode code;
   private final String subject;
   private final String message;
   private Severity severity = Severity.NEEDS_PERSON;

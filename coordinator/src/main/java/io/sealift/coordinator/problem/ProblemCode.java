@@ -2,6 +2,9 @@ package io.sealift.coordinator.problem;
 
 /** The kinds of problems. Scripts and dashboards use these names, so they never change. */
 public enum ProblemCode {
+  KAFKA_UNAVAILABLE,
+  KAFKA_DISK_FULL,
+  COORDINATOR_NOT_READY,
   NO_AGENT,
   AGENT_CLONED,
   SITE_BEHIND,

@@ -27,6 +27,7 @@ public final class ProblemList implements AutoCloseable {
   private final RegionReader regions;
   private final CatalogPolicy policy;
   private final ClusterCertificates certificates;
+  private final CoordinatorHealth health;
   private final InstantSource clock;
   private final RuleScan<Finding> rules = new RuleScan<>();
   private final Map<String, Instant> firstSeen = new HashMap<>();
@@ -37,7 +38,9 @@ public final class ProblemList implements AutoCloseable {
       RegionReader regions,
       CatalogPolicy policy,
       ClusterCertificates certificates,
+      CoordinatorHealth health,
       InstantSource clock) {
+    this.health = health;
     this.view = view;
     this.regions = regions;
     this.policy = policy;
@@ -80,6 +83,7 @@ public final class ProblemList implements AutoCloseable {
           ClusterChecks.backups(all, found);
         });
     ClusterChecks.certificates(certificates.list(), now, found);
+    health.check(now, found);
     Map<String, Instant> before = Map.copyOf(firstSeen);
     firstSeen.clear();
     for (Finding finding : found) {

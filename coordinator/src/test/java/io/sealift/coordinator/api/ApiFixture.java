@@ -9,6 +9,7 @@ import io.sealift.api.Reason;
 import io.sealift.api.Refusal;
 import io.sealift.audit.AuditReader;
 import io.sealift.audit.AuditSettings;
+import io.sealift.connection.ConnectionGuard;
 import io.sealift.coordinator.account.AccessKeyMint;
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.account.LastUses;
@@ -20,6 +21,7 @@ import io.sealift.coordinator.audit.RecordedAudits;
 import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.job.batch.Policy;
+import io.sealift.coordinator.problem.CoordinatorHealth;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.Account;
@@ -27,6 +29,7 @@ import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.OperationWatch;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RandomIdSource;
+import io.sealift.kafka.KafkaHealth;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
 import io.sealift.signature.Acs3Signature;
@@ -96,6 +99,8 @@ final class ApiFixture implements AutoCloseable {
   final FakeNonceLog nonceLog = new FakeNonceLog();
   volatile Instant now = TestCluster.NOW;
   final RecordedAudits audits = new RecordedAudits(() -> now);
+  final KafkaHealth kafka = new KafkaHealth(new SimpleMeterRegistry());
+  volatile Optional<String> diskShortage = Optional.empty();
   volatile Optional<String> whyNotReady = Optional.empty();
   volatile DryRun dryRun =
       (state, account, request) ->
@@ -109,7 +114,7 @@ final class ApiFixture implements AutoCloseable {
   final int metricsPort;
 
   private final AtomicInteger nonceNumbers = new AtomicInteger();
-  private final Vertx vertx = Vertx.vertx();
+  private final Vertx vertx;
   final Telemetry telemetry = new Telemetry();
   private final ApiServer server;
 
@@ -117,10 +122,16 @@ final class ApiFixture implements AutoCloseable {
     this(directory, ApiSettings.listeningOn("127.0.0.1", 0));
   }
 
+  static ApiSettings limited(int connections, int streams, Duration head, Duration idle) {
+    return ApiSettings.listeningOn("127.0.0.1", 0)
+        .withLimits(new ConnectionGuard.Limits(connections, head, idle))
+        .withMaxEventStreams(streams);
+  }
+
   /** A server with long deadlines. It closes a connection only to refuse it. */
   static ApiFixture patient(Path directory) throws IOException, InterruptedException {
     Duration never = Duration.ofMinutes(10);
-    return new ApiFixture(directory, new ApiSettings("127.0.0.1", 0, 100, 1, never, never));
+    return new ApiFixture(directory, limited(100, 1, never, never));
   }
 
   ApiFixture(Path directory, ApiSettings settings) throws IOException, InterruptedException {
@@ -144,6 +155,7 @@ final class ApiFixture implements AutoCloseable {
     policy.knownRegions().forEach(cluster::put);
     sealer = SecretSealer.open(directory.resolve("sealing.key"));
     accounts();
+    vertx = ApiServer.newVertx(settings);
     server =
         new ApiServer(
             vertx,
@@ -168,7 +180,7 @@ final class ApiFixture implements AutoCloseable {
                         Optional.of(auditFile(directory)),
                         AuditSettings.IN_LOG.size(),
                         AuditSettings.IN_LOG.kept())),
-                () -> whyNotReady,
+                new CoordinatorHealth(kafka, () -> whyNotReady, () -> diskShortage),
                 new NoRegionTopics(),
                 certificates,
                 new RandomIdSource(),

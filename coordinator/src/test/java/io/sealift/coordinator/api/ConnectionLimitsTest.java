@@ -36,7 +36,7 @@ final class ConnectionLimitsTest {
   }
 
   private ApiFixture api(int connections, Duration head, Duration idle) throws Exception {
-    return new ApiFixture(directory, new ApiSettings("127.0.0.1", 0, connections, 1, head, idle));
+    return new ApiFixture(directory, ApiFixture.limited(connections, 1, head, idle));
   }
 
   @Test

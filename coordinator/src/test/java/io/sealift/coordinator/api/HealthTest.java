@@ -4,18 +4,42 @@ import static io.sealift.coordinator.api.TestCluster.ALICE;
 import static io.sealift.coordinator.api.TestCluster.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.engine.CommandSender;
+import io.sealift.coordinator.engine.EngineUnavailableException;
+import io.sealift.coordinator.problem.CoordinatorHealth;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.kafka.KafkaHealth;
+import io.sealift.telemetry.Traces;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class HealthTest {
   @TempDir private Path directory;
+
+  @Test
+  void aCoordinatorWhoseChangesAreNotDecidedIsNotReady() {
+    CoordinatorHealth health =
+        new CoordinatorHealth(
+            new KafkaHealth(new SimpleMeterRegistry()), Optional::empty, Optional::empty);
+    CommandSender late =
+        (account, trace, command) ->
+            CompletableFuture.failedFuture(new EngineUnavailableException("late"));
+    Command change = new Command.AcceptStore("east");
+
+    assertThat(health.watching(late).send(TestCluster.ALICE, new Traces().begin(), change))
+        .isCompletedExceptionally();
+
+    assertThat(health.whyNotReady()).contains("the last change: was not decided in time");
+  }
 
   @Test
   void healthNeedsNoSignature() throws Exception {

@@ -43,8 +43,7 @@ final class JobEventsTest {
   void start(@TempDir Path directory) throws Exception {
     api =
         new ApiFixture(
-            directory,
-            new ApiSettings("127.0.0.1", 0, 50, 3, Duration.ofSeconds(5), Duration.ofSeconds(3)));
+            directory, ApiFixture.limited(50, 3, Duration.ofSeconds(5), Duration.ofSeconds(3)));
     job(JobState.RUNNING, new TargetState.Waiting(NOW));
   }
 

@@ -140,8 +140,7 @@ final class OddRequestTest extends UnwantedRequests {
   /** It is told to go on, and does not. */
   @Test
   void whoAsksWhetherToGoOnAndFallsSilentIsCutOff(@TempDir Path directory) throws Exception {
-    ApiSettings settings =
-        new ApiSettings("127.0.0.1", 0, 10, 1, Duration.ofMinutes(10), Duration.ofSeconds(1));
+    ApiSettings settings = ApiFixture.limited(10, 1, Duration.ofMinutes(10), Duration.ofSeconds(1));
     try (ApiFixture brisk = new ApiFixture(directory, settings)) {
       byte[] body = " ".repeat(5_000).getBytes(UTF_8);
       StringBuilder request =

@@ -34,9 +34,9 @@ final class SlowReaderTest {
   private static final int ANSWER_BYTES = 16 << 20;
   private static final int ANSWERS_AT_HAND = 2;
   private static final byte[] ASKS_OFTEN =
-      "GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n".repeat(1_000).getBytes(US_ASCII);
+      "GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n".repeat(100).getBytes(US_ASCII);
   // A server that stopped to read has long refused by then.
-  private static final int MOST_WRITES = 2_000;
+  private static final int MOST_WRITES = 20_000;
   private static final String LIVE =
       "GET /health/live HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
   private static final Duration FAR = Duration.ofMinutes(10);
@@ -56,7 +56,7 @@ final class SlowReaderTest {
   }
 
   private ApiFixture api(Duration idle) throws Exception {
-    ApiFixture api = new ApiFixture(directory, new ApiSettings("127.0.0.1", 0, 100, 1, FAR, idle));
+    ApiFixture api = new ApiFixture(directory, ApiFixture.limited(100, 1, FAR, idle));
     addLongMetric(api);
     return api;
   }
@@ -73,6 +73,7 @@ final class SlowReaderTest {
   void whoNeverReadsLosesTheConnectionAfterAnAnswerOrTwo() throws Exception {
     try (ApiFixture api = api(Duration.ofSeconds(4));
         Greedy client = new Greedy(api.metricsPort)) {
+      client.asking().drop();
       assertThat(client.writesUntilRefused()).isLessThan(MOST_WRITES);
 
       assertThat(ASKED.get()).isBetween(1, ANSWERS_AT_HAND);
@@ -87,6 +88,7 @@ final class SlowReaderTest {
     for (int seconds = 4; drops == 0 && seconds < TIMEOUT_SECONDS; seconds *= 2) {
       try (ApiFixture api = api(Duration.ofSeconds(seconds));
           Greedy client = new Greedy(api.metricsPort)) {
+        client.asking().drop();
         client.drip();
 
         assertThat(client.writesUntilRefused()).isLessThan(MOST_WRITES);

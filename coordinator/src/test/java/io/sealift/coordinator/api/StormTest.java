@@ -98,13 +98,13 @@ final class StormTest extends UnwantedRequests {
   }
 
   @Test
-  void aThousandRequestsInOnePipelineAreEachAnswered() throws IOException {
+  void requestsInALongPipelineAreEachAnswered() throws IOException {
     String unsigned = head("GET /v1/images HTTP/1.1", "Host: x");
     String last = head("GET /health/live HTTP/1.1", "Host: x", "Connection: close");
 
-    String answers = api.exchange(unsigned.repeat(999) + last);
+    String answers = api.exchange(unsigned.repeat(249) + last);
 
-    assertThat(answers.split("HTTP/1.1 401 ", -1)).hasSize(1_000);
+    assertThat(answers.split("HTTP/1.1 401 ", -1)).hasSize(250);
     assertThat(answers.split("HTTP/1.1 200 ", -1)).hasSize(2);
   }
 

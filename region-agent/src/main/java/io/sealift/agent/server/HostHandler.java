@@ -19,6 +19,7 @@ import io.sealift.audit.AuditEntry.What;
 import io.sealift.audit.AuditEntry.Who;
 import io.sealift.audit.AuditEntryWhatBuilder;
 import io.sealift.audit.AuditTrail;
+import io.sealift.connection.ConnectionGuard;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.Right;
@@ -194,6 +195,7 @@ public final class HostHandler {
                         new RefusedException(
                             Reason.UNAUTHENTICATED, "", "the host's proof is missing")));
         caller = Optional.of(key);
+        ConnectionGuard.placeOf(request).authenticated();
         T result = work.apply(key);
         outcome = "accepted";
         return result;

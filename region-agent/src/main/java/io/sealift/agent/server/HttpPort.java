@@ -1,23 +1,22 @@
 package io.sealift.agent.server;
 
 import io.sealift.connection.ConnectionGuard;
+import io.sealift.connection.WatchedTransport;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** An HTTP server of an agent, with limits. By default, Vert.x has no timeouts. Thread-safe. */
 public abstract class HttpPort {
-  private static final Logger LOGGER = LoggerFactory.getLogger(HttpPort.class);
-  // On a long link, an agent opens up to 32 connections to another one.
-  private static final int MAX_CONNECTIONS = 2048;
+  // On a long link, an agent opens up to 32 connections to another one. All ports share the limit.
+  private static final int MAX_CONNECTIONS = 4096;
   private static final Duration HEAD = Duration.ofSeconds(10);
   private static final Duration IDLE = Duration.ofMinutes(1);
   private static final int MAX_INITIAL_LINE_BYTES = 1024;
@@ -31,6 +30,13 @@ public abstract class HttpPort {
   HttpPort(Vertx vertx, HttpServerOptions options) {
     this.vertx = vertx;
     this.server = vertx.createHttpServer(options);
+  }
+
+  /** Creates the Vert.x that the ports of an agent need. */
+  public static Vertx newVertx() {
+    return WatchedTransport.vertx(
+        new VertxOptions().setPreferNativeTransport(true),
+        new ConnectionGuard.Limits(MAX_CONNECTIONS, HEAD, IDLE));
   }
 
   /** HTTP/1.1 only, no compression, with timeouts and limited heads. */
@@ -60,28 +66,16 @@ public abstract class HttpPort {
    * @param tune prepares each new connection
    */
   final void serve(Handler<HttpConnection> tune, Handler<HttpServerRequest> requests) {
-    ConnectionGuard<HttpConnection> guard =
-        new ConnectionGuard<>(
-            new ConnectionGuard.Limits(MAX_CONNECTIONS, HEAD, IDLE),
-            (delay, action) -> {
-              long timer = vertx.setTimer(delay.toMillis(), late -> action.run());
-              return () -> vertx.cancelTimer(timer);
-            },
-            HttpConnection::close);
     server.connectionHandler(
         connection -> {
-          connection.closeHandler(closed -> guard.closed(connection));
-          // It is normal that a client goes away: it may be cancelled, paused or dead.
-          connection.exceptionHandler(
-              gone ->
-                  LOGGER.atDebug().addKeyValue("reason", gone.toString()).log("connection lost"));
-          guard.opened(connection, connection.remoteAddress().hostAddress());
+          ConnectionGuard.watch(connection);
           tune.handle(connection);
         });
     server.requestHandler(
         request -> {
-          guard.arrived(request.connection());
-          request.response().endHandler(ended -> guard.answered(request.connection()));
+          ConnectionGuard.Place place = ConnectionGuard.placeOf(request);
+          place.arrived();
+          request.response().endHandler(ended -> place.answered());
           requests.handle(request);
         });
   }

@@ -30,28 +30,21 @@ public final class ManagementServer extends HttpPort {
       Telemetry telemetry,
       Supplier<Optional<String>> whyNotReady,
       Optional<TlsCertificate> certificate) {
-    super(vertx, options(certificate));
+    super(vertx, certificate.map(ManagementServer::overTls).orElseGet(HttpPort::serverOptions));
     this.telemetry = telemetry;
     this.whyNotReady = whyNotReady;
     serve(connection -> {}, this::handle);
   }
 
-  private static HttpServerOptions options(Optional<TlsCertificate> certificate) {
-    HttpServerOptions options = serverOptions();
-    certificate.ifPresent(shown -> overTls(options, shown));
-    return options;
-  }
-
-  private static HttpServerOptions overTls(HttpServerOptions options, TlsCertificate shown) {
-    options
+  private static HttpServerOptions overTls(TlsCertificate shown) {
+    return serverOptions()
         .setSsl(true)
         .setEnabledSecureTransportProtocols(Set.of("TLSv1.3"))
         .setKeyCertOptions(KeyCertOptions.wrap(shown.keyManagers()));
-    return options;
   }
 
   public Future<Boolean> show(TlsCertificate certificate) {
-    return server.updateSSLOptions(overTls(new HttpServerOptions(), certificate).getSslOptions());
+    return server.updateSSLOptions(overTls(certificate).getSslOptions());
   }
 
   /** Starts to listen at an address of this machine, and returns the port. */
@@ -77,8 +70,9 @@ public final class ManagementServer extends HttpPort {
   }
 
   private void metrics(HttpServerRequest request) {
+    // Clients that ask and leave must not occupy the workers, which all ports share.
     vertx
-        .executeBlocking(telemetry::scrape, false)
+        .executeBlocking(() -> request.response().closed() ? "" : telemetry.scrape(), false)
         .onSuccess(text -> answer(request, 200, text))
         .onFailure(problem -> answer(request, 500, "metrics cannot be read\n"));
   }

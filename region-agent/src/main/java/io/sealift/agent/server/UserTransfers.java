@@ -5,6 +5,7 @@ import io.sealift.agent.attempt.TransferMemory;
 import io.sealift.agent.server.AnnouncedTransfers.Announced;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.cipher.TransferCipher;
+import io.sealift.connection.ConnectionGuard;
 import io.sealift.copy.Right;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StopSignal;
@@ -91,6 +92,7 @@ public final class UserTransfers implements AutoCloseable {
             : announcements
                 .sessions()
                 .admit(read.get(), String.valueOf(request.getHeader(HttpHeaders.AUTHORIZATION)));
+    found.ifPresent(any -> ConnectionGuard.placeOf(request).authenticated());
     Answers answers =
         new Answers(request, found.map(Announced::trace).orElseGet(traces::begin), vertx);
     if (found.isEmpty()) {

@@ -69,6 +69,9 @@ public interface SegmentStore {
    */
   default void watch(Duration limit, ObjIntConsumer<SnapshotId> suspect) {}
 
+  /** Tries a write, unless writes have timeouts. Hangs if the store does. */
+  default void requireWrites() throws StoreException {}
+
   /** Returns a sweep that one thread may run as often as it likes. It logs its errors. */
   Runnable sweeper(SweepRules rules);
 

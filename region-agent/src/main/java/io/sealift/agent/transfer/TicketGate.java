@@ -1,5 +1,6 @@
 package io.sealift.agent.transfer;
 
+import io.sealift.connection.ConnectionGuard;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
 import io.sealift.copy.RegionId;
@@ -30,6 +31,7 @@ public record TicketGate(
       if (!kind.isInstance(ticket) || !ticket.region().equals(region)) {
         throw new HttpRefusalException(401, "ticket is for something else");
       }
+      ConnectionGuard.placeOf(request).authenticated();
       return kind.cast(ticket);
     } catch (TicketRefusedException e) {
       throw new HttpRefusalException(401, String.valueOf(e.getMessage()));

@@ -23,7 +23,7 @@ class ManagementPortTest {
   private static final String HERE = "127.0.0.1";
   private static final String THERE = "127.0.0.2";
 
-  private final Vertx vertx = Vertx.vertx();
+  private final Vertx vertx = HttpPort.newVertx();
   private final Telemetry telemetry = new Telemetry();
   private final HttpClient http = HttpClient.newHttpClient();
   private Optional<String> wanted = Optional.of(HERE);

@@ -2,6 +2,7 @@ package io.sealift.agent.transfer;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.server.BlockServer;
+import io.sealift.agent.server.HttpPort;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.agent.store.file.FileStore;
@@ -58,7 +59,7 @@ final class TransferFixture implements AutoCloseable {
   /** The steady time of the server. */
   volatile Instant now = clock.instant();
 
-  final Vertx vertx = Vertx.vertx();
+  final Vertx vertx = HttpPort.newVertx();
   final SimpleMeterRegistry meters = new SimpleMeterRegistry();
   final TicketSigner signer = new TicketSigner("k1");
   final TicketVerifier verifier = new TicketVerifier();

@@ -2,7 +2,6 @@ package io.sealift.coordinator.api.console;
 
 import io.sealift.connection.ConnectionGuard;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.Optional;
@@ -22,11 +21,6 @@ public final class ConsoleServer {
           + " frame-ancestors 'none'";
 
   private final ConsoleFiles files = new ConsoleFiles();
-  private final ConnectionGuard<HttpConnection> guard;
-
-  public ConsoleServer(ConnectionGuard<HttpConnection> guard) {
-    this.guard = guard;
-  }
 
   public static boolean serves(String path) {
     return path.equals(ROOT) || path.startsWith(FOLDER);
@@ -34,8 +28,13 @@ public final class ConsoleServer {
 
   /** Responds when the whole request has arrived. Ignores a request body. */
   public void handle(HttpServerRequest request) {
-    guard.awaitBody(request.connection());
-    request.endHandler(ended -> answer(request));
+    ConnectionGuard.Place place = ConnectionGuard.placeOf(request);
+    place.awaitBody();
+    request.endHandler(
+        ended -> {
+          answer(request);
+          place.answered();
+        });
   }
 
   private void answer(HttpServerRequest request) {
@@ -55,7 +54,7 @@ public final class ConsoleServer {
       response.setStatusCode(404);
     }
     response.putHeader("content-length", "0");
-    end(request, response);
+    response.end();
   }
 
   private void send(HttpServerRequest request, HttpServerResponse response, ConsoleFile file) {
@@ -65,7 +64,7 @@ public final class ConsoleServer {
     response.putHeader("vary", "accept-encoding");
     if (file.etag().equals(request.getHeader("if-none-match"))) {
       response.setStatusCode(304);
-      end(request, response);
+      response.end();
       return;
     }
     String accepted = request.getHeader("accept-encoding");
@@ -76,17 +75,7 @@ public final class ConsoleServer {
     Buffer content = zip ? file.zipped() : file.plain();
     response.putHeader("content-type", file.mediaType());
     response.putHeader("content-length", String.valueOf(content.length()));
-    if (request.method().name().equals("HEAD")) {
-      end(request, response);
-    } else {
-      response.end(content);
-      guard.answered(request.connection());
-    }
-  }
-
-  private void end(HttpServerRequest request, HttpServerResponse response) {
-    response.end();
-    guard.answered(request.connection());
+    response.end(request.method().name().equals("HEAD") ? Buffer.buffer() : content);
   }
 
   private static HttpServerResponse protect(HttpServerResponse response) {

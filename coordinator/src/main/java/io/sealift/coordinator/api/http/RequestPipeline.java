@@ -17,7 +17,6 @@ import io.sealift.telemetry.Traces;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClosedException;
-import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -42,7 +41,6 @@ public final class RequestPipeline {
   private static final Logger LOGGER = LoggerFactory.getLogger(RequestPipeline.class);
 
   private final Authenticator authenticator;
-  private final ConnectionGuard<HttpConnection> guard;
   private final Executor workers;
   private final InstantSource clock;
   private final CoordinatorAudit audits;
@@ -57,14 +55,12 @@ public final class RequestPipeline {
   public record Services(
       Executor workers, InstantSource clock, CoordinatorAudit audits, int maxEventStreams) {}
 
-  public RequestPipeline(
-      Authenticator authenticator, ConnectionGuard<HttpConnection> guard, Services services) {
+  public RequestPipeline(Authenticator authenticator, Services services) {
     this.authenticator = authenticator;
-    this.guard = guard;
     this.workers = services.workers();
     this.clock = services.clock();
     this.audits = services.audits();
-    this.writer = new ResponseWriter(workers, guard, services.maxEventStreams());
+    this.writer = new ResponseWriter(workers, services.maxEventStreams());
   }
 
   /** An error in the format of an interface, with its code for the audit log. */
@@ -84,7 +80,7 @@ public final class RequestPipeline {
 
   public HttpExchange begin(HttpServerRequest request, String requestId) {
     request.pause();
-    guard.awaitBody(request.connection());
+    ConnectionGuard.placeOf(request).awaitBody();
     return new HttpExchange(
         Vertx.currentContext(),
         request,
@@ -105,7 +101,7 @@ public final class RequestPipeline {
 
   /** Leaves the body to the endpoint. From now on, only pauses of its sender are limited. */
   void leaveBody(HttpExchange exchange) {
-    guard.arrived(exchange.request().connection());
+    ConnectionGuard.placeOf(exchange.request()).arrived();
   }
 
   private void read(HttpServerRequest request, IntConsumer limit, CompletableFuture<Buffer> whole) {
@@ -130,7 +126,7 @@ public final class RequestPipeline {
         .endHandler(
             end -> {
               if (!whole.isDone()) {
-                guard.arrived(request.connection());
+                ConnectionGuard.placeOf(request).arrived();
                 whole.complete(body);
               }
             });
@@ -206,6 +202,7 @@ public final class RequestPipeline {
       Instant now) {
     try {
       Authentication authentication = check.apply(now);
+      ConnectionGuard.placeOf(exchange.request()).authenticated();
       Identity identity = authentication.identity();
       audit.by(identity.account().value(), identity.role().name());
       return authentication;

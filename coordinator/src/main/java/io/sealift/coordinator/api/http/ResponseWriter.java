@@ -3,7 +3,6 @@ package io.sealift.coordinator.api.http;
 import io.sealift.connection.ConnectionGuard;
 import io.sealift.connection.FairPlaces;
 import io.sealift.copy.AccountId;
-import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.Map;
@@ -14,12 +13,10 @@ final class ResponseWriter {
   private static final Map<Integer, String> RETRY_AFTER_SECONDS = Map.of(503, "2", 429, "60");
 
   private final Executor workers;
-  private final ConnectionGuard<HttpConnection> guard;
   private final FairPlaces<AccountId> eventStreams;
 
-  ResponseWriter(Executor workers, ConnectionGuard<HttpConnection> guard, int maxEventStreams) {
+  ResponseWriter(Executor workers, int maxEventStreams) {
     this.workers = workers;
-    this.guard = guard;
     this.eventStreams = new FairPlaces<>(maxEventStreams);
   }
 
@@ -55,10 +52,10 @@ final class ResponseWriter {
     raw.headers().forEach(response::putHeader);
     response.end(raw.body());
     if (request.isEnded()) {
-      guard.answered(request.connection());
+      ConnectionGuard.placeOf(request).answered();
     } else {
       // Reads the rest of the request for a moment, so that the client can read the response.
-      guard.closeSoon(request.connection());
+      ConnectionGuard.placeOf(request).closeSoon();
       request.resume();
     }
   }
@@ -67,7 +64,7 @@ final class ResponseWriter {
     Runnable whenOver =
         () -> {
           eventStreams.free(events.account());
-          guard.answered(exchange.request().connection());
+          ConnectionGuard.placeOf(exchange.request()).answered();
         };
     new EventStream(exchange.context(), head(exchange), events, workers, whenOver).start();
   }

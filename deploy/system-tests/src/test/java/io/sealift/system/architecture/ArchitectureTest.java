@@ -183,17 +183,28 @@ class ArchitectureTest {
   }
 
   @Test
-  void commonKnowsNoRoleAndNoVertx() {
+  void commonKnowsNoRole() {
     holds(
         noClasses()
             .that()
             .resideInAnyPackage(COMMON)
             .should()
             .dependOnClassesThat(
-                resideInAnyPackage("io.vertx..", "io.netty..")
-                    .or(
-                        resideInAPackage("io.sealift..")
-                            .and(resideInAnyPackage(COMMON).negate().as("outside common")))));
+                resideInAPackage("io.sealift..")
+                    .and(resideInAnyPackage(COMMON).negate().as("outside common"))));
+  }
+
+  @Test
+  void inCommonOnlyTheLimitsOfConnectionsKnowVertx() {
+    holds(
+        noClasses()
+            .that()
+            .resideInAnyPackage(COMMON)
+            .and()
+            .resideOutsideOfPackage("io.sealift.connection..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.vertx.."));
   }
 
   @Test
@@ -263,7 +274,7 @@ class ArchitectureTest {
             .resideOutsideOfPackages(
                 "io.sealift.agent.server..",
                 "io.sealift.coordinator.api.framing..",
-                "io.sealift.client.serve..")
+                "io.sealift.connection..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.netty.."));

@@ -113,6 +113,7 @@ class FullDiskIT {
       fill(filler);
       awaitError(running, "kafka has stopped until its disk has free space");
       assertThat(available(terminal)).containsExactly("kept");
+      assertStatusNamesTheDisk(terminal.runHere("status"));
       Files.delete(filler);
       awaitError(running, "kafka has started again");
       String[] copy = {
@@ -144,6 +145,11 @@ class FullDiskIT {
     } finally {
       assertThat(Shell.exitCode("umount", "-l", disk.toString())).isZero();
     }
+  }
+
+  private static void assertStatusNamesTheDisk(Terminal.Ended status) {
+    assertThat(status.exitCode()).isEqualTo(1);
+    assertThat(status.out()).contains("Problem: Kafka's disk is full");
   }
 
   private static List<String> available(Terminal terminal) {

@@ -268,6 +268,11 @@ public final class FileStore implements SegmentStore {
     }
   }
 
+  @Override
+  public void requireWrites() throws StoreException {
+    StoreCheck.requireWrites(root);
+  }
+
   private void probe() throws IOException, StoreException {
     requireMounted();
     StoreCheck.write(root);

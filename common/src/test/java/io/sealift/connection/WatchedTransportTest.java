@@ -1,25 +1,24 @@
-package io.sealift.client.serve;
+package io.sealift.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.channel.Channel;
 import io.sealift.authority.CertificateAuthority;
 import io.sealift.tls.TlsCertificate;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.KeyCertOptions;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WatchedTransportTest {
-  @Test
-  void aConnectionIsReportedAndCutBeforeItsHandshake() throws Exception {
-    CompletableFuture<Channel> accepted = new CompletableFuture<>();
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aConnectionCountsAndIsCutBeforeItsHandshake(boolean prefersNative) throws Exception {
     TlsCertificate certificate =
         CertificateAuthority.create("site", Instant.now(), Duration.ofDays(1));
     HttpServerOptions options =
@@ -27,7 +26,11 @@ class WatchedTransportTest {
             .setSsl(true)
             .setSslHandshakeTimeout(3600)
             .setKeyCertOptions(KeyCertOptions.wrap(certificate.keyManagers()));
-    Vertx vertx = Vertx.builder().withTransport(new WatchedTransport(accepted::complete)).build();
+    Duration never = Duration.ofHours(1);
+    Vertx vertx =
+        WatchedTransport.vertx(
+            new VertxOptions().setPreferNativeTransport(prefersNative),
+            new ConnectionGuard.Limits(1, never, never));
     try (Socket silent =
         new Socket(
             InetAddress.getLoopbackAddress(),
@@ -37,7 +40,7 @@ class WatchedTransportTest {
                 .listen(0, "127.0.0.1")
                 .await()
                 .actualPort())) {
-      WatchedTransport.cut(accepted.get(1, TimeUnit.MINUTES));
+      new Socket(InetAddress.getLoopbackAddress(), silent.getPort()).close();
 
       silent.setSoTimeout(60_000);
       assertThat(silent.getInputStream().read()).isEqualTo(-1);

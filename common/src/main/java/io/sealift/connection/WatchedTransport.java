@@ -1,0 +1,66 @@
+package io.sealift.connection;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.impl.transports.EpollTransport;
+import io.vertx.core.impl.transports.NioTransport;
+import io.vertx.core.impl.transports.TransportInternal;
+import io.vertx.core.net.TcpConfig;
+import io.vertx.core.transport.Transport;
+
+/**
+ * Reports each connection to a {@link ConnectionGuard} when it is accepted. Vert.x reports it only
+ * after the handshake of TLS, so unfinished handshakes would have no limit.
+ */
+public final class WatchedTransport {
+  private WatchedTransport() {}
+
+  /** Creates a Vert.x whose servers share these limits. */
+  public static Vertx vertx(VertxOptions options, ConnectionGuard.Limits limits) {
+    ConnectionGuard guard = new ConnectionGuard(limits);
+    boolean isNative =
+        options.getPreferNativeTransport()
+            && Transport.EPOLL != null
+            && Transport.EPOLL.available();
+    Transport transport =
+        new TransportInternal("watched", true, null, isNative ? epoll(guard) : nio(guard));
+    return Vertx.builder().withTransport(transport).with(options).build();
+  }
+
+  private static NioTransport nio(ConnectionGuard guard) {
+    return new NioTransport() {
+      @Override
+      public void configure(TcpConfig config, boolean isDomainSocket, ServerBootstrap server) {
+        super.configure(config, isDomainSocket, server.handler(acceptor(guard)));
+      }
+    };
+  }
+
+  private static EpollTransport epoll(ConnectionGuard guard) {
+    return new EpollTransport() {
+      @Override
+      public void configure(TcpConfig config, boolean isDomainSocket, ServerBootstrap server) {
+        super.configure(config, isDomainSocket, server.handler(acceptor(guard)));
+      }
+    };
+  }
+
+  // It runs on the thread that accepts, so connections also count while the event loops are busy.
+  private static ChannelInboundHandlerAdapter acceptor(ConnectionGuard guard) {
+    return new ChannelInboundHandlerAdapter() {
+      @Override
+      public void channelRead(ChannelHandlerContext context, Object accepted) {
+        Channel connection = (Channel) accepted;
+        if (guard.admit(connection)) {
+          context.fireChannelRead(connection);
+        } else {
+          connection.unsafe().closeForcibly();
+        }
+      }
+    };
+  }
+}

@@ -1,0 +1,60 @@
+package io.sealift.agent;
+
+import io.sealift.agent.store.SegmentStore;
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreSpace;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the store for its space on behalf of the heartbeat and the metrics. They must not hang with
+ * the store, or the agent would seem dead. Thread-safe.
+ */
+final class StoreWatch {
+  private static final Logger LOGGER = LoggerFactory.getLogger(StoreWatch.class);
+  private static final int HANG_SECONDS = 20;
+  private static final int WRITE_SECONDS = 10;
+
+  private final SegmentStore store;
+  private final AtomicInteger silentSeconds = new AtomicInteger();
+  private final AtomicInteger busySeconds = new AtomicInteger();
+  private volatile StoreSpace space = new StoreSpace(0, 0);
+
+  StoreWatch(SegmentStore store) {
+    this.store = store;
+    ask();
+  }
+
+  /** Hangs if the store does. */
+  void ask() {
+    try {
+      space = store.space();
+      // A frozen disk still answers reads. But an idle disk may rest.
+      if (busySeconds.get() >= WRITE_SECONDS) {
+        busySeconds.set(0);
+        store.requireWrites();
+      }
+    } catch (StoreException e) {
+      LOGGER.atWarn().setCause(e).log("store cannot be checked");
+    }
+    silentSeconds.set(0);
+  }
+
+  /** Call it once a second. Counts calls, because the process may have been suspended. */
+  void tick(boolean hasAttempts) {
+    silentSeconds.incrementAndGet();
+    busySeconds.updateAndGet(seconds -> hasAttempts ? seconds + 1 : 0);
+  }
+
+  StoreSpace space() {
+    return space;
+  }
+
+  Optional<String> problem() {
+    return silentSeconds.get() > HANG_SECONDS
+        ? Optional.of("it hangs, and has not answered for more than %d s".formatted(HANG_SECONDS))
+        : store.problem();
+  }
+}
