@@ -757,6 +757,8 @@
           <ignoredNonTestScopedDependencies>
             <!-- The log needs it at run time. -->
             <dependency>ch.qos.logback:logback-core</dependency>
+            <!-- Netty's other parts need it at run time. -->
+            <dependency>io.netty:netty-buffer</dependency>
           </ignoredNonTestScopedDependencies>
         </configuration>
       </plugin>

@@ -25,11 +25,7 @@ public final class LiveAgents extends AgentRegistry {
   /** Longer than a restart of an agent or of this coordinator takes. */
   private static final Duration ABSENCE = Duration.ofMinutes(1);
 
-  /** Its original may only restart, or reconnect later than the clone after an outage. */
-  private static final Duration CLONE_WAITS = Duration.ofMinutes(1);
-
-  /** Since {@code freeSince}, the machine has claimed without a break, and nobody had the id. */
-  private record Claim(IdClaimed message, Instant at, Instant freeSince, boolean isGranted) {
+  private record Claim(IdClaimed message, Instant at, boolean isGranted) {
     boolean isRecent(Instant now) {
       return Duration.between(at, now).abs().compareTo(SILENCE) <= 0;
     }
@@ -63,7 +59,7 @@ public final class LiveAgents extends AgentRegistry {
   public synchronized Optional<ClaimAnswered> answer(IdClaimed claim, Instant at) {
     Map<String, Claim> known = claims.computeIfAbsent(claim.region(), any -> new HashMap<>());
     known.values().removeIf(other -> !other.isRecent(at));
-    Claim last = known.getOrDefault(claim.machine(), new Claim(claim, at, at, false));
+    Claim last = known.getOrDefault(claim.machine(), new Claim(claim, at, false));
     known.remove(claim.machine());
     AgentName name = new AgentName(claim.region(), claim.agentId());
     boolean isTaken =
@@ -71,11 +67,10 @@ public final class LiveAgents extends AgentRegistry {
             || known.values().stream()
                 .anyMatch(
                     other -> other.isGranted && other.message.agentId().equals(name.agentId()));
-    Instant freeSince = isTaken ? at : last.freeSince;
-    boolean isGranted =
-        !isTaken && (claim.heldAt().isEmpty() || freeSince.plus(CLONE_WAITS).isBefore(at));
+    // A refused clone never takes over: its original may only be cut off, and has the newer store.
+    boolean isGranted = !isTaken && claim.heldAt().isEmpty();
     if (known.size() < MOST_OF_REGION) {
-      known.put(claim.machine(), new Claim(claim, at, freeSince, isGranted));
+      known.put(claim.machine(), new Claim(claim, at, isGranted));
     }
     // A killed agent looks alive for some seconds. Only a running one registers between two claims.
     Optional<Endpoint> heldAt =

@@ -39,13 +39,6 @@ class IdClaimsTest {
     return new ClaimAnswered(ID, machine, Optional.empty());
   }
 
-  private int claimsUntilGrant(String machine, Optional<Endpoint> heldAt) {
-    return IntStream.range(1, 1000)
-        .filter(any -> claim(machine, heldAt).equals(Optional.of(grant(machine))))
-        .findFirst()
-        .orElseThrow();
-  }
-
   @Test
   void aMachineThatHasRebootedGetsItsIdAtOnce() {
     register();
@@ -82,24 +75,17 @@ class IdClaimsTest {
   }
 
   @Test
-  void aCloneTakesOverAMinuteAfterItsOriginalHasFallenSilent() {
+  void aCloneReplacesItsSilentOriginalOnlyAfterARestart() {
     register();
 
-    assertThat(claimsUntilGrant("clone", REFUSED)).isEqualTo(69);
+    IntStream.range(0, 3600).forEach(any -> assertThat(claim("clone", REFUSED)).isEmpty());
+
+    assertThat(claim("clone", NEW)).contains(grant("clone"));
   }
 
   @Test
-  void aRestartedCoordinatorGivesTheOriginalAMinuteToConnect() {
-    assertThat(claimsUntilGrant("clone", REFUSED)).isGreaterThan(60);
-  }
-
-  @Test
-  void anOutageOrAJumpOfTheClockDoesNotCountAsTheOriginalsAbsence() {
-    register();
-    claim("clone", REFUSED);
-    now = now.plusSeconds(3600);
-
-    assertThat(claimsUntilGrant("clone", REFUSED)).isGreaterThan(60);
+  void aRestartedCoordinatorGrantsNothingToARefusedClone() {
+    assertThat(claim("clone", REFUSED)).isEmpty();
   }
 
   @Test

@@ -80,12 +80,15 @@ class CloneIT {
 
   @Test
   @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
-  void theCloneReplacesAnOriginalThatStaysAwayAndTheOriginalThenYields() throws Exception {
+  void aRestartedCloneReplacesAnOriginalThatIsAwayAndTheOriginalThenYields() throws Exception {
     SealiftProcess original = startServer();
     SealiftProcess clone = startClone();
-
     original.signal("STOP");
-    until(() -> clone.out().contains(WORKS));
+    until(() -> status().contains("no running agent"));
+    assertThat(clone.out()).doesNotContain(WORKS);
+    sites.stop(CLONE, AGENT);
+    SealiftProcess restarted = sites.launch(CLONE, AGENT);
+    until(() -> restarted.out().contains(WORKS));
     original.signal("CONT");
 
     assertThat(original.awaitExit()).isNotIn(0, 2, 4);
