@@ -39,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -325,7 +326,9 @@ class JoinAttackIT {
   }
 
   private static void assertLockedOut(HostileSite thief) {
-    assertThatThrownBy(thief::readTask).isInstanceOf(AuthorizationException.class);
+    // The broker refuses the topic at once, and soon also the certificate.
+    assertThatThrownBy(thief::readTask)
+        .isInstanceOfAny(AuthorizationException.class, SslAuthenticationException.class);
     assertThatThrownBy(thief::fetchKey).hasMessageContaining("not registered");
     assertThatThrownBy(thief::fetchBlock).hasMessageContaining("not registered");
   }
