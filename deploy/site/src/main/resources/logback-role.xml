@@ -7,6 +7,8 @@
   <logger name="org.apache.kafka.clients.admin.internals.AdminMetadataManager" level="OFF"/>
   <!-- Logs a stack trace for each connection of a site that sends too much. Sealift names the site instead. -->
   <logger name="org.apache.kafka.common.network.Selector" level="ERROR"/>
+  <!-- Logs each refused name, so a removed site could fill the disk. -->
+  <logger name="kafka.authorizer.logger" level="WARN"/>
   <logger name="io.netty" level="WARN"/>
   <logger name="io.vertx" level="WARN"/>
   <!-- Logs an error for each client that disconnects early. Other loggers report the real problems. -->
