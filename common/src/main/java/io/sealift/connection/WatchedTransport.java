@@ -22,10 +22,8 @@ public final class WatchedTransport {
   /** Creates a Vert.x whose servers share these limits. */
   public static Vertx vertx(VertxOptions options, ConnectionGuard.Limits limits) {
     ConnectionGuard guard = new ConnectionGuard(limits);
-    boolean isNative =
-        options.getPreferNativeTransport()
-            && Transport.EPOLL != null
-            && Transport.EPOLL.available();
+    Transport wanted = options.getPreferNativeTransport() ? Transport.EPOLL : null;
+    boolean isNative = wanted != null && wanted.available();
     Transport transport =
         new TransportInternal("watched", true, null, isNative ? epoll(guard) : nio(guard));
     return Vertx.builder().withTransport(transport).with(options).build();

@@ -25,8 +25,10 @@ final class MetricsRoute {
     return routes.open(
         ApiRoute.get("/metrics", String.class),
         call -> {
-          gauges.refresh(services.clock().instant(), problems.all());
-          return Response.text(TYPE, services.telemetry().scrape());
+          synchronized (gauges) { // A page fails if another request replaces its gauges.
+            gauges.refresh(services.clock().instant(), problems.all());
+            return Response.text(TYPE, services.telemetry().scrape());
+          }
         });
   }
 }

@@ -128,7 +128,8 @@ public final class ControlServer extends HttpPort {
       answers.refuse(e);
       return;
     }
-    request.body().onSuccess(body -> receiver.accept(body.getBytes())).onFailure(answers::fail);
+    // The body fails only if the client has left.
+    request.body().onSuccess(body -> receiver.accept(body.getBytes()));
   }
 
   /** Refuses a body that is too long, or that has no declared length. */
