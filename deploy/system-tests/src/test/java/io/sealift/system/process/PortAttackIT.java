@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.protocol.StrictJson;
 import io.sealift.site.broker.FreePort;
 import io.sealift.tls.ShownCertificate;
 import java.io.IOException;
@@ -168,7 +169,10 @@ class PortAttackIT {
       awaitOnlyProblem("KAFKA_UNAVAILABLE", "Kafka does not answer");
       Awaitility.await()
           .atMost(PATIENCE)
-          .until(() -> status().json().at("/regions/0/agents").asInt() == 0);
+          .until(
+              () ->
+                  StrictJson.mapper().readTree(status().out()).at("/regions/0/agents").asInt()
+                      == 0);
       awaitOnlyProblem("KAFKA_UNAVAILABLE", "Kafka does not answer");
       assertThat(isReady(api)).isFalse();
     } finally {
@@ -209,8 +213,8 @@ class PortAttackIT {
               assertThat(status.exitCode()).isEqualTo(1);
               assertThat(status.out()).isNotEmpty();
               List<JsonNode> urgent =
-                  status
-                      .json()
+                  StrictJson.mapper()
+                      .readTree(status.out())
                       .path("problems")
                       .valueStream()
                       .filter(problem -> problem.path("severity").asText().equals("NEEDS_PERSON"))
