@@ -82,7 +82,8 @@ class UrlImportTest extends WithTransfers {
 
   @Test
   void disablingAKeyVoidsItsChecksumsAndPrintsAWithdrawalThatWorks() throws Exception {
-    imported("debian-12");
+    String good = disk("good.raw", BLOCK, 0).toString();
+    assertThat(importing(good, "--name", "debian-12").exitCode()).isZero();
     server.answer(file(DISK), file(DISK));
     String checksum = "sha256:" + sum("SHA-256");
     key = MemoryCoordinator.ADMINISTRATOR;
@@ -91,6 +92,7 @@ class UrlImportTest extends WithTransfers {
     String disable = "account key-disable alice " + key.id();
     assertThat(importing(disk("junk.raw", BLOCK, 0).toString(), "--name", "debian-12").exitCode())
         .isZero();
+    assertThat(importing(good, "--name", "debian-12").exitCode()).isZero();
     assertThat(importing(secretUrl, "--checksum", checksum).exitCode()).isZero();
 
     key = MemoryCoordinator.ADMINISTRATOR;
@@ -105,12 +107,13 @@ class UrlImportTest extends WithTransfers {
     key = MemoryCoordinator.ALICE;
     assertThat(importing(secretUrl, "--checksum", checksum).exitCode()).isZero();
     assertThat(server.seen).as("the file is downloaded and compared again").hasSize(2);
-    assertThat(advice).endsWith("as account alice: sealift image withdraw debian-12:2 debian-12:3");
-    assertEnded(run("image withdraw debian-12:2 debian-12:3 --json"), 2, "one version at a time");
+    assertThat(advice).endsWith("as account alice: sealift image withdraw debian-12:2 debian-12:4");
+    assertEnded(run("image withdraw debian-12:2 debian-12:4 --json"), 2, "one version at a time");
     assertThat(run(advice.substring(advice.indexOf("image withdraw"))).out())
-        .contains("debian-12:2 is withdrawn", "debian-12:3 is withdrawn; latest is debian-12:1");
+        .contains("debian-12:2 is withdrawn", "debian-12:4 is withdrawn; latest is debian-12:3");
     key = MemoryCoordinator.ADMINISTRATOR;
-    assertThat(json(disable).get("imported")).isEmpty();
+    assertThat(json(disable).get("imported").findValuesAsText("repeats"))
+        .containsExactly("debian-12:1");
   }
 
   @Test

@@ -97,8 +97,10 @@ public final class AccountApi {
 
   /**
    * @param version as {@code web:7}
+   * @param repeats an older version with the same build, which a withdrawal would take along
    */
-  public record ImportedVersion(String version, Instant importedAt) {}
+  @JsonInclude(JsonInclude.Include.NON_ABSENT)
+  public record ImportedVersion(String version, Instant importedAt, Optional<String> repeats) {}
 
   /**
    * @param accountId 1 to 40 lower-case letters, digits or inner hyphens

@@ -100,7 +100,7 @@ record RegionChecks(ClusterState state, RegionJson region, List<Finding> found) 
             ProblemCode.NO_AGENT,
             "Region %s has no running agent that reaches the head office, so its copies wait. If"
                 + " only the link is down, its hosts still read. Otherwise start an agent, or see"
-                + " its log.");
+                + " its log. A very wrong clock also keeps it out.");
     agents.lastHeard(id).ifPresent(finding::since);
   }
 

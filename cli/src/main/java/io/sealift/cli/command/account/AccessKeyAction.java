@@ -69,22 +69,30 @@ public final class AccessKeyAction extends ClientCommand {
   }
 
   private void describe(List<ImportedVersion> imported) {
-    if (imported.isEmpty()) {
-      return;
+    if (!imported.isEmpty()) {
+      note("this key has imported these versions; retention now keeps the older ones:");
     }
-    note("this key has imported these versions; retention now keeps the older ones:");
     for (ImportedVersion each : imported) {
-      note("  %s, %s".formatted(each.version(), Amounts.age(each.importedAt(), Instant.now())));
+      String repeats =
+          each.repeats()
+              .map("; it repeats %s, so delete it if it is unwanted"::formatted)
+              .orElse("");
+      note(
+          "  %s, %s%s"
+              .formatted(each.version(), Amounts.age(each.importedAt(), Instant.now()), repeats));
     }
-    String purpose =
-        "if it was stolen, leave out the versions that you trust, and run as account " + accountId;
-    note(
-        program()
-            .hint(
-                Remedy.of(
-                    purpose,
-                    "image withdraw",
-                    imported.stream().map(ImportedVersion::version).toArray())));
+    // A thief can import a good build again, and its withdrawal would take the original along.
+    Object[] builds =
+        imported.stream()
+            .filter(each -> each.repeats().isEmpty())
+            .map(ImportedVersion::version)
+            .toArray();
+    if (builds.length > 0) {
+      String purpose =
+          "if it was stolen, leave out the versions that you trust, and run as account "
+              + accountId;
+      note(program().hint(Remedy.of(purpose, "image withdraw", builds)));
+    }
   }
 
   /** Empty for all regions. After a deletion, it would be too late to ask. */

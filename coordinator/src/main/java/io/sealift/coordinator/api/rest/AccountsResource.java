@@ -172,12 +172,16 @@ public record AccountsResource(
     return new AccessKeyLegacy(state, new AccountId(account), key)
         .versions()
         .filter(version -> !version.has(Version.Status.WITHDRAWN))
-        .map(
-            version ->
-                new ImportedVersion(
-                    version.id().toString(),
-                    new FamilyVersions(state, version.id().family()).createdAt(version.id())))
+        .map(version -> json(new FamilyVersions(state, version.id().family()), version))
         .toList();
+  }
+
+  private static ImportedVersion json(FamilyVersions family, Version version) {
+    Optional<String> repeats =
+        Optional.of(family.equalTo(version).get(0))
+            .filter(first -> first.number() < version.number())
+            .map(first -> first.id().toString());
+    return new ImportedVersion(version.id().toString(), family.createdAt(version.id()), repeats);
   }
 
   private RouteHandler changeAccessKey(KeyChange change) {

@@ -150,7 +150,9 @@ final class BrokerGuard {
     if (connection.user.startsWith(Principals.AGENTS)) {
       Site site = sites.computeIfAbsent(connection.user, user -> new Site());
       if (isFull(site.connections, connection, SITE_CONNECTIONS)) {
-        cut(site.connections.remove(0).key);
+        // Kafka notices a cut only when it has answered, so a connection counts until it is gone.
+        site.require(site.connections.size() <= 2 * SITE_CONNECTIONS);
+        cut(site.connections.get(site.connections.size() - SITE_CONNECTIONS - 1).key);
       }
     }
   }

@@ -8,7 +8,9 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.ShareFetchRequest;
 
@@ -17,36 +19,54 @@ final class SiteRequests {
   /** For a request without records, and for the names of all partitions that a site reads. */
   private static final int SMALL = 4 << 10;
 
+  /** A waiting fetch keeps its memory, also after its connection has ended. */
+  private static final int MAX_WAIT_MILLIS = 120_000;
+
   private final Set<Object> partitions = new HashSet<>();
   private final Map<Object, String> members = new WeakHashMap<>();
 
   boolean allows(Object connection, ByteBuffer request) {
     RequestHeader header = RequestHeader.parse(request);
     short version = header.apiVersion();
-    if (request.limit() > SMALL) {
-      // From version 9: no transactional id, 6 other bytes, and the number of topics plus 1.
-      return header.apiKey() == ApiKeys.PRODUCE
-          && version >= 9
-          && request.get() == 0
-          && Byte.toUnsignedInt(request.get(request.position() + 6)) <= 4;
-    }
     var body = new ByteBufferAccessor(request);
+    if (header.apiKey() == ApiKeys.PRODUCE) {
+      // From version 9: no transactional id, 6 other bytes, and the number of topics plus 1.
+      return version >= 9
+          && request.get(request.position()) == 0
+          && Byte.toUnsignedInt(request.get(request.position() + 7)) <= 4
+          && isUncompressed(ProduceRequest.parse(body, version));
+    }
+    if (request.limit() > SMALL) {
+      return false;
+    }
     if (header.apiKey() == ApiKeys.SHARE_FETCH) {
       // Kafka frees only the last session of a connection. The others would stay for ever.
       ShareFetchRequest fetch = ShareFetchRequest.parse(body, version);
       String member = fetch.data().memberId();
       return member.equals(members.computeIfAbsent(connection, first -> member))
-          && reads(fetch.shareFetchData(Map.of()));
+          && reads(fetch.shareFetchData(Map.of()), fetch.maxWait());
     }
-    return header.apiKey() != ApiKeys.FETCH
-        || reads(FetchRequest.parse(body, version).fetchData(Map.of()).keySet());
+    if (header.apiKey() == ApiKeys.FETCH) {
+      FetchRequest fetch = FetchRequest.parse(body, version);
+      return reads(fetch.fetchData(Map.of()).keySet(), fetch.maxWait());
+    }
+    return true;
+  }
+
+  // The topics refuse compression too, but only after Snappy has allocated what a batch announces.
+  // Kafka refuses a second batch before it decompresses.
+  private static boolean isUncompressed(ProduceRequest request) {
+    return request.data().topicData().stream()
+        .flatMap(topic -> topic.partitionData().stream())
+        .map(partition -> ((MemoryRecords) partition.records()).firstBatch())
+        .noneMatch(batch -> batch == null || batch.isCompressed());
   }
 
   // A session keeps each partition that a fetch has named, even if the partition does not exist.
-  private boolean reads(Collection<?> named) {
+  private boolean reads(Collection<?> named, int waitMillis) {
     if (!partitions.containsAll(named) && ("" + partitions + named).length() <= SMALL) {
       partitions.addAll(named);
     }
-    return partitions.containsAll(named);
+    return waitMillis <= MAX_WAIT_MILLIS && partitions.containsAll(named);
   }
 }

@@ -28,7 +28,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -229,6 +228,22 @@ class KafkaPortAttackIT {
   }
 
   @Test
+  void waitingFetchesEndAndCountAsConnections() {
+    KafkaWire.Dialer site = join("waiter");
+    var topic = new FetchRequestData.FetchTopic().setTopic(Topics.views(new RegionId("waiter")));
+    topic.partitions().add(new FetchRequestData.FetchPartition().setPartitionMaxBytes(1 << 20));
+    var fetch = new FetchRequestData().setTopics(List.of(topic)).setMinBytes(Integer.MAX_VALUE);
+
+    assertThatThrownBy(
+            () -> hold(site.from(SHOP_ADDRESS)).ask(fetch.setMaxWaitMs(Integer.MAX_VALUE), 4))
+        .isInstanceOf(IOException.class)
+        .isNotInstanceOf(SocketTimeoutException.class);
+    flood(site, 410, wire -> wire.send(fetch.setMaxWaitMs(120_000), 4));
+
+    assertThatThrownBy(() -> hold(site.from(SHOP_ADDRESS)).greet()).isInstanceOf(IOException.class);
+  }
+
+  @Test
   void aRemovedSiteIsCutAndGetsNoMemory() throws IOException {
     KafkaWire.Dialer site = join("gone");
     KafkaWire open = hold(site.from(SHOP_ADDRESS)).greet();
@@ -236,7 +251,7 @@ class KafkaPortAttackIT {
     sites.terminal().here("region", "remove", "gone", "--force");
 
     assertThat(isCutByTheBroker(open.socket())).isTrue();
-    assertThatThrownBy(() -> write(as("gone"), "none", 1))
+    assertThatThrownBy(() -> write(as("gone"), 1))
         .hasRootCauseInstanceOf(TopicAuthorizationException.class);
     var small = new FindCoordinatorRequestData().setCoordinatorKeys(List.of("k".repeat(4000)));
     KafkaWire again = hold(site.from(SHOP_ADDRESS));
@@ -250,9 +265,9 @@ class KafkaPortAttackIT {
     flood(site, 8, wire -> wire.announce(100_000_000));
   }
 
-  private static void write(KafkaSettings site, String compression, int bytes) throws Exception {
+  private static void write(KafkaSettings site, int bytes) throws Exception {
     Map<String, Object> properties = site.producer();
-    properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, compression);
+    properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none");
     properties.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, false);
     try (var producer = new KafkaProducer<String, byte[]>(properties)) {
       producer.send(new ProducerRecord<>(REPORTS, "x", new byte[bytes])).get(30, TimeUnit.SECONDS);
@@ -261,14 +276,23 @@ class KafkaPortAttackIT {
 
   @Test
   void aSiteWritesOnlySmallRecordsWithoutCompression() throws Exception {
-    write(as("shop"), "none", 700 << 10);
+    write(as("shop"), 700 << 10);
 
     for (String compression : List.of("gzip", "zstd", "lz4", "snappy")) {
-      assertThatThrownBy(() -> write(as("shop"), compression, 500_000))
-          .as(compression)
-          .hasCauseInstanceOf(InvalidRecordException.class);
+      var topic = new TopicProduceData().setName(REPORTS);
+      var records =
+          MemoryRecords.withRecords(
+              Compression.of(compression).build(), new SimpleRecord(new byte[500_000]));
+      topic.partitionData().add(new ProduceRequestData.PartitionProduceData().setRecords(records));
+      var request = new ProduceRequestData().setAcks((short) 1);
+      request.topicData().add(topic);
+      KafkaWire wire = hold(KafkaWire.Dialer.of(as("shop")).from(SHOP_ADDRESS));
+
+      assertThatThrownBy(() -> wire.ask(request, 9))
+          .as("no decompression of " + compression)
+          .isInstanceOf(IOException.class);
     }
-    assertThatThrownBy(() -> write(as("shop"), "none", 1 << 20))
+    assertThatThrownBy(() -> write(as("shop"), 1 << 20))
         .hasCauseInstanceOf(RecordTooLargeException.class);
   }
 
