@@ -39,7 +39,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -326,9 +325,7 @@ class JoinAttackIT {
   }
 
   private static void assertLockedOut(HostileSite thief) {
-    // The broker refuses the topic at once, and soon also the certificate.
-    assertThatThrownBy(thief::readTask)
-        .isInstanceOfAny(AuthorizationException.class, SslAuthenticationException.class);
+    assertThatThrownBy(thief::readTask).isInstanceOf(AuthorizationException.class);
     assertThatThrownBy(thief::fetchKey).hasMessageContaining("not registered");
     assertThatThrownBy(thief::fetchBlock).hasMessageContaining("not registered");
   }
