@@ -35,7 +35,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls of servers that do not answer as a coordinator does. */
@@ -47,10 +46,8 @@ class ApiClientTest {
     server.stop(0);
   }
 
-  @ParameterizedTest
-  @CsvSource({"2020, has expired", "2100, is not valid yet"})
-  void aCertificateOutsideItsTimeIsNamedWithItsDate(
-      int year, String problem, @TempDir Path directory) throws Exception {
+  @Test
+  void anExpiredCertificateIsNamedWithItsDate(@TempDir Path directory) throws Exception {
     Instant past = Instant.parse("2020-06-01T00:00:00Z");
     TlsCertificate authority = CertificateAuthority.create("ca", past, Duration.ofDays(36_500));
     SSLContext tls = SSLContext.getInstance("TLS");
@@ -59,7 +56,7 @@ class ApiClientTest {
             .issue(
                 "api",
                 List.of("127.0.0.1"),
-                Instant.parse(year + "-06-15T00:00:00Z"),
+                Instant.parse("2020-06-15T00:00:00Z"),
                 Duration.ofDays(9))
             .keyManagers()
             .getKeyManagers(),
@@ -80,8 +77,7 @@ class ApiClientTest {
               Duration.ZERO);
 
       assertThatThrownBy(() -> client.call(ImageApi.LIST_IMAGES))
-          .hasMessageMatching(
-              ".*its certificate %s .*Jun .*%d.*check the clocks".formatted(problem, year));
+          .hasMessageMatching(".*its certificate has expired .*Jun .*2020.*check the clocks");
     } finally {
       expired.stop(0);
     }

@@ -30,7 +30,7 @@ public record ApiSettings(
     implements ApiSettingsBuilder.With {
 
   public static ApiSettings listeningOn(String bindHost, int port) {
-    var limits = new ConnectionGuard.Limits(1000, Duration.ofSeconds(10), Duration.ofSeconds(30));
+    var limits = new ConnectionGuard.Limits(1000, Duration.ofSeconds(20), Duration.ofSeconds(30));
     return new ApiSettings(
         bindHost, port, limits, 200, OldSignature.ACCEPTED, Optional.empty(), Optional.empty());
   }

@@ -14,7 +14,7 @@ public interface CommandSender {
    * @param trace the trace of the user's request
    * @return the engine's decision, once this coordinator's {@code ClusterView} contains it. Fails
    *     with {@code EngineUnavailableException} if no decision arrives within the time limit. The
-   *     command may have been carried out by then, but it is not carried out later.
+   *     engine does not decide it afterwards, but Kafka may still complete a commit that has begun.
    */
   CompletableFuture<CommandOutcome> send(AccountId account, TraceParent trace, Command command);
 }

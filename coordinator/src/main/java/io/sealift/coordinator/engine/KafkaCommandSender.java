@@ -78,8 +78,9 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
                 CompletableFuture.failedFuture(
                     new EngineUnavailableException(
                         problem instanceof TimeoutException
-                            ? "no decision arrived within 10 s; the request is not carried out"
-                                + " later, but check whether it was carried out before"
+                            ? "no decision arrived within 10 s, so the request may or may not have"
+                                  + " been carried out; check it when 'sealift status' shows that"
+                                  + " Kafka answers"
                             : "Kafka did not accept the command")))
         .whenComplete((done, problem) -> waiting.remove(message.commandId()));
   }

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 public abstract class HttpPort {
   // On a long link, an agent opens up to 32 connections to another one. All ports share the limit.
   private static final int MAX_CONNECTIONS = 4096;
-  private static final Duration HEAD = Duration.ofSeconds(10);
+  private static final Duration HEAD = Duration.ofSeconds(20);
   private static final Duration IDLE = Duration.ofMinutes(1);
   private static final int MAX_INITIAL_LINE_BYTES = 1024;
   // A ticket has up to 8 KiB, and a bitmap of 4096 blocks has 1 KiB in hexadecimal.
