@@ -46,8 +46,8 @@ public final class ConnectionGuard {
   /** The further places of a known address. An agent opens up to 32 connections at once. */
   static final int KNOWN_PLACES = 64;
 
-  /** Above this, the event loops are too slow for the flood, and its sockets would pile up. */
-  static final int MAX_CLOSING = 200;
+  /** Above this, a flood is refused at once. Otherwise honest clients would wait behind it. */
+  static final int MAX_CLOSING = 16;
 
   private static final int MAX_KNOWN = 10_000;
 
