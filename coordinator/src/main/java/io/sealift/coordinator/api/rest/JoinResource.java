@@ -47,6 +47,9 @@ public record JoinResource(
     RefusalLimit refusals,
     InstantSource clock) {
 
+  /** This program is not older, so a clock that shows an earlier time is wrong. */
+  private static final Instant WRITTEN = Instant.parse("2026-01-01T00:00:00Z");
+
   public void addTo(Routes routes) {
     routes
         .openPost(SiteApi.GET_JOIN_STATUS, this::getJoinStatus)
@@ -98,6 +101,10 @@ public record JoinResource(
     // By a clock that is behind, the certificate would be expired once the clock is corrected.
     Instant confirmed = view.read(state -> ClockReading.confirmed(state, clock.instant()));
     Instant now = confirmed.isAfter(clock.instant()) ? confirmed : clock.instant();
+    if (now.isBefore(WRITTEN)) {
+      throw RefusedException.conflict(
+          "clock", "the server's clock shows %s; correct it first".formatted(now));
+    }
     try {
       return Pem.of(
           List.of(

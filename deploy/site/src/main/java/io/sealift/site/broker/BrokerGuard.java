@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.kafka.common.memory.MemoryPool;
 import org.apache.kafka.common.memory.SimpleMemoryPool;
@@ -33,8 +34,11 @@ final class BrokerGuard {
   /** Each takes up to 100 KiB. */
   private static final int MAX_HANDSHAKES = 512;
 
-  /** One handshake of a stranger counts as much as this many of a known address. */
-  private static final int STRANGER_WEIGHT = 32;
+  /** New connections in a period. Each handshake takes milliseconds from the threads of all. */
+  private static final int USER_STARTS = 500;
+
+  private static final int STRANGER_STARTS = 30;
+  private static final int ALL_STRANGER_STARTS = 150;
 
   /** An agent has about 11. */
   private static final int SITE_CONNECTIONS = 200;
@@ -53,6 +57,10 @@ final class BrokerGuard {
   // The oldest first. A connection is a handshake until its first request.
   private final List<Connection> handshakes = new ArrayList<>();
   private final Map<String, Site> sites = new HashMap<>();
+
+  // By user, or by address if that is unknown.
+  private final Map<String, Integer> starts = new HashMap<>();
+  private int strangerStarts;
 
   private static final class Site {
     final List<Connection> connections = new ArrayList<>();
@@ -103,17 +111,30 @@ final class BrokerGuard {
   /** If there are too many handshakes, the address with the most loses its oldest. */
   synchronized MemoryPool opened(SelectionKey key) {
     Connection fresh = new Connection(key);
-    if (isFull(handshakes, fresh, MAX_HANDSHAKES)) {
+    if (!mayStart(fresh.address)) {
+      cut(key);
+    } else if (isFull(handshakes, fresh, MAX_HANDSHAKES)) {
       Map<String, Integer> loads = new HashMap<>();
-      for (Connection each : handshakes) {
-        loads.merge(each.address, known.contains(each.address) ? 1 : STRANGER_WEIGHT, Integer::sum);
-      }
+      handshakes.forEach(each -> loads.merge(each.address, 1, Integer::sum));
       Connection loser =
           Collections.max(handshakes, Comparator.comparing(each -> loads.get(each.address)));
       handshakes.remove(loser);
       cut(loser.key);
     }
     return fresh;
+  }
+
+  private boolean mayStart(String address) {
+    Optional<String> user = known.userOf(address);
+    if (user.isPresent()) {
+      return starts.merge(user.get(), 1, Integer::sum) <= USER_STARTS;
+    }
+    if (strangerStarts >= ALL_STRANGER_STARTS
+        || starts.merge(address, 1, Integer::sum) > STRANGER_STARTS) {
+      return false;
+    }
+    strangerStarts++;
+    return true;
   }
 
   private static boolean isFull(List<Connection> connections, Connection added, int most) {
@@ -161,6 +182,8 @@ final class BrokerGuard {
   synchronized void nextPeriod() {
     handshakes.stream().filter(each -> each.isOld).forEach(each -> cut(each.key));
     handshakes.forEach(each -> each.isOld = true);
+    starts.clear();
+    strangerStarts = 0;
     sites.forEach(this::nextPeriod);
     known.save();
   }

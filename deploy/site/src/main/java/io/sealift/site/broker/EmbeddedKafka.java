@@ -119,9 +119,8 @@ public final class EmbeddedKafka implements AutoCloseable {
     guard.setDaemon(true);
     guard.start();
     try {
-      KafkaConfig config = new KafkaConfig(settings, false);
       KafkaRaftServer fresh =
-          new KafkaRaftServer(config, new SteadyTime(Path.of(config.logDirs().get(0))));
+          new KafkaRaftServer(new KafkaConfig(settings, false), new SteadyTime(storage.data()));
       fresh.startup();
       server = fresh;
       KafkaSockets.install(fresh, connections);

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -31,8 +32,8 @@ final class KnownAddresses {
     Pattern.compile("(.+)=(.+)").matcher(saved).results().forEach(m -> add(m.group(1), m.group(2)));
   }
 
-  boolean contains(String address) {
-    return users.containsKey(address);
+  Optional<String> userOf(String address) {
+    return Optional.ofNullable(users.get(address));
   }
 
   void add(String address, String user) {

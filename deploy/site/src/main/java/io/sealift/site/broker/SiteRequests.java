@@ -6,9 +6,13 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.stream.StreamSupport;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -18,6 +22,12 @@ import org.apache.kafka.common.requests.ShareFetchRequest;
 final class SiteRequests {
   /** For a request without records, and for the names of all partitions that a site reads. */
   private static final int SMALL = 4 << 10;
+
+  /** The largest record of a site's topics, and a small batch for its other topic. */
+  private static final int LARGE = (1 << 20) + (64 << 10);
+
+  /** For the records of a batch with their headers. An agent's batch has a few hundred. */
+  private static final int MAX_PARTS = 4_000;
 
   /** A waiting fetch keeps its memory, also after its connection has ended. */
   private static final int MAX_WAIT_MILLIS = 120_000;
@@ -31,10 +41,13 @@ final class SiteRequests {
     var body = new ByteBufferAccessor(request);
     if (header.apiKey() == ApiKeys.PRODUCE) {
       // From version 9: no transactional id, 6 other bytes, and the number of topics plus 1.
-      return version >= 9
+      return request.limit() <= LARGE
+          && version >= 9
           && request.get(request.position()) == 0
           && Byte.toUnsignedInt(request.get(request.position() + 7)) <= 4
-          && isUncompressed(ProduceRequest.parse(body, version));
+          && ProduceRequest.parse(body, version).data().topicData().stream()
+              .map(TopicProduceData::partitionData)
+              .allMatch(parts -> parts.size() == 1 && isPlain(parts.get(0).records()));
     }
     if (request.limit() > SMALL) {
       return false;
@@ -54,12 +67,17 @@ final class SiteRequests {
   }
 
   // The topics refuse compression too, but only after Snappy has allocated what a batch announces.
-  // Kafka refuses a second batch before it decompresses.
-  private static boolean isUncompressed(ProduceRequest request) {
-    return request.data().topicData().stream()
-        .flatMap(topic -> topic.partitionData().stream())
-        .map(partition -> ((MemoryRecords) partition.records()).firstBatch())
-        .noneMatch(batch -> batch == null || batch.isCompressed());
+  private static boolean isPlain(BaseRecords records) {
+    if (!(records instanceof MemoryRecords batches)
+        || StreamSupport.stream(batches.batches().spliterator(), false)
+            .anyMatch(RecordBatch::isCompressed)) {
+      return false;
+    }
+    int parts = 0;
+    for (var record : batches.records()) {
+      parts += 1 + record.headers().length;
+    }
+    return parts <= MAX_PARTS;
   }
 
   // A session keeps each partition that a fetch has named, even if the partition does not exist.

@@ -1,5 +1,6 @@
 package io.sealift.site.broker;
 
+import java.io.File;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.utils.Time;
@@ -14,13 +15,17 @@ final class SteadyTime implements Time {
   private static final long LONGEST_STOP_MILLIS = TimeUnit.DAYS.toMillis(7);
   private static final long LEAST_JUMP_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
+  /** Kafka never changes this file, so its date can hold this time. The kernel's would be wrong. */
+  private final File note;
+
   private long agreedAt = hiResClockMs();
   private long lead;
+  private long notedAt = agreedAt - LEAST_JUMP_MILLIS - 1;
 
   /** A start long after the last run counts as a jump, because the clock may be wrong. */
   SteadyTime(Path logDirectory) {
-    // A running broker rewrites this file every few seconds.
-    long lastRun = logDirectory.resolve("replication-offset-checkpoint").toFile().lastModified();
+    note = logDirectory.resolve("meta.properties").toFile();
+    long lastRun = note.lastModified();
     long wall = System.currentTimeMillis();
     lead = (lastRun > 0 && wall - lastRun > LONGEST_STOP_MILLIS ? lastRun : wall) - agreedAt;
   }
@@ -32,6 +37,10 @@ final class SteadyTime implements Time {
     if (wall - steady - lead < LEAST_JUMP_MILLIS || steady - agreedAt > CONFIRMATION_MILLIS) {
       lead = Math.max(lead, wall - steady);
       agreedAt = steady;
+    }
+    if (steady - notedAt > LEAST_JUMP_MILLIS) {
+      notedAt = steady;
+      boolean unused = note.setLastModified(steady + lead);
     }
     return steady + lead;
   }

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BrokerGuardTest {
   private final Path file;
@@ -56,14 +58,33 @@ class BrokerGuardTest {
     new BrokerGuard(before).nextPeriod();
     BrokerGuard guard = new BrokerGuard(new KnownAddresses(file));
     Socket known = accept(guard, "127.0.9.1");
-    Socket stranger = accept(guard, "127.0.9.2");
 
     for (int number = 0; number < 600; number++) {
       Socket unused = accept(guard, "127.1.%d.%d".formatted(number / 200, 1 + number % 200));
     }
 
     assertThat(known.isInputShutdown()).isFalse();
-    assertThat(stranger.isInputShutdown()).isTrue();
+    assertThat(accept(guard, "127.0.9.1").isInputShutdown()).isFalse();
+    assertThat(accept(guard, "127.0.9.2").isInputShutdown()).as("before its handshake").isTrue();
+    guard.nextPeriod();
+    assertThat(accept(guard, "127.0.9.2").isInputShutdown()).isFalse();
+  }
+
+  @ParameterizedTest
+  @EnabledOnOs(OS.LINUX)
+  @CsvSource({"127.0.9.1, 500", "127.0.9.2, 30"})
+  void oneAddressStartsFewHandshakesAndKeepsNoOtherOut(String from, int most) throws IOException {
+    KnownAddresses known = new KnownAddresses(file);
+    known.add("127.0.9.1", "agent-shop");
+    BrokerGuard guard = new BrokerGuard(known);
+
+    int started = 0;
+    for (int number = 0; number < 600; number++) {
+      started += accept(guard, from).isInputShutdown() ? 0 : 1;
+    }
+
+    assertThat(started).isEqualTo(most);
+    assertThat(accept(guard, "127.0.9.3").isInputShutdown()).isFalse();
   }
 
   @Test
@@ -76,7 +97,7 @@ class BrokerGuardTest {
     }
 
     assertThat(List.of("10.0.0.1", "10.0.1.0", "10.0.1.99"))
-        .filteredOn(known::contains)
+        .filteredOn(address -> known.userOf(address).isPresent())
         .containsExactly("10.0.0.1", "10.0.1.99");
   }
 

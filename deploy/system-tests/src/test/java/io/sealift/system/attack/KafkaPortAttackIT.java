@@ -32,6 +32,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -42,6 +44,7 @@ import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -61,6 +64,9 @@ class KafkaPortAttackIT {
   private final SealiftProcess broker;
   private final List<AutoCloseable> held = new ArrayList<>();
   private int changes;
+
+  /** Each attack has its own address, because one that has connected too often must wait. */
+  private String address = SHOP_ADDRESS;
 
   KafkaPortAttackIT(@TempDir Path work) throws IOException {
     sites = new JoinedSites(work, "127.0.0.1", "3600s");
@@ -104,6 +110,7 @@ class KafkaPortAttackIT {
   /** Each attack has its own site, because a site that has sent too much must wait. */
   private KafkaWire.Dialer join(String site) {
     sites.terminal().here(sites.on(site, sites.add(site)));
+    address = "127.0.8." + ++changes;
     return KafkaWire.Dialer.of(as(site));
   }
 
@@ -149,7 +156,11 @@ class KafkaPortAttackIT {
       }
     }
 
-    hold(shop.from("127.0.9.2")).greet();
+    Awaitility.await()
+        .atMost(RECOVERY)
+        .pollInterval(Duration.ofSeconds(1))
+        .ignoreExceptions()
+        .untilAsserted(() -> hold(shop.from("127.0.9.2")).greet());
     assertThat(isCutByTheBroker(halfOpen(0))).isTrue();
   }
 
@@ -157,7 +168,7 @@ class KafkaPortAttackIT {
   private void flood(KafkaWire.Dialer site, int connections, Attack attack) {
     for (int number = 0; number < connections; number++) {
       try {
-        attack.on(hold(site.from(SHOP_ADDRESS)));
+        attack.on(hold(site.from(address)));
       } catch (IOException e) {
         assertThat(broker.isAlive()).as("the broker runs: %s", broker.out()).isTrue();
       }
@@ -186,16 +197,47 @@ class KafkaPortAttackIT {
     }
     KafkaWire.Dialer site = join("parser");
 
-    assertThatThrownBy(() -> hold(site.from(SHOP_ADDRESS)).ask(topics, 9))
+    assertThatThrownBy(() -> hold(site.from(address)).ask(topics, 9))
         .isInstanceOf(IOException.class);
     flood(site, 12, wire -> wire.send(keys, 4));
   }
 
   @Test
+  void recordsThatGrowWhenTheyAreReadAreRefused() throws IOException {
+    KafkaWire.Dialer site = join("splitter");
+    SimpleRecord tiny = new SimpleRecord(new byte[1]);
+    Header[] headers = nCopies(100_000, new RecordHeader("", null)).toArray(Header[]::new);
+    String topic = Topics.reports(new RegionId("splitter"));
+    hold(site.from(address)).ask(produce(topic, 1, "none", tiny), 9);
+
+    for (ProduceRequestData request :
+        List.of(
+            produce(topic, 1, "none", nCopies(50_000, tiny).toArray(SimpleRecord[]::new)),
+            produce(topic, 1, "none", new SimpleRecord(0, new byte[0], new byte[0], headers)),
+            produce(topic, 5_000, "none", tiny))) {
+      KafkaWire wire = hold(site.from(address));
+      assertThatThrownBy(() -> wire.ask(request, 9)).isInstanceOf(IOException.class);
+    }
+  }
+
+  private static ProduceRequestData produce(
+      String name, int partitions, String compression, SimpleRecord... records) {
+    var batch = MemoryRecords.withRecords(Compression.of(compression).build(), records);
+    var topic = new TopicProduceData().setName(name);
+    topic
+        .partitionData()
+        .addAll(
+            nCopies(partitions, new ProduceRequestData.PartitionProduceData().setRecords(batch)));
+    var request = new ProduceRequestData().setAcks((short) 1);
+    request.topicData().add(topic);
+    return request;
+  }
+
+  @Test
   void aSiteCannotFillTheSessionsOfFetches() throws IOException {
     KafkaWire.Dialer site = join("reader");
-    KafkaWire fetcher = hold(site.from(SHOP_ADDRESS));
-    KafkaWire member = hold(site.from(SHOP_ADDRESS));
+    KafkaWire fetcher = hold(site.from(address));
+    KafkaWire member = hold(site.from(address));
     var share = new ShareFetchRequestData().setGroupId(Topics.agentGroup(new RegionId("reader")));
     member.ask(share.setMemberId("first"), 1);
     fetcher.ask(fetchOfAnInventedTopic(), 13);
@@ -220,7 +262,7 @@ class KafkaPortAttackIT {
   @Test
   void aSiteWithTooManyConnectionsLosesItsOldest() throws IOException {
     KafkaWire.Dialer site = join("hoarder");
-    KafkaWire oldest = hold(site.from(SHOP_ADDRESS)).greet();
+    KafkaWire oldest = hold(site.from(address)).greet();
 
     flood(site, 200, KafkaWire::greet);
 
@@ -234,19 +276,18 @@ class KafkaPortAttackIT {
     topic.partitions().add(new FetchRequestData.FetchPartition().setPartitionMaxBytes(1 << 20));
     var fetch = new FetchRequestData().setTopics(List.of(topic)).setMinBytes(Integer.MAX_VALUE);
 
-    assertThatThrownBy(
-            () -> hold(site.from(SHOP_ADDRESS)).ask(fetch.setMaxWaitMs(Integer.MAX_VALUE), 4))
+    assertThatThrownBy(() -> hold(site.from(address)).ask(fetch.setMaxWaitMs(Integer.MAX_VALUE), 4))
         .isInstanceOf(IOException.class)
         .isNotInstanceOf(SocketTimeoutException.class);
     flood(site, 410, wire -> wire.send(fetch.setMaxWaitMs(120_000), 4));
 
-    assertThatThrownBy(() -> hold(site.from(SHOP_ADDRESS)).greet()).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> hold(site.from(address)).greet()).isInstanceOf(IOException.class);
   }
 
   @Test
   void aRemovedSiteIsCutAndGetsNoMemory() throws IOException {
     KafkaWire.Dialer site = join("gone");
-    KafkaWire open = hold(site.from(SHOP_ADDRESS)).greet();
+    KafkaWire open = hold(site.from(address)).greet();
 
     sites.terminal().here("region", "remove", "gone", "--force");
 
@@ -254,7 +295,7 @@ class KafkaPortAttackIT {
     assertThatThrownBy(() -> write(as("gone"), 1))
         .hasRootCauseInstanceOf(TopicAuthorizationException.class);
     var small = new FindCoordinatorRequestData().setCoordinatorKeys(List.of("k".repeat(4000)));
-    KafkaWire again = hold(site.from(SHOP_ADDRESS));
+    KafkaWire again = hold(site.from(address));
     assertThatThrownBy(
             () -> {
               for (int number = 0; number < 200; number++) {
@@ -279,13 +320,7 @@ class KafkaPortAttackIT {
     write(as("shop"), 700 << 10);
 
     for (String compression : List.of("gzip", "zstd", "lz4", "snappy")) {
-      var topic = new TopicProduceData().setName(REPORTS);
-      var records =
-          MemoryRecords.withRecords(
-              Compression.of(compression).build(), new SimpleRecord(new byte[500_000]));
-      topic.partitionData().add(new ProduceRequestData.PartitionProduceData().setRecords(records));
-      var request = new ProduceRequestData().setAcks((short) 1);
-      request.topicData().add(topic);
+      var request = produce(REPORTS, 1, compression, new SimpleRecord(new byte[500_000]));
       KafkaWire wire = hold(KafkaWire.Dialer.of(as("shop")).from(SHOP_ADDRESS));
 
       assertThatThrownBy(() -> wire.ask(request, 9))
@@ -322,7 +357,7 @@ class KafkaPortAttackIT {
 
   private void repeat(KafkaWire.Dialer site, long end, Attack attack) {
     while (System.nanoTime() < end && broker.isAlive()) {
-      try (KafkaWire wire = site.from(SHOP_ADDRESS)) {
+      try (KafkaWire wire = site.from(address)) {
         while (System.nanoTime() < end) {
           attack.on(wire);
         }
