@@ -95,6 +95,7 @@ class UrlImportTest extends WithTransfers {
     assertThat(importing(good, "--name", "debian-12").exitCode()).isZero();
     assertThat(importing(secretUrl, "--checksum", checksum).exitCode()).isZero();
 
+    assertEnded(importing(secretUrl, "--checksum", checksum), 0, "is up to date");
     key = MemoryCoordinator.ADMINISTRATOR;
     String advice =
         run(disable)

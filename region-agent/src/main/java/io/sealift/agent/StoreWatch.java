@@ -54,7 +54,7 @@ final class StoreWatch {
 
   Optional<String> problem() {
     return silentSeconds.get() > HANG_SECONDS
-        ? Optional.of("it hangs, and has not answered for more than %d s".formatted(HANG_SECONDS))
+        ? Optional.of("the store has not answered for more than %d s".formatted(HANG_SECONDS))
         : store.problem();
   }
 }

@@ -14,9 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -276,12 +274,12 @@ public final class Download implements AutoCloseable {
 
   /** Remembers a fact about this file for later runs, until it is unused for a week. */
   public void remember(String fact) throws IOException {
-    Files.setLastModifiedTime(
-        Files.createDirectories(directory.entry(fact)), FileTime.from(Instant.now()));
+    Files.createDirectories(directory.entry(fact));
   }
 
+  /** Asking counts as a use. */
   public boolean remembers(String fact) {
-    return Files.isDirectory(directory.entry(fact));
+    return directory.entry(fact).toFile().setLastModified(System.currentTimeMillis());
   }
 
   /** Whether this run has left bytes that the next run can use. */

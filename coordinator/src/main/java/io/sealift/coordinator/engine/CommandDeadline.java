@@ -11,10 +11,9 @@ import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets a deadline for the journal to store the decision about a command. A broker or an engine that
- * was paused or busy may get to the command after its sender has reported a failure. The deadline
- * uses the broker's clock, which also dates the record, so no other clocks need to agree.
- * Thread-safe.
+ * Sets a deadline for the decision about a command. A broker or an engine that was paused or busy
+ * may get to the command after its sender has reported a failure. The deadline uses the broker's
+ * clock, which also dates the record, so no other clocks need to agree. Thread-safe.
  */
 final class CommandDeadline {
   private static final String HEADER = "sealift-deadline";

@@ -149,7 +149,7 @@ public final class KafkaJobJournal implements JobJournal {
    * ends both transactions with the same result. A commit is safe: the writer either saw a
    * successful commit or got no answer. For the events topic, the next event does the same.
    */
-  private void fence() throws AppendRefusedException, JournalLostException {
+  private void fence() throws UnusableJournalException {
     long end = journal.end();
     List<ProducerRecord<String, byte[]>> fences = new ArrayList<>();
     for (String topic : List.of(Topics.JOURNAL, Topics.DIRECTIVES, Topics.ARCHIVE)) {
@@ -179,6 +179,11 @@ public final class KafkaJobJournal implements JobJournal {
       throws AppendRefusedException, JournalLostException {
     List<ProducerRecord<String, byte[]>> messages = new ArrayList<>(journaled(records));
     messages.addAll(outbox.messages());
+    // The last safe moment. A broker that has stalled can lose the marker of an abort, and the next
+    // commit would then take the aborted records along.
+    if (time().isAfter(outbox.deadline())) {
+      throw new AppendRefusedException("a command has missed its deadline", null);
+    }
     // The reader must not handle the records before it knows that they are in the state.
     journal.lock().lock();
     try {
@@ -219,8 +224,7 @@ public final class KafkaJobJournal implements JobJournal {
     return journaled;
   }
 
-  private void commit(List<ProducerRecord<String, byte[]>> messages, Outbox outbox)
-      throws AppendRefusedException, JournalLostException {
+  private void commit(List<ProducerRecord<String, byte[]>> messages, Outbox outbox) {
     firstAppended = Long.MAX_VALUE;
     long begin = System.nanoTime();
     producer.beginTransaction();
@@ -232,12 +236,7 @@ public final class KafkaJobJournal implements JobJournal {
     if (!outbox.offsets().isEmpty()) {
       producer.sendOffsetsToTransaction(outbox.offsets(), INPUTS);
     }
-    // The last moment to take a decision back. The commit would wait for the records anyway.
-    producer.flush();
-    if (time().isAfter(outbox.deadline())) {
-      abort();
-      throw new AppendRefusedException("a command has missed its deadline", null);
-    }
+
     producer.commitTransaction();
   }
 

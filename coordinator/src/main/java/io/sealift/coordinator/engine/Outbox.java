@@ -13,7 +13,7 @@ import org.apache.kafka.common.TopicPartition;
  * journal has. If a task is lost, it is published again because no agent starts it.
  *
  * @param offsets the positions up to which inputs are decided; may be empty
- * @param deadline by the brokers' clock; if the records reach the journal later, nothing is stored
+ * @param deadline by the brokers' clock; afterwards, no append begins
  */
 public record Outbox(
     List<ProducerRecord<String, byte[]>> messages,

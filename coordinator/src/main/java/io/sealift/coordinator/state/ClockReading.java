@@ -43,13 +43,16 @@ public record ClockReading(
     ClockReading fresh = new ClockReading(engineTime, now, now, 0);
     ClockReading last = of(state).orElse(fresh);
     Duration passed = Duration.between(last.engineTime, engineTime);
-    boolean jumps =
-        Duration.between(last.wallClock.plus(passed), now).abs().compareTo(LEAST_JUMP) > 0;
+    Duration step = Duration.between(last.wallClock.plus(passed), now).abs();
+    boolean jumps = step.compareTo(LEAST_JUMP) > 0;
     if (!jumps && passed.compareTo(INTERVAL) < 0) {
       return last;
     }
     Instant expected = last.confirmed.plus(passed);
-    Duration doubted = passed.plusSeconds(last.doubtedSeconds);
+    // A large jump starts its own wait. Small ones do not, or nightly stops would never be
+    // confirmed.
+    Duration doubted =
+        step.compareTo(LONGEST_DOUBT) > 0 ? Duration.ZERO : passed.plusSeconds(last.doubtedSeconds);
     Duration gap = Duration.between(expected, now).abs();
     return !jumps && doubted.compareTo(Collections.min(List.of(gap, LONGEST_DOUBT))) >= 0
         ? fresh

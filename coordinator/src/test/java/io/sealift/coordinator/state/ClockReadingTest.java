@@ -58,6 +58,14 @@ class ClockReadingTest {
   }
 
   @Test
+  void aJumpAtTheEndOfAnEarlierDoubtGetsItsOwnWeek() {
+    run(MINUTE, Duration.ZERO);
+    run(Duration.ofDays(6), Duration.ofDays(14));
+
+    assertThat(run(Duration.ofDays(6), Duration.ofDays(180))).isLessThan(Duration.ofHours(1));
+  }
+
+  @Test
   void usersSeeATimeOfTheEngineByTheWallClock() {
     run(MINUTE, Duration.ofDays(3));
 

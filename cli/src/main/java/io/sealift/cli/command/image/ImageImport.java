@@ -116,9 +116,8 @@ public final class ImageImport extends FollowingCommand {
       ImportRequest request = checked(client, typed);
       Optional<NewestVersion.IsSame> same = NewestVersion.withSameFile(client, request, origin);
       if (same.isPresent()) {
-        ImportResult result = upToDate(client, printout, request, same.get());
-        origin.rememberEqual(typed, result);
-        return finish(client, printout, result);
+        // Not remembered: the match may rest on another importer's claim, which can be voided.
+        return finish(client, printout, upToDate(client, printout, request, same.get()));
       }
     } else if (!ImportState.exists(file, typed)) {
       checked(client, typed);

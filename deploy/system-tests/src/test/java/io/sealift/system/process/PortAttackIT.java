@@ -193,7 +193,7 @@ class PortAttackIT {
     Files.move(
         Files.createLink(work.resolve("link"), pipe), marker, StandardCopyOption.ATOMIC_MOVE);
     try {
-      awaitOnlyProblem("STORE_UNAVAILABLE", "it hangs");
+      awaitOnlyProblem("STORE_UNAVAILABLE", "has not answered");
       assertThat(isReady(management)).isFalse();
       assertThat(answer(management, "/metrics")).isTrue();
     } finally {
