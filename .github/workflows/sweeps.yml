@@ -22,6 +22,9 @@ jobs:
           - FaultSweepIT
           - ParserFuzzIT
           - KafkaPortAttackIT
+          - PortAttackIT
+          - WrongClockIT
+          - CloneIT
           - LargeBaseIT
           - LongLinkIT
           - SiteTrafficIT
@@ -35,7 +38,7 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/java
       - run: sudo apt-get update && sudo apt-get install -y qemu-utils acl socat vde2
-      - if: matrix.test == 'FaultSweepIT' || startsWith(matrix.test, 'BucketSpeedIT')
+      - if: matrix.test == 'FaultSweepIT' || matrix.test == 'CloneIT' || startsWith(matrix.test, 'BucketSpeedIT')
         run: |
           "$CONDA/bin/conda" create -y -p "$RUNNER_TEMP/servers" --override-channels -c conda-forge seaweedfs=4.18 vault=2.0.1
           echo "$RUNNER_TEMP/servers/bin" >>"$GITHUB_PATH"
