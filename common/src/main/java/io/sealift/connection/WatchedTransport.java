@@ -19,7 +19,7 @@ import io.vertx.core.transport.Transport;
 public final class WatchedTransport {
   private WatchedTransport() {}
 
-  /** Creates a Vert.x whose servers share these limits. */
+  /** Creates a Vert.x. All its servers share these limits. */
   public static Vertx vertx(VertxOptions options, ConnectionGuard.Limits limits) {
     ConnectionGuard guard = new ConnectionGuard(limits);
     Transport wanted = options.getPreferNativeTransport() ? Transport.EPOLL : null;

@@ -204,7 +204,7 @@ final class ClusterSession {
     read(Topics.DIRECTIVES, addresses);
   }
 
-  /** A clone has the settings of its original, so they may name the original's address. */
+  /** The settings of a clone are copied, so they may name the original's address. */
   private String address() {
     String advertised = services.controlEndpoint().toString();
     try {

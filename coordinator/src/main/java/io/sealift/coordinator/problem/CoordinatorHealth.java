@@ -36,7 +36,7 @@ public final class CoordinatorHealth {
     return failure.get().or(kafka::problem);
   }
 
-  /** Returns a sender whose failures make the coordinator not ready, for some seconds each. */
+  /** Wraps a sender. Each of its failures makes the coordinator not ready for some seconds. */
   public CommandSender watching(CommandSender sender) {
     return (account, trace, command) ->
         sender

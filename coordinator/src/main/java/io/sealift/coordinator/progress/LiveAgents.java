@@ -67,7 +67,7 @@ public final class LiveAgents extends AgentRegistry {
             || known.values().stream()
                 .anyMatch(
                     other -> other.isGranted && other.message.agentId().equals(name.agentId()));
-    // A refused clone never takes over: its original may only be cut off, and has the newer store.
+    // A refused clone never takes over: the original, with the newer store, may be cut off.
     boolean isGranted = !isTaken && claim.heldAt().isEmpty();
     if (known.size() < MOST_OF_REGION) {
       known.put(claim.machine(), new Claim(claim, at, isGranted));

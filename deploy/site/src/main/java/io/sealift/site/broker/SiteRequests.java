@@ -53,7 +53,7 @@ final class SiteRequests {
       return false;
     }
     if (header.apiKey() == ApiKeys.SHARE_FETCH) {
-      // Kafka frees only the last session of a connection. The others would stay for ever.
+      // Kafka frees only the last session of a connection. The others would stay forever.
       ShareFetchRequest fetch = ShareFetchRequest.parse(body, version);
       String member = fetch.data().memberId();
       return member.equals(members.computeIfAbsent(connection, first -> member))
