@@ -66,6 +66,7 @@ class CloneIT {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void theCloneOfAnAgentWithABucketDoesNothing() throws Exception {
     try (S3Server s3 = S3Server.seaweed(work.resolve("s3"))) {
       Map<String, String> environment = new HashMap<>(s3.environment());

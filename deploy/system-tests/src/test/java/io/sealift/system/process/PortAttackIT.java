@@ -65,7 +65,6 @@ class PortAttackIT {
     assertThat(isReady(management)).isTrue();
     assertThat(answer(metrics, "/metrics")).isTrue();
     status().succeeded();
-    importAndExport();
   }
 
   private void launchAgent() throws IOException {
@@ -99,6 +98,7 @@ class PortAttackIT {
 
   @Test
   void unfinishedHandshakesAndHeadsKeepNoKnownAddressOut() throws Exception {
+    becomeKnown();
     byte[] hello = Arrays.copyOf(new byte[] {22, 3, 1, 64, 0, 1, 0, 63, -4}, 16_000);
     byte[] head = bytes("GET / HTTP/1.1\r\nX: " + "x".repeat(8000));
     survive(
@@ -116,6 +116,7 @@ class PortAttackIT {
       matches = "true",
       disabledReason = "runs with -Dsealift.long=true")
   void responsesThatNobodyReadsAndUnfinishedBodiesFillNoMemory() throws Exception {
+    becomeKnown();
     String body =
         "POST /v1/key-uses HTTP/1.1\r\nContent-Length: 98000\r\n\r\n" + "x".repeat(97_000);
     survive(
@@ -133,11 +134,17 @@ class PortAttackIT {
       matches = "true",
       disabledReason = "runs with -Dsealift.long=true")
   void clientsThatAskAndLeaveFillNoQueue() throws Exception {
+    becomeKnown();
     survive(
         3000,
         new Flood(block, null, gets("/x", 1), 20),
         new Flood(management, tls, gets("/metrics", 1), 20),
         new Flood(metrics, tls, gets("/metrics", 1), 20));
+  }
+
+  /** Another test restarts the agent, which then knows no address. */
+  private void becomeKnown() throws IOException {
+    importAndExport();
   }
 
   private void survive(int connections, Flood... floods) throws IOException {
