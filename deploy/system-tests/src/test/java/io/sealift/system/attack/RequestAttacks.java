@@ -227,6 +227,7 @@ record RequestAttacks(Scene scene) {
         half.add(socket);
         socket.getOutputStream().write("GET /v1/images HTTP/1.1\r\nhost: ".getBytes(US_ASCII));
       }
+      scene.api().awaitPlace();
       for (int i = 1; i <= 3; i++) {
         tally.attack(
             "request %d beside %d half ones".formatted(i, HALF_REQUESTS),

@@ -13,8 +13,10 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
+import org.awaitility.Awaitility;
 
 /** A server that gets each byte of a request as an attacker writes it. */
 record Server(URI address, SocketFactory sockets) {
@@ -62,6 +64,17 @@ record Server(URI address, SocketFactory sockets) {
 
   Answer send(String request) throws IOException {
     return send(request, TIMEOUT_MILLIS);
+  }
+
+  /**
+   * While a burst of connections arrives, the server refuses further ones from the same address.
+   * This waits for less time than it takes to cut the burst's connections for their silence.
+   */
+  void awaitPlace() {
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(9))
+        .ignoreExceptions()
+        .until(() -> send("GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n").status() != 0);
   }
 
   private static String readAll(InputStream input) throws IOException {

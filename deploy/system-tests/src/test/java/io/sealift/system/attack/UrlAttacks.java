@@ -103,6 +103,7 @@ record UrlAttacks(Scene scene, Path work) {
             .getOutputStream()
             .write((i < SLOW_READERS ? request("GET", path, "") : "GET /").getBytes(US_ASCII));
       }
+      server.awaitPlace();
       tally.attack(
           "slow clients",
           () -> !server.send(request("GET", path, "Range: bytes=0-2\r\n")).body().equals("QFI"));

@@ -165,7 +165,12 @@ final class Branch {
 
     await().untilAsserted(() -> assertThat(shop.fail(DISK_KEY)).contains("access key"));
     await()
-        .untilAsserted(() -> assertThat(office.run("sealift status")).doesNotContain("is behind"));
+        // The copy over the closed link still waits, so the exit code is 1.
+        .untilAsserted(
+            () ->
+                assertThat(office.run("sealift status || true"))
+                    .contains("REGION")
+                    .doesNotContain("is behind", "no running agent"));
     awaitReady(shop, AGENT, SERVE);
   }
 

@@ -8,6 +8,7 @@ import java.net.Socket;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,10 @@ final class Flood implements AutoCloseable {
       }
       if (open.size() > kept) {
         close(open.remove());
+      }
+      if (sent.get() >= kept) {
+        // The flood shares two cores with its victim. It must take the places, not the processors.
+        LockSupport.parkNanos(5_000_000);
       }
     }
     open.forEach(Flood::close);
