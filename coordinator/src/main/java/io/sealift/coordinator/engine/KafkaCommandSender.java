@@ -79,8 +79,8 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
                     new EngineUnavailableException(
                         problem instanceof TimeoutException
                             ? "no decision arrived within 10 s, so the request may or may not have"
-                                  + " been carried out; check it when 'sealift status' shows that"
-                                  + " Kafka answers"
+                                + " been carried out; check it when 'sealift status' shows that"
+                                + " Kafka answers"
                             : "Kafka did not accept the command")))
         .whenComplete((done, problem) -> waiting.remove(message.commandId()));
   }
