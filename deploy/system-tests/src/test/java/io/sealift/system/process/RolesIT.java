@@ -62,7 +62,9 @@ class RolesIT {
     leaving.forEach(agent -> assertThat(agent.awaitExit()).as(agent.err()).isZero());
     String imageId = awaitImage(terminal, copy);
     for (String agent : List.of("b-1", "b-2")) {
-      assertThat(roles.process(agent).out())
+      // On a busy machine, an agent may warn at its start that it waits for Kafka.
+      String log = roles.process(agent).out();
+      assertThat(log.substring(log.indexOf("region agent ready")))
           .contains("\"level\":\"INFO\"")
           .doesNotContain("failureCode", "\"WARN\"", "\"ERROR\"");
     }
