@@ -1,7 +1,6 @@
 package io.sealift.client;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.signature.AccessKey;
 import io.sealift.tls.TrustedAuthorities;
 import java.io.IOException;
@@ -73,8 +72,7 @@ public record ClientSettings(URI endpoint, AccessKey accessKey, Optional<Path> a
   private static String required(Map<String, String> variables, String name) throws CommandFailure {
     String value = variables.getOrDefault(name, "");
     if (value.isBlank()) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw CommandFailure.usage(
           name + " is not set: set it, or choose a cluster with --dir or --context");
     }
     return value;
@@ -91,17 +89,16 @@ public record ClientSettings(URI endpoint, AccessKey accessKey, Optional<Path> a
       boolean web = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
       if (web && uri.getHost() != null && uri.getUserInfo() == null) {
         if (!String.valueOf(uri.getPath()).matches("/*|/console(/.*)?")) {
-          throw new CommandFailure(
-              ExitCode.USAGE,
+          throw CommandFailure.usage(
               name
                   + ": must have no path; behind a proxy, Sealift needs its own host name or port");
         }
         return uri.resolve("/");
       }
     } catch (IllegalArgumentException e) {
-      throw new CommandFailure(ExitCode.USAGE, name + ": must be http://host:port", e);
+      throw CommandFailure.usage(name + ": must be http://host:port", e);
     }
-    throw new CommandFailure(ExitCode.USAGE, name + ": must be http://host:port");
+    throw CommandFailure.usage(name + ": must be http://host:port");
   }
 
   /** Checks that the file, if one is named, has certificates. */
@@ -113,7 +110,7 @@ public record ClientSettings(URI endpoint, AccessKey accessKey, Optional<Path> a
       SSLContext unused = TrustedAuthorities.context(Path.of(file));
       return Optional.of(Path.of(file));
     } catch (IOException e) {
-      throw new CommandFailure(ExitCode.USAGE, "%s: %s".formatted(name, e.getMessage()), e);
+      throw CommandFailure.usage("%s: %s".formatted(name, e.getMessage()), e);
     }
   }
 }

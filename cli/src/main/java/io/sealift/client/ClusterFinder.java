@@ -2,7 +2,6 @@ package io.sealift.client;
 
 import io.sealift.api.Remedy;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.signature.AccessKey;
@@ -88,8 +87,7 @@ public final class ClusterFinder {
       throws CommandFailure, InterruptedException {
     Variables found = variables(directory, context);
     if (found.source().isEmpty()) {
-      throw new CommandFailure(
-              ExitCode.USAGE,
+      throw CommandFailure.usage(
               "no cluster found: no saved cluster is in use\n"
                   + "name its directory with --dir or SEALIFT_DIR, or use 'login URL'")
           .with(Remedy.of("to start one", "up"));
@@ -121,7 +119,7 @@ public final class ClusterFinder {
   private Variables variables(Optional<Path> directory, Optional<String> context)
       throws CommandFailure, InterruptedException {
     if (directory.isPresent() && context.isPresent()) {
-      throw new CommandFailure(ExitCode.USAGE, "--dir and --context: use only one of them");
+      throw CommandFailure.usage("--dir and --context: use only one of them");
     }
     if (directory.isPresent() || context.isPresent()) {
       Variables named =
@@ -192,8 +190,7 @@ public final class ClusterFinder {
       // The start may have changed the port or the key.
       variables = SavedContexts.of(environment).variables(name);
       if (Files.notExists(trial.get()) || !variables.containsKey(ClientSettings.ENDPOINT)) {
-        throw new CommandFailure(
-                ExitCode.USAGE,
+        throw CommandFailure.usage(
                 "context %s: no cluster runs in %s; choose another with 'context use NAME'"
                     .formatted(name, trial.get()))
             .with(Remedy.of("to start one", "up"));
@@ -209,8 +206,7 @@ public final class ClusterFinder {
       Retries retries = new Retries(Backoff.NEARBY, START_TIMEOUT);
       while (starting.isSet()) {
         if (retries.isOver()) {
-          throw new CommandFailure(
-              ExitCode.FAILED,
+          throw CommandFailure.failed(
               "the cluster in %s is still starting after %d minutes; see the output of sealift up"
                   .formatted(directory, START_TIMEOUT.toMinutes()));
         }
@@ -224,18 +220,17 @@ public final class ClusterFinder {
     Path file = directory.resolve(ClientSettings.FILE);
     try {
       if (Files.size(file) > MAX_FILE_BYTES || !Files.isRegularFile(file)) {
-        throw new CommandFailure(
-            ExitCode.USAGE, "cannot read %s: too large, or not a regular file".formatted(file));
+        throw CommandFailure.usage(
+            "cannot read %s: too large, or not a regular file".formatted(file));
       }
       return new Variables(
           read(Files.readString(file)), "directory " + directory, Optional.of(directory));
     } catch (IOException e) {
       if (Files.isDirectory(directory.resolve("regions"))) {
-        throw new CommandFailure(ExitCode.USAGE, "cannot read " + file, e)
+        throw CommandFailure.usage("cannot read " + file, e)
             .with(Remedy.of("to start this cluster", "up"));
       }
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw CommandFailure.usage(
           "cannot read %s: check the path; for an installed cluster, log in and name no directory"
               .formatted(file),
           e);

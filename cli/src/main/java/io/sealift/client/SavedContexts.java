@@ -2,7 +2,6 @@ package io.sealift.client;
 
 import io.sealift.api.Remedy;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
 import io.sealift.signature.AccessKey;
@@ -51,7 +50,7 @@ public final class SavedContexts {
     try {
       json = Files.readAllBytes(file.get());
     } catch (IOException e) {
-      throw new CommandFailure(ExitCode.FAILED, "cannot read " + file.get(), e);
+      throw CommandFailure.failed("cannot read " + file.get(), e);
     }
     try {
       Content saved = ApiJson.decode(json, Content.class);
@@ -59,8 +58,8 @@ public final class SavedContexts {
       return new SavedContexts(
           file, saved.current().filter(saved.contexts()::containsKey), contexts);
     } catch (IOException e) {
-      throw new CommandFailure(
-          ExitCode.FAILED, "%s is damaged: delete it, and log in again".formatted(file.get()), e);
+      throw CommandFailure.failed(
+          "%s is damaged: delete it, and log in again".formatted(file.get()), e);
     }
   }
 
@@ -90,11 +89,9 @@ public final class SavedContexts {
     Map<String, String> variables = contexts.get(name);
     if (variables == null) {
       throw contexts.isEmpty()
-          ? new CommandFailure(
-                  ExitCode.NOT_FOUND, "no context '%s': there are none".formatted(name))
+          ? CommandFailure.notFound("no context '%s': there are none".formatted(name))
               .with(Remedy.of("to save one", "login", "URL"))
-          : new CommandFailure(
-              ExitCode.NOT_FOUND,
+          : CommandFailure.notFound(
               "no context '%s'; there are: %s"
                   .formatted(name, String.join(", ", contexts.keySet())));
     }
@@ -184,9 +181,7 @@ public final class SavedContexts {
   private void write(Optional<String> chosen) throws IOException, CommandFailure {
     Path target =
         file.orElseThrow(
-            () ->
-                new CommandFailure(
-                    ExitCode.USAGE, "HOME is not set: there is no place to save contexts"));
+            () -> CommandFailure.usage("HOME is not set: there is no place to save contexts"));
 
     Directories.createPrivate(Objects.requireNonNull(target.getParent()));
     AtomicFile.writePrivate(target, ApiJson.pretty(new Content(chosen, contexts)));

@@ -14,7 +14,6 @@ import io.sealift.api.VersionApi.ImageLookup;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyId;
@@ -152,7 +151,7 @@ public record ObjectFinder(ApiClient client) {
       throw notFound(kind, given, region);
     }
     if (found.size() > 1) {
-      throw new CommandFailure(ExitCode.USAGE, candidates(kind, given, found));
+      throw CommandFailure.usage(candidates(kind, given, found));
     }
     return found.get(0);
   }
@@ -165,8 +164,7 @@ public record ObjectFinder(ApiClient client) {
       throws IOException, InterruptedException, CommandFailure {
     List<FoundObject> found = beginningWith(kind, name, Optional.empty());
     if (!found.isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw CommandFailure.usage(
           "\"%s\" is a name, and also the beginning of the id %s; use a whole id"
               .formatted(name, found.get(0).id()));
     }
@@ -178,8 +176,7 @@ public record ObjectFinder(ApiClient client) {
         kind == Kind.JOB
             ? "an archived job needs its whole id, as does another account's; for recent jobs"
             : "to see all";
-    return new CommandFailure(
-            ExitCode.NOT_FOUND, "no %s \"%s\"%s".formatted(kind.noun, given, where))
+    return CommandFailure.notFound("no %s \"%s\"%s".formatted(kind.noun, given, where))
         .with(Remedy.of(advice, kind.noun + " list"));
   }
 
@@ -206,8 +203,7 @@ public record ObjectFinder(ApiClient client) {
   private static void requireRegion(Kind kind, FoundObject found, Optional<String> region)
       throws CommandFailure {
     if (region.isPresent() && !region.get().equals(found.region())) {
-      throw new CommandFailure(
-          ExitCode.NOT_FOUND,
+      throw CommandFailure.notFound(
           "%s %s is in region %s, not in %s"
               .formatted(kind.noun, found.id(), found.region(), region.get()));
     }

@@ -1,7 +1,6 @@
 package io.sealift.cli.argument;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.util.regex.Pattern;
 
 /** Checks the ids that users type before they become part of a request's path. */
@@ -13,8 +12,7 @@ public final class PathSteps {
   /** Returns the id, which is safe in a path. */
   public static String require(String kind, String id) throws CommandFailure {
     if (!ID.matcher(id).matches()) {
-      throw new CommandFailure(
-          ExitCode.REFUSED, kind + ": must be an id of letters, digits and hyphens");
+      throw CommandFailure.refused(kind + ": must be an id of letters, digits and hyphens");
     }
     return id;
   }

@@ -7,7 +7,6 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.remote.RemoteImages;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -23,7 +22,7 @@ public final class ReadableImage {
       image = new ObjectFinder(client).image(name, region);
     } catch (RestFailure e) {
       if (e.is(Reason.NOT_IN_REGION) && region.isPresent()) {
-        throw new CommandFailure(ExitCode.NOT_FOUND, e.reason(), e)
+        throw CommandFailure.notFound(e.reason(), e)
             .with(
                 Remedy.of(
                     "you can read a version as soon as its copy is requested",

@@ -1,7 +1,6 @@
 package io.sealift.cli.argument;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,8 +14,7 @@ public record RegionAndKey(String region, String key) {
     String region = equals < 0 ? text : text.substring(0, equals);
     String key = equals < 0 ? KeyChoice.DEFAULT : text.substring(equals + 1);
     if (region.isEmpty() || key.isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "--to: must be REGION or REGION=KEY, not \"%s\"".formatted(text));
+      throw CommandFailure.usage("--to: must be REGION or REGION=KEY, not \"%s\"".formatted(text));
     }
     return new RegionAndKey(region, key);
   }
@@ -29,7 +27,7 @@ public record RegionAndKey(String region, String key) {
             .distinct()
             .toList();
     if (all.size() > 1) {
-      throw new CommandFailure(ExitCode.USAGE, "--to: name all only once");
+      throw CommandFailure.usage("--to: name all only once");
     }
     return all.stream().findFirst();
   }

@@ -1,7 +1,6 @@
 package io.sealift.cli.argument;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,8 +38,7 @@ public final class RegionOption {
     try {
       return new RegionId(name.strip());
     } catch (IllegalArgumentException e) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "%s: '%s': %s".formatted(option, name, e.getMessage()), e);
+      throw CommandFailure.usage("%s: '%s': %s".formatted(option, name, e.getMessage()), e);
     }
   }
 }

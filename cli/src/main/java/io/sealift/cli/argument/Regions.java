@@ -4,7 +4,6 @@ import io.sealift.api.AccountApi;
 import io.sealift.api.RegionApi;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import java.io.IOException;
 import java.util.List;
@@ -36,8 +35,7 @@ public final class Regions {
       all = scope.isEmpty() ? all : scope;
     }
     if (all.size() != 1) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "--region: name one of the regions: " + String.join(", ", all));
+      throw CommandFailure.usage("--region: name one of the regions: " + String.join(", ", all));
     }
     return all.get(0);
   }
@@ -46,8 +44,7 @@ public final class Regions {
       throws IOException, InterruptedException, CommandFailure {
     List<String> all = all(client);
     if (!all.contains(named)) {
-      throw new CommandFailure(
-          ExitCode.NOT_FOUND,
+      throw CommandFailure.notFound(
           "--region: unknown region \"%s\"; there are: %s"
               .formatted(named, String.join(", ", all)));
     }
@@ -58,8 +55,8 @@ public final class Regions {
       throws IOException, InterruptedException, CommandFailure {
     List<String> scope = scope(client);
     if (!scope.isEmpty() && !scope.contains(named)) {
-      throw new CommandFailure(
-          ExitCode.REFUSED, "--region: this access key works only in: " + String.join(", ", scope));
+      throw CommandFailure.refused(
+          "--region: this access key works only in: " + String.join(", ", scope));
     }
   }
 
@@ -76,7 +73,7 @@ public final class Regions {
     try {
       return new RegionId(name);
     } catch (IllegalArgumentException e) {
-      throw new CommandFailure(ExitCode.REFUSED, "%s: %s".formatted(option, e.getMessage()), e);
+      throw CommandFailure.refused("%s: %s".formatted(option, e.getMessage()), e);
     }
   }
 }

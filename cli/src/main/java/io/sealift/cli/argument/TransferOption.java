@@ -1,7 +1,6 @@
 package io.sealift.cli.argument;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.transfer.TransferOffer;
 import io.sealift.protocol.Transfer;
 import java.util.Optional;
@@ -38,7 +37,7 @@ public final class TransferOption {
   public Transfer within(String setting) throws CommandFailure {
     Optional<String> refusal = orThatOf(setting).refusalUnder(TransferOffer.transferOf(setting));
     if (refusal.isPresent()) {
-      throw new CommandFailure(ExitCode.REFUSED, "--transfer: " + refusal.get());
+      throw CommandFailure.refused("--transfer: " + refusal.get());
     }
     return orThatOf(setting);
   }

@@ -60,7 +60,7 @@ public final class Operations {
   public static CommandFailure failure(OperationJson operation) {
     return operation.state().is(OperationState.CANCELLED)
         ? new CommandFailure(ExitCode.CANCELLED, "the operation was cancelled")
-        : new CommandFailure(ExitCode.FAILED, operation.failure().orElse("the operation failed"));
+        : CommandFailure.failed(operation.failure().orElse("the operation failed"));
   }
 
   /** Returns the operation as it is now. From here on, an early end says that it continues. */

@@ -170,11 +170,10 @@ public final class LoginCommand implements Callable<Integer> {
 
   private static AccessKey given(@Nullable String id, String secret) throws CommandFailure {
     if (id == null || id.isBlank()) {
-      throw new CommandFailure(ExitCode.USAGE, "--access-key: name the access key's id");
+      throw CommandFailure.usage("--access-key: name the access key's id");
     }
     if (secret.isBlank()) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "no secret: type it at the prompt, or send it to standard input");
+      throw CommandFailure.usage("no secret: type it at the prompt, or send it to standard input");
     }
     return new AccessKey(id.strip(), secret.strip());
   }

@@ -31,8 +31,7 @@ public final class HelpCommand implements Callable<Integer> {
     for (String word : words) {
       CommandLine next = command.getSubcommands().get(word);
       if (next == null) {
-        throw new CommandFailure(
-            ExitCode.USAGE,
+        throw CommandFailure.usage(
             "there is no command '%s'; '%s' lists all"
                 .formatted(String.join(" ", words), spec.qualifiedName()));
       }

@@ -2,7 +2,6 @@ package io.sealift.cli.terminal;
 
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -32,8 +31,7 @@ public final class Waits {
 
   /** The failure of a command that has used up this time. */
   public CommandFailure timedOut(Duration limit) {
-    return new CommandFailure(
-        ExitCode.FAILED,
+    return CommandFailure.failed(
         "timed out after "
             + Amounts.duration(limit.toSeconds())
             + (current.isEmpty() ? "" : "; " + current));

@@ -3,7 +3,6 @@ package io.sealift.client.disk;
 import com.sun.jna.LastErrorException;
 import com.sun.jna.Platform;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.file.Directories;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -57,8 +56,7 @@ public final class ReplacedFile {
     boolean isForeign = !found.owner().equals(wanted.owner());
     // Refused, because anybody can place a file in /tmp, and would then own the exported disk.
     if (isForeign && (mode(Directories.of(older)) & STICKY_AND_OPEN) == STICKY_AND_OPEN) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw CommandFailure.refused(
           "--output: %s belongs to %s, and all users can create files there; choose another output"
               .formatted(older, wanted.owner()));
     }
@@ -77,8 +75,7 @@ public final class ReplacedFile {
         view.setOwner(wanted.owner());
       }
     } catch (FileSystemException | LastErrorException | LinkageError e) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw CommandFailure.refused(
           "--output: cannot keep the owner (%s:%s) and rights of %s; run as root, or delete the file"
               .formatted(wanted.owner(), wanted.group(), older),
           e);

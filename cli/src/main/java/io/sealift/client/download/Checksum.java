@@ -1,7 +1,6 @@
 package io.sealift.client.download;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -79,8 +78,7 @@ public record Checksum(String hex) {
    */
   public void require(Checksum actual, String shown) throws CommandFailure {
     if (!equals(actual)) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw CommandFailure.refused(
           "%s has the wrong checksum: expected %s, found %s; nothing was imported"
               .formatted(shown, this, actual));
     }

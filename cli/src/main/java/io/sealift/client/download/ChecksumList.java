@@ -1,7 +1,6 @@
 package io.sealift.client.download;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -50,20 +49,20 @@ public final class ChecksumList {
       }
     }
     if (!hasEntries) {
-      throw refused("is not a list of SHA-256 or SHA-512 checksums with file names");
+      throw CommandFailure.refused("is not a list of SHA-256 or SHA-512 checksums with file names");
     }
     Set<Checksum> found = exact.isEmpty() ? inDirectories : exact;
     // In different directories, a SHA-256 and a SHA-512 may belong to different files.
     long allowed = exact.isEmpty() ? 1 : found.stream().map(Checksum::bits).distinct().count();
     if (found.size() > allowed) {
-      throw refused(
+      throw CommandFailure.refused(
           "has several checksums%s; give the right one as sha256:HEX or sha512:HEX"
               .formatted(
                   name.isEmpty() ? ", and the input has no file name" : " for \"" + name + "\""));
     }
     return found.stream()
         .max(Comparator.comparingInt(Checksum::bits))
-        .orElseThrow(() -> refused("has no checksum for \"%s\"".formatted(name)));
+        .orElseThrow(() -> CommandFailure.refused("has no checksum for \"%s\"".formatted(name)));
   }
 
   private static Stream<String> signedLines(String text) {
@@ -82,9 +81,5 @@ public final class ChecksumList {
     return ChecksumLine.gnu(line)
         .or(() -> ChecksumLine.bsd(line))
         .filter(entry -> !entry.algorithm().equals(ChecksumLine.SHA_1));
-  }
-
-  private static CommandFailure refused(String reason) {
-    return new CommandFailure(ExitCode.REFUSED, reason);
   }
 }

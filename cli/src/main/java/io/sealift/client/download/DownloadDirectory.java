@@ -1,7 +1,6 @@
 package io.sealift.client.download;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.file.Directories;
 import io.sealift.signature.Hashes;
 import java.io.IOException;
@@ -67,10 +66,8 @@ public final class DownloadDirectory {
     try {
       return open(root);
     } catch (IOException e) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
-          "--temp-dir: cannot use %s as a private directory; name another one".formatted(root),
-          e);
+      throw CommandFailure.refused(
+          "--temp-dir: cannot use %s as a private directory; name another one".formatted(root), e);
     }
   }
 

@@ -161,7 +161,7 @@ public final class WebClient {
       server = current.target().getHost() + proxies.route(current.target());
       response = new HttpCall("GET", current.target(), all, trust(current), proxies, stall);
     } catch (IOException e) {
-      throw new CommandFailure(ExitCode.USAGE, reason(e), e);
+      throw CommandFailure.usage(reason(e), e);
     }
     try {
       response.open();
@@ -185,7 +185,7 @@ public final class WebClient {
       try {
         trust = Optional.of(TrustedAuthorities.context(Path.of(authorities)).getSocketFactory());
       } catch (IOException e) {
-        throw new CommandFailure(ExitCode.USAGE, AUTHORITIES + ": " + e.getMessage(), e);
+        throw CommandFailure.usage(AUTHORITIES + ": " + e.getMessage(), e);
       }
     }
     return trust;

@@ -2,7 +2,6 @@ package io.sealift.client.input;
 
 import io.sealift.client.disk.NbdSnapshot;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.disk.image.DiskSource;
 import io.sealift.disk.image.FileKind;
 import io.sealift.disk.image.ImageFormat;
@@ -47,7 +46,7 @@ public record FileRules(Optional<ImageFormat> format, boolean allowsTruncated) {
       throw cannotImport(shown, FileKind.TAR);
     }
     if (named.isPresent() && content.isEmpty()) {
-      throw refused(
+      throw CommandFailure.refused(
           "%s is named %s, but its content is not compressed; get the file again, or rename it"
               .formatted(shown, named.get().label()));
     }
@@ -58,7 +57,7 @@ public record FileRules(Optional<ImageFormat> format, boolean allowsTruncated) {
       return content;
     }
     if (format.isEmpty()) {
-      throw refused(
+      throw CommandFailure.refused(
           "%s looks like %s, but its name does not end in %s; rename it, or add %s"
               .formatted(shown, content.get().label(), content.get().suffix(), AS_RAW));
     }
@@ -68,7 +67,7 @@ public record FileRules(Optional<ImageFormat> format, boolean allowsTruncated) {
   /** Whether the unpacked file is read as an OVA. */
   boolean isOva(String shown, Optional<FileKind> kind) throws CommandFailure {
     if (isNamedOva(shown) && format.isPresent()) {
-      throw refused(
+      throw CommandFailure.refused(
           "%s: an OVA states the formats of its disks; leave out --format".formatted(shown));
     }
     return isNamedOva(shown)
@@ -84,13 +83,13 @@ public record FileRules(Optional<ImageFormat> format, boolean allowsTruncated) {
   /** Returns the format of an unpacked file with one disk. */
   ImageFormat formatOf(String shown, Optional<FileKind> kind) throws CommandFailure {
     if (shown.matches("(?is).*\\.(ovf|mf)") && format.isEmpty()) {
-      throw refused(
+      throw CommandFailure.refused(
           shown
               + " is one file of an OVF folder; pack all files there, and import the result: tar cf"
               + " ../vm.ova *");
     }
     if (shown.matches("(?is).*\\.(lzma|lzo|lz|br|gpg|pgp|age)") && format.isEmpty()) {
-      throw refused(
+      throw CommandFailure.refused(
           "%s is packed or encrypted, by its name; unpack it, or add %s".formatted(shown, AS_RAW));
     }
     if (kind.isPresent() && kind.get().format().isEmpty() && !isRaw()) {
@@ -103,10 +102,10 @@ public record FileRules(Optional<ImageFormat> format, boolean allowsTruncated) {
       return format.orElse(content);
     }
     if (shown.equals(PipedDisk.SHOWN)) {
-      throw refused(
+      throw CommandFailure.refused(
           "%s looks like %s; add --format %2$s, or %s".formatted(shown, content.label(), AS_RAW));
     }
-    throw refused(
+    throw CommandFailure.refused(
         content == ImageFormat.RAW
             ? "%s is named %s, but its content is not %2$s; add %s, or check the file"
                 .formatted(shown, named.label(), AS_RAW)
@@ -144,11 +143,7 @@ public record FileRules(Optional<ImageFormat> format, boolean allowsTruncated) {
     } else if (kind != FileKind.TAR && Compression.ofFileName(shown).isPresent()) {
       advice = "unpack it first";
     }
-    return refused(
+    return CommandFailure.refused(
         "%s looks like %s, which cannot be imported; %s".formatted(shown, kind.label(), advice));
-  }
-
-  private static CommandFailure refused(String reason) {
-    return new CommandFailure(ExitCode.REFUSED, reason);
   }
 }

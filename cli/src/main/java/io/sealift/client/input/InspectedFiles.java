@@ -7,7 +7,6 @@ import io.sealift.client.disk.LocalFileException;
 import io.sealift.client.disk.NbdSnapshot;
 import io.sealift.client.disk.VmLock;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.disk.image.DiskSource;
 import io.sealift.disk.image.FileKind;
 import io.sealift.disk.image.ImageInspector;
@@ -88,12 +87,12 @@ public final class InspectedFiles implements AutoCloseable {
       disks.add(export);
       rules.inspect(export);
     } catch (ImageRefusedException e) {
-      throw new CommandFailure(ExitCode.REFUSED, "%s: %s".formatted(address, e.getMessage()), e);
+      throw CommandFailure.refused("%s: %s".formatted(address, e.getMessage()), e);
     } catch (IOException e) {
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
-      throw new CommandFailure(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
+      throw CommandFailure.failed(String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -118,19 +117,19 @@ public final class InspectedFiles implements AutoCloseable {
       }
       add(DiskSource.whole(file), shown);
       if (!DiskFile.Identity.of(file).equals(identity)) {
-        throw new CommandFailure(ExitCode.REFUSED, "%s changed during the import".formatted(file));
+        throw CommandFailure.refused("%s changed during the import".formatted(file));
       }
     } catch (ImageRefusedException e) {
-      throw new CommandFailure(ExitCode.REFUSED, "%s: %s".formatted(shown, e.getMessage()), e);
+      throw CommandFailure.refused("%s: %s".formatted(shown, e.getMessage()), e);
     } catch (LocalFileException.InUse e) {
-      throw new CommandFailure(ExitCode.REFUSED, String.valueOf(e.getMessage()), e);
+      throw CommandFailure.refused(String.valueOf(e.getMessage()), e);
     } catch (ClosedByInterruptException e) {
       throw new InterruptedException();
     } catch (NoSuchFileException | AccessDeniedException e) {
       throw e;
     } catch (IOException e) {
-      throw new CommandFailure(
-          ExitCode.FAILED, "cannot convert %s: %s".formatted(shown, workspace.explain(e)), e);
+      throw CommandFailure.failed(
+          "cannot convert %s: %s".formatted(shown, workspace.explain(e)), e);
     }
   }
 

@@ -2,7 +2,6 @@ package io.sealift.client.input;
 
 import io.sealift.client.download.Checksum;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.disk.image.DiskSource;
 import io.sealift.disk.image.ImageRefusedException;
 import java.io.IOException;
@@ -38,8 +37,7 @@ public record PipedDisk(InputStream input, Optional<Long> sizeBytes, Optional<Ch
               return length;
             });
     if (sizeBytes.isPresent() && sizeBytes.get() != saved.sizeBytes()) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw CommandFailure.refused(
           "standard input ended after %d bytes, but --size is %d"
               .formatted(saved.sizeBytes(), sizeBytes.get()));
     }

@@ -19,6 +19,42 @@ public final class CommandFailure extends Exception implements Advised {
     this.exitCode = exitCode;
   }
 
+  /** The command line is wrong. */
+  public static CommandFailure usage(String message) {
+    return new CommandFailure(ExitCode.USAGE, message);
+  }
+
+  public static CommandFailure usage(String message, Throwable cause) {
+    return new CommandFailure(ExitCode.USAGE, message, cause);
+  }
+
+  /** The input or the state of an object does not allow the command. */
+  public static CommandFailure refused(String message) {
+    return new CommandFailure(ExitCode.REFUSED, message);
+  }
+
+  public static CommandFailure refused(String message, Throwable cause) {
+    return new CommandFailure(ExitCode.REFUSED, message, cause);
+  }
+
+  /** A named object does not exist. */
+  public static CommandFailure notFound(String message) {
+    return new CommandFailure(ExitCode.NOT_FOUND, message);
+  }
+
+  public static CommandFailure notFound(String message, Throwable cause) {
+    return new CommandFailure(ExitCode.NOT_FOUND, message, cause);
+  }
+
+  /** The command was right, but has not worked. */
+  public static CommandFailure failed(String message) {
+    return new CommandFailure(ExitCode.FAILED, message);
+  }
+
+  public static CommandFailure failed(String message, Throwable cause) {
+    return new CommandFailure(ExitCode.FAILED, message, cause);
+  }
+
   /** Adds a command that helps. The message never contains one itself. */
   public CommandFailure with(Remedy command) {
     remedy = Optional.of(command);

@@ -6,7 +6,6 @@ import io.sealift.client.disk.Qcow2Clusters;
 import io.sealift.client.disk.ReplacedFile;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.FailureException;
 import io.sealift.disk.DiskHashes;
 import io.sealift.disk.FileDisk;
@@ -133,8 +132,7 @@ public final class PartialDisk implements AutoCloseable {
   }
 
   private static CommandFailure taken(Path file) {
-    return new CommandFailure(
-        ExitCode.REFUSED,
+    return CommandFailure.refused(
         "--output: the export needs the name %s, but that is another file; move it away"
             .formatted(file));
   }
@@ -166,7 +164,7 @@ public final class PartialDisk implements AutoCloseable {
       Optional<Object> opened = identity(stateFile);
       if (!tryLock(channel)) {
         channel.close();
-        throw new CommandFailure(ExitCode.REFUSED, "--output: another export is writing " + file);
+        throw CommandFailure.refused("--output: another export is writing " + file);
       }
       // If another export has ended meanwhile, it has deleted the file that was just locked.
       if (opened.isPresent() && opened.equals(identity(stateFile))) {

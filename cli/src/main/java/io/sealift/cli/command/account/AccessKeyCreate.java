@@ -66,8 +66,7 @@ public final class AccessKeyCreate extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     String account = PathSteps.require("ACCOUNT", accountId);
     if (allow == null && !(regions.isEmpty() && images.isEmpty())) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "--region and --image need --allow pull or --allow push");
+      throw CommandFailure.usage("--region and --image need --allow pull or --allow push");
     }
     List<RegionId> ids = new ArrayList<>();
     for (String region : regions) {

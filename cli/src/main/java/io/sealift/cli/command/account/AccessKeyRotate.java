@@ -72,8 +72,7 @@ public final class AccessKeyRotate extends ClientCommand {
             .findFirst()
             .orElseThrow(
                 () ->
-                    new CommandFailure(
-                        ExitCode.NOT_FOUND,
+                    CommandFailure.notFound(
                         "the account %s has no access key %s".formatted(accountId, accessKeyId)));
     if (!old.enabled()) {
       note(
@@ -81,8 +80,8 @@ public final class AccessKeyRotate extends ClientCommand {
               .formatted(accessKeyId));
     }
     if (expiry.seconds().isEmpty() && old.expiresAt().isPresent()) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "the old key has an expiry; give one for the new key, as --expires 90d");
+      throw CommandFailure.usage(
+          "the old key has an expiry; give one for the new key, as --expires 90d");
     }
     Optional<AccessScopeJson> scope = old.scope();
     return new AccessKeyRequest(
@@ -101,8 +100,7 @@ public final class AccessKeyRotate extends ClientCommand {
         return known;
       }
     }
-    throw new CommandFailure(
-        ExitCode.REFUSED,
+    throw CommandFailure.refused(
         "the scope of %s is from a newer release; update this program to rotate the key"
             .formatted(accessKeyId));
   }

@@ -76,7 +76,7 @@ public final class AccountList extends ClientCommand {
             .filter(account -> accountId.map(account.accountId().value()::equals).orElse(true))
             .toList();
     if (accounts.isEmpty() && accountId.isPresent()) {
-      throw new CommandFailure(ExitCode.NOT_FOUND, "no account \"%s\"".formatted(accountId.get()))
+      throw CommandFailure.notFound("no account \"%s\"".formatted(accountId.get()))
           .with(Remedy.of("to see all", "account list"));
     }
     return accounts;

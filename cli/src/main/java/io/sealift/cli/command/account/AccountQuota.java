@@ -73,8 +73,7 @@ public final class AccountQuota extends ClientCommand {
     try {
       return size.equals("0") ? 0 : new ByteCount().convert(size);
     } catch (TypeConversionException e) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "SIZE must be a size such as 500G, or 0, or none", e);
+      throw CommandFailure.usage("SIZE must be a size such as 500G, or 0, or none", e);
     }
   }
 }

@@ -120,7 +120,7 @@ public final class RequestSign implements Callable<Integer> {
       }
     }
     if (given.length > MAX_BYTES) {
-      throw new CommandFailure(ExitCode.REFUSED, "request: is larger than 1 MiB");
+      throw CommandFailure.refused("request: is larger than 1 MiB");
     }
     return given;
   }
@@ -129,7 +129,7 @@ public final class RequestSign implements Callable<Integer> {
     try {
       return JsonMessageCodec.of(CopyRequest.class).decode(given);
     } catch (MessageFormatException e) {
-      throw new CommandFailure(ExitCode.REFUSED, "request: " + e.getMessage(), e);
+      throw CommandFailure.refused("request: " + e.getMessage(), e);
     }
   }
 

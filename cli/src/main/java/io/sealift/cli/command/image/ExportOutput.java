@@ -3,7 +3,6 @@ package io.sealift.cli.command.image;
 import io.sealift.client.ImageNames;
 import io.sealift.client.disk.ReplacedFile;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.disk.image.DiskSource;
 import io.sealift.disk.image.ImageFormat;
 import io.sealift.disk.layout.Qcow2Layout;
@@ -65,18 +64,16 @@ final class ExportOutput {
   /** Returns raw or qcow2. Refuses a name that promises something else. */
   ImageFormat format() throws CommandFailure {
     if (format != null && !WRITTEN.contains(format)) {
-      throw new CommandFailure(ExitCode.USAGE, "--format: must be raw or qcow2");
+      throw CommandFailure.usage("--format: must be raw or qcow2");
     }
     String named = extension().replace(".", "").toLowerCase(Locale.ROOT);
     if (WRITTEN.contains(named)) {
       if (format != null && !format.equals(named)) {
-        throw new CommandFailure(
-            ExitCode.USAGE,
+        throw CommandFailure.usage(
             "--format: %s contradicts the name %s; change one of them".formatted(format, path));
       }
     } else if (FOREIGN.contains(named) || ImageFormat.named(named).isPresent()) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw CommandFailure.usage(
           "--output: cannot write .%s files; export to .qcow2 or .raw, and convert that"
               .formatted(named));
     }
@@ -157,10 +154,10 @@ final class ExportOutput {
     Path directory = Directories.of(file).normalize();
     // A mistyped device would become a file in memory.
     if (directory.startsWith("/dev") && !directory.startsWith("/dev/shm")) {
-      throw new CommandFailure(ExitCode.NOT_FOUND, "--output: no such block device: " + file);
+      throw CommandFailure.notFound("--output: no such block device: " + file);
     }
     if (!Files.isDirectory(directory)) {
-      throw new CommandFailure(ExitCode.NOT_FOUND, "--output: no such directory: " + directory);
+      throw CommandFailure.notFound("--output: no such directory: " + directory);
     }
     if (!Files.isWritable(directory)) {
       throw refusal("no permission to write in " + directory);
@@ -168,6 +165,6 @@ final class ExportOutput {
   }
 
   static CommandFailure refusal(String reason) {
-    return new CommandFailure(ExitCode.REFUSED, "--output: " + reason);
+    return CommandFailure.refused("--output: " + reason);
   }
 }

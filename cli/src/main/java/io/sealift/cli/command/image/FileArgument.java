@@ -3,7 +3,6 @@ package io.sealift.cli.command.image;
 import io.sealift.client.download.Address;
 import io.sealift.client.input.PipedDisk;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.disk.nbd.NbdAddress;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -56,7 +55,7 @@ sealed interface FileArgument {
           ? new Remote(Address.parse(text.strip()))
           : new Local(Path.of(text));
     } catch (IllegalArgumentException e) {
-      throw new CommandFailure(ExitCode.USAGE, label + ": " + e.getMessage(), e);
+      throw CommandFailure.usage(label + ": " + e.getMessage(), e);
     }
   }
 }

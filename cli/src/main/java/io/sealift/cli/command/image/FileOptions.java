@@ -9,7 +9,6 @@ import io.sealift.client.input.InspectedFiles;
 import io.sealift.client.input.PipedDisk;
 import io.sealift.client.input.Workspace;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.transfer.HashedDisk;
 import io.sealift.copy.SnapshotGeometry;
@@ -102,10 +101,10 @@ final class FileOptions {
     if (sizeBytes != null
         && !first.equals(new FileArgument.Local(PipedDisk.ARGUMENT))
         && !dataDisks.contains(new DiskInput.FromFile(PipedDisk.ARGUMENT))) {
-      throw new CommandFailure(ExitCode.USAGE, "--size: is only for standard input");
+      throw CommandFailure.usage("--size: is only for standard input");
     }
     if (first instanceof FileArgument.Export && format != null && format != ImageFormat.RAW) {
-      throw new CommandFailure(ExitCode.USAGE, "--format: an NBD export must be raw");
+      throw CommandFailure.usage("--format: an NBD export must be raw");
     }
     for (DiskInput disk : dataDisks) {
       if (disk instanceof DiskInput.FromFile file

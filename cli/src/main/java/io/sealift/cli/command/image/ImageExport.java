@@ -75,13 +75,13 @@ public final class ImageExport extends ClientCommand {
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     if (disk != null && disk < 0) {
-      throw new CommandFailure(ExitCode.USAGE, "--disk: must be 0 or more");
+      throw CommandFailure.usage("--disk: must be 0 or more");
     }
     try {
       export(client, printout, output.check());
       return ExitCode.DONE;
     } catch (LocalFileException.InUse e) {
-      throw new CommandFailure(ExitCode.REFUSED, "--output: " + e.getMessage(), e);
+      throw CommandFailure.refused("--output: " + e.getMessage(), e);
     }
   }
 
@@ -89,8 +89,8 @@ public final class ImageExport extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     boolean isStream = kind == ExportOutput.Kind.STREAM;
     if (isStream && printout.asJson()) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "--json: not with --output -, which writes the disk to standard output");
+      throw CommandFailure.usage(
+          "--json: not with --output -, which writes the disk to standard output");
     }
     Sites sites = hostSites(client);
     ImageFound named =
@@ -161,15 +161,13 @@ public final class ImageExport extends ClientCommand {
     int count = route.first().disks().size();
     if (disk != null) {
       if (disk >= count) {
-        throw new CommandFailure(
-            ExitCode.NOT_FOUND,
+        throw CommandFailure.notFound(
             "--disk: image %s has no disk %d, only 0 to %d".formatted(imageId, disk, count - 1));
       }
       return List.of(new DiskDownload(route, disk));
     }
     if (count > 1 && kind != ExportOutput.Kind.FILES) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw CommandFailure.usage(
           "--disk: image %s has %d disks, and a stream or a device takes one; choose 0 to %d"
               .formatted(imageId, count, count - 1));
     }

@@ -323,8 +323,7 @@ public final class ImageImport extends FollowingCommand {
     Optional<ImageJson> image = NewestVersion.image(client, id);
     if (image.flatMap(ImageJson::withdrawn).orElse(false)) {
       String name = ImageNames.version(image.orElseThrow());
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw CommandFailure.refused(
           "%s is imported, but was withdrawn meanwhile; to allow it again: %s"
               .formatted(name, program().command("image release", name)));
     }
@@ -386,8 +385,7 @@ public final class ImageImport extends FollowingCommand {
       }
       notResumable();
       state.delete();
-      throw new CommandFailure(
-          ExitCode.FAILED,
+      throw CommandFailure.failed(
           "%s; %s%s"
               .formatted(
                   e.getMessage(), job.cancel(), requestToken == null ? "" : "; " + ANOTHER_TOKEN),

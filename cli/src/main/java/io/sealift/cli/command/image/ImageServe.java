@@ -90,7 +90,7 @@ public final class ImageServe extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     urls.check();
     if (socketGroup != null && socket == null) {
-      throw new CommandFailure(ExitCode.USAGE, "--socket-group: needs --socket");
+      throw CommandFailure.usage("--socket-group: needs --socket");
     }
     Sites sites = hostSites(client.withTimeout(Backoff.REQUEST.longest()));
     Choice choice = awaitChoice(sites);

@@ -8,7 +8,6 @@ import io.sealift.client.download.Download;
 import io.sealift.client.input.DiskInput;
 import io.sealift.client.input.PipedDisk;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.copy.ImageId;
 import io.sealift.disk.image.DiskSource;
@@ -96,8 +95,8 @@ final class ImportInput implements AutoCloseable {
     } else if (expected.isPresent() && pipedChecksum().isEmpty()) {
       Path whole = path();
       if (Files.exists(whole) && !Files.isRegularFile(whole) && !DiskSource.isBlockDevice(whole)) {
-        throw new CommandFailure(
-            ExitCode.REFUSED, "%s is no file or block device; use - for a pipe".formatted(whole));
+        throw CommandFailure.refused(
+            "%s is no file or block device; use - for a pipe".formatted(whole));
       }
       checked = Optional.of(Map.entry(whole, DiskFile.Identity.of(whole)));
       expected.get().require(expected.get().actual(whole, display), whole.toString());
@@ -108,7 +107,7 @@ final class ImportInput implements AutoCloseable {
   void requireUnchanged() throws IOException, CommandFailure {
     if (checked.isPresent()
         && !DiskFile.Identity.of(checked.get().getKey()).equals(checked.get().getValue())) {
-      throw new CommandFailure(ExitCode.REFUSED, "%s changed during the import".formatted(path()));
+      throw CommandFailure.refused("%s changed during the import".formatted(path()));
     }
   }
 

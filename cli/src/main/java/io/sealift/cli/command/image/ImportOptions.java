@@ -11,7 +11,6 @@ import io.sealift.cli.argument.TransferOption;
 import io.sealift.client.ApiClient;
 import io.sealift.client.input.Compression;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.util.List;
@@ -79,8 +78,7 @@ final class ImportOptions {
   ImportRequest typed(ApiClient client, FileArgument file)
       throws IOException, InterruptedException, CommandFailure {
     if (name == null && file.fileName().isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw CommandFailure.usage(
           "--name: is needed with "
               + (file instanceof FileArgument.Local ? "standard input" : "this URL"));
     }

@@ -3,7 +3,6 @@ package io.sealift.cli.command.image;
 import io.sealift.api.ImportRequest;
 import io.sealift.api.ImportRequestBuilder;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -39,8 +38,7 @@ final class MachineOptions {
               switch (bootMode.toLowerCase(Locale.ROOT)) {
                 case "bios" -> "BIOS";
                 case "uefi", "efi" -> "UEFI";
-                default ->
-                    throw new CommandFailure(ExitCode.USAGE, "--boot-mode: must be bios or uefi");
+                default -> throw CommandFailure.usage("--boot-mode: must be bios or uefi");
               }));
     }
     if (architecture != null) {
@@ -51,8 +49,7 @@ final class MachineOptions {
                 case "arm64", "aarch64" -> "arm64";
                 case "i386" -> "i386";
                 default ->
-                    throw new CommandFailure(
-                        ExitCode.USAGE, "--architecture: must be x86_64, arm64 or i386");
+                    throw CommandFailure.usage("--architecture: must be x86_64, arm64 or i386");
               }));
     }
     return request.platform(Optional.ofNullable(platform));

@@ -12,7 +12,6 @@ import io.sealift.cli.terminal.Waits;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
@@ -184,6 +183,6 @@ record ReleaseWatcher(
   }
 
   private CommandFailure failure(String text) {
-    return new CommandFailure(ExitCode.FAILED, "%s:%d %s".formatted(name, number, text));
+    return CommandFailure.failed("%s:%d %s".formatted(name, number, text));
   }
 }

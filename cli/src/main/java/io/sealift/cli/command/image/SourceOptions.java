@@ -7,7 +7,6 @@ import io.sealift.client.download.Download;
 import io.sealift.client.download.DownloadDirectory;
 import io.sealift.client.download.WebClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -51,13 +50,14 @@ final class SourceOptions {
       Consumer<String> notes)
       throws IOException, InterruptedException, CommandFailure {
     if (checksum != null && noChecksum) {
-      throw usage("--checksum and --no-checksum exclude each other");
+      throw CommandFailure.usage("--checksum and --no-checksum exclude each other");
     }
     if (checksum != null && file instanceof FileArgument.Export) {
-      throw usage("--checksum: is not for an NBD export");
+      throw CommandFailure.usage("--checksum: is not for an NBD export");
     }
     if (checksum == null && !noChecksum && file instanceof FileArgument.Remote) {
-      throw usage("a URL needs --checksum sha256:HEX, --checksum URL-OF-A-LIST or --no-checksum");
+      throw CommandFailure.usage(
+          "a URL needs --checksum sha256:HEX, --checksum URL-OF-A-LIST or --no-checksum");
     }
     Optional<Checksum> expected = checksum == null ? Optional.empty() : Checksum.parse(checksum);
     if (checksum != null && expected.isEmpty()) {
@@ -105,20 +105,17 @@ final class SourceOptions {
 
   private static byte[] read(String list) throws IOException, CommandFailure {
     if (!Files.exists(Path.of(list)) || Files.isDirectory(Path.of(list))) {
-      throw usage(
+      throw CommandFailure.usage(
           "--checksum: must be sha256: with 64 digits, sha512: with 128 digits, or the URL or path"
               + " of a list");
     }
     try (InputStream stream = Files.newInputStream(Path.of(list))) {
       byte[] content = stream.readNBytes(ChecksumList.MAX_BYTES + 1);
       if (content.length > ChecksumList.MAX_BYTES) {
-        throw usage("--checksum: %s is too large for a list of checksums".formatted(list));
+        throw CommandFailure.usage(
+            "--checksum: %s is too large for a list of checksums".formatted(list));
       }
       return content;
     }
-  }
-
-  private static CommandFailure usage(String message) {
-    return new CommandFailure(ExitCode.USAGE, message);
   }
 }

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.sealift.client.HostName;
 import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.serve.UrlServer;
 import io.sealift.config.Loopback;
 import io.sealift.file.Directories;
@@ -81,13 +80,13 @@ final class UrlOptions {
   /** Refuses options that do not fit together. */
   void check() throws CommandFailure {
     if ((certificate == null) != (privateKey == null)) {
-      throw usage("--certificate and --private-key: give both or none");
+      throw CommandFailure.usage("--certificate and --private-key: give both or none");
     }
     if (certificate != null && plainHttp) {
-      throw usage("--plain-http: not together with --certificate");
+      throw CommandFailure.usage("--plain-http: not together with --certificate");
     }
     if (!Loopback.isLoopback(address().group(1)) && certificate == null && !plainHttp) {
-      throw usage(
+      throw CommandFailure.usage(
           "--listen: the network would see the images; add --certificate and --private-key, or"
               + " --plain-http");
     }
@@ -103,7 +102,7 @@ final class UrlOptions {
                 listen,
                 certificate != null || plainHttp ? DEFAULT_PORT : "127.0.0.1" + DEFAULT_PORT));
     if (!parts.matches()) {
-      throw usage("--listen: must be HOST:PORT or :PORT");
+      throw CommandFailure.usage("--listen: must be HOST:PORT or :PORT");
     }
     requireEndpoint(
         "--listen",
@@ -116,12 +115,8 @@ final class UrlOptions {
     try {
       var unused = new Endpoint(name, port);
     } catch (IllegalArgumentException e) {
-      throw usage(option + ": " + e.getMessage());
+      throw CommandFailure.usage(option + ": " + e.getMessage());
     }
-  }
-
-  private static CommandFailure usage(String line) {
-    return new CommandFailure(ExitCode.USAGE, line);
   }
 
   /**
@@ -136,7 +131,8 @@ final class UrlOptions {
     }
     Path directory =
         SavedContexts.directory(environment)
-            .orElseThrow(() -> usage("--secret-file: must be given, because HOME is not set"))
+            .orElseThrow(
+                () -> CommandFailure.usage("--secret-file: must be given, because HOME is not set"))
             .resolve("url-secrets");
     Directories.createPrivate(directory);
     return directory.resolve(Hashes.sha256Hex(served.getBytes(UTF_8)).substring(0, NAME_DIGITS));
@@ -169,7 +165,7 @@ final class UrlOptions {
     Optional<String> own = HostName.read();
     return certifiedName()
         .or(() -> own)
-        .orElseThrow(() -> usage("--host: give this machine's name"));
+        .orElseThrow(() -> CommandFailure.usage("--host: give this machine's name"));
   }
 
   private Optional<String> certifiedName() throws IOException {

@@ -37,7 +37,7 @@ public final class JobLimit extends ClientCommand {
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     if (maxRate == null && priority == null) {
-      throw new CommandFailure(ExitCode.USAGE, "give --max-rate, --priority or both");
+      throw CommandFailure.usage("give --max-rate, --priority or both");
     }
     String jobId = job.id(client);
     JobApi.JobLimit limit =

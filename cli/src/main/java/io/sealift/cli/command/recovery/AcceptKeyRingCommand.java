@@ -41,8 +41,7 @@ public final class AcceptKeyRingCommand extends ClientCommand {
             new AcceptKeyRing(!yes));
     AcceptStoreCommand.print(Operations.ended(this, client, begun, printout), printout);
     if (!yes) {
-      throw new CommandFailure(
-          ExitCode.REFUSED, "nothing was given up: if no backup has these keys, add --yes");
+      throw CommandFailure.refused("nothing was given up: if no backup has these keys, add --yes");
     }
     printout.line("Start the region's agents again if they have stopped.");
     return ExitCode.DONE;

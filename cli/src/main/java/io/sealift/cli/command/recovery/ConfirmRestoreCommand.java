@@ -94,8 +94,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     printRules(restore.rules(), printout);
     if (!yes) {
       printout.result(restore);
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw CommandFailure.refused(
           "nothing was confirmed: check the list, then add --yes, and --except NAME for each right"
               + " that was withdrawn after the backup");
     }

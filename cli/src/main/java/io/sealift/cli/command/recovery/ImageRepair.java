@@ -86,8 +86,7 @@ public final class ImageRepair extends FollowingCommand {
             .filter(copy -> copy.status().isAnyOf(ImageStatus.DAMAGED, ImageStatus.LOST))
             .toList();
     if (broken.size() > 1) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw CommandFailure.usage(
           "--region: name one of: "
               + Wording.list(broken.stream().map(ImageJson::region).toList()));
     }

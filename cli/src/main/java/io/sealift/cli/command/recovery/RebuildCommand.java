@@ -73,8 +73,7 @@ public final class RebuildCommand extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     boolean adoptsAllOfNamed = adopt.equals(List.of(Rebuild.ALL)) && !regions.isEmpty();
     if (!adopt.isEmpty() && regions.size() != 1 && !adoptsAllOfNamed) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw CommandFailure.usage(
           "--adopt needs --region: the entry's region, or for \"all\" each region that you trust");
     }
     Rebuild request =
@@ -90,9 +89,7 @@ public final class RebuildCommand extends ClientCommand {
         if (!e.refused() || (begun.isEmpty() && e.status() != CONFLICT)) {
           throw e;
         }
-        failed.put(
-            region,
-            new CommandFailure(ExitCode.REFUSED, program().after(e.reason(), e.remedy()), e));
+        failed.put(region, CommandFailure.refused(program().after(e.reason(), e.remedy()), e));
       }
     }
     List<OperationJson> reports = new ArrayList<>();

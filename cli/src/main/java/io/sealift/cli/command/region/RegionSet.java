@@ -187,14 +187,12 @@ public final class RegionSet extends ClientCommand {
   private static RateWindow window(String text) throws CommandFailure {
     String[] parts = text.split("=", 2);
     if (parts.length < 2) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "--during: must be HOURS=RATE, as 'mon-fri 08:00-18:00=2MiB'");
+      throw CommandFailure.usage("--during: must be HOURS=RATE, as 'mon-fri 08:00-18:00=2MiB'");
     }
     try {
       return new RateWindow(WeeklyHours.parse(parts[0]), rate("--during", parts[1].strip()));
     } catch (IllegalArgumentException e) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "--during: '%s' %s".formatted(parts[0], e.getMessage()), e);
+      throw CommandFailure.usage("--during: '%s' %s".formatted(parts[0], e.getMessage()), e);
     }
   }
 
@@ -202,8 +200,7 @@ public final class RegionSet extends ClientCommand {
     try {
       return text.equals("off") ? 0 : new ByteCount().convert(text);
     } catch (TypeConversionException e) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "%s: '%s' %s, or off".formatted(option, text, e.getMessage()), e);
+      throw CommandFailure.usage("%s: '%s' %s, or off".formatted(option, text, e.getMessage()), e);
     }
   }
 

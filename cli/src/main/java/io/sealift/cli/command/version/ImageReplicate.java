@@ -128,7 +128,7 @@ public final class ImageReplicate extends ClientCommand {
             || Stream.of(targets, optional, keep, graceSeconds, manual, transfer)
                 .anyMatch(Objects::nonNull);
     if (stop && (dryRun || changes)) {
-      throw new CommandFailure(ExitCode.USAGE, "--stop: takes no other option");
+      throw CommandFailure.usage("--stop: takes no other option");
     }
     if (stop) {
       FamilyJson family =
@@ -185,11 +185,10 @@ public final class ImageReplicate extends ClientCommand {
   private RuleChange change(ApiClient client, boolean changesNothing)
       throws IOException, InterruptedException, CommandFailure {
     if (optional != null && noOptional) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "--optional and --no-optional: use only one of them");
+      throw CommandFailure.usage("--optional and --no-optional: use only one of them");
     }
     if (keep != null && !keep.matches("all|[0-9]{1,9}")) {
-      throw new CommandFailure(ExitCode.USAGE, "--keep: must be a number from 1, or all");
+      throw CommandFailure.usage("--keep: must be a number from 1, or all");
     }
     return new RuleChange(
         Families.reference(client, name),

@@ -30,8 +30,7 @@ public final class ImageShare extends ClientCommand {
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     if (share.accounts().isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw CommandFailure.usage(
           "name an account, as in: image share web partner; 'image list' shows your shares");
     }
     ShareChange change =

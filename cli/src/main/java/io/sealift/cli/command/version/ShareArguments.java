@@ -4,7 +4,6 @@ import io.sealift.api.ImageName;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,8 +53,7 @@ final class ShareArguments {
       return Families.reference(client, name);
     }
     if (!ImageName.hasVersion(name) && !ObjectFinder.Kind.IMAGE.hasIdForm(name)) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw CommandFailure.usage(
           "--region: needs a version, as %s:latest; a share of all versions holds in all regions"
               .formatted(name));
     }

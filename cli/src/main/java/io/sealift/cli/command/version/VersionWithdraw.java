@@ -25,7 +25,7 @@ public final class VersionWithdraw extends VersionAction {
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
     if (printout.asJson() && !more.isEmpty()) {
-      throw new CommandFailure(ExitCode.USAGE, "with --json, withdraw one version at a time");
+      throw CommandFailure.usage("with --json, withdraw one version at a time");
     }
     ExitCode first = super.run(client, printout);
     for (String version : more) {

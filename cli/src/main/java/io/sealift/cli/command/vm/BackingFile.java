@@ -5,7 +5,6 @@ import io.sealift.api.Remedy;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.serve.NbdDisks;
 import io.sealift.disk.nbd.NbdAddress;
 import io.sealift.disk.nbd.NbdClient;
@@ -25,8 +24,7 @@ record BackingFile(NbdAddress export, long sizeBytes) {
     long sizeBytes = image.disks().get(number).sizeBytes();
     // QEMU 7.2 crashes in blockpull if the backing file ends within a sector.
     if (sizeBytes % SECTOR_BYTES != 0) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw CommandFailure.refused(
           "--linked: the size of %s is no multiple of 512 bytes; create the disk without --linked"
               .formatted(ImageNames.version(image)));
     }
@@ -45,8 +43,7 @@ record BackingFile(NbdAddress export, long sizeBytes) {
                         ? Optional.empty()
                         : Optional.of("it belongs to another program"));
     if (problem.isPresent()) {
-      throw new CommandFailure(
-              ExitCode.REFUSED,
+      throw CommandFailure.refused(
               "--linked: %s does not serve %s (%s)"
                   .formatted(export.socket(), ImageNames.version(image), problem.get()))
           .with(

@@ -120,13 +120,13 @@ public final class DiskCreate extends ClientCommand {
 
   private void checkOptions() throws CommandFailure {
     if (plain && key != null) {
-      throw new CommandFailure(ExitCode.USAGE, "--key: a disk with --plain has no key");
+      throw CommandFailure.usage("--key: a disk with --plain has no key");
     }
     if (!output.toString().endsWith(EXTENSION)) {
-      throw new CommandFailure(ExitCode.USAGE, "--output: the name must end in " + EXTENSION);
+      throw CommandFailure.usage("--output: the name must end in " + EXTENSION);
     }
     if (!ForeignText.isPrintable(output.toAbsolutePath().toString())) {
-      throw new CommandFailure(ExitCode.USAGE, "--output: " + ForeignText.REFUSAL);
+      throw CommandFailure.usage("--output: " + ForeignText.REFUSAL);
     }
   }
 
@@ -140,8 +140,7 @@ public final class DiskCreate extends ClientCommand {
     ImageFound found = ReadableImage.image(client, source.name(), region);
     ImageJson image = found.image();
     if (image.disks().isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw CommandFailure.refused(
           "the copy of %s has failed; copy it again first".formatted(ImageNames.version(image)));
     }
     return found;
@@ -152,8 +151,7 @@ public final class DiskCreate extends ClientCommand {
     try {
       var unused = client.call(ImageApi.GET_IMAGE.of(image.imageId()));
     } catch (NoCoordinatorException e) {
-      throw new CommandFailure(
-          ExitCode.FAILED,
+      throw CommandFailure.failed(
           "--linked: a hold needs the head office, but no cluster answers at %s; wait, or leave out --linked"
               .formatted(client.endpoint()),
           e);
@@ -212,8 +210,7 @@ public final class DiskCreate extends ClientCommand {
       return key;
     }
     if (image.hasOwnersKey().orElse(false)) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw CommandFailure.refused(
           "--key: the key of this shared image belongs to its owner; choose one of your keys, or"
               + " service, with --key");
     }

@@ -51,12 +51,11 @@ public final class DiskDetach extends ClientCommand {
       detach(holds, VmDiskFile.read(file), printout);
     } else if (file == null && imageId != null && holdId != null) {
       if (!imageId.matches("m-[a-z0-9]+") || !holdId.matches("h-[a-z0-9]+")) {
-        throw new CommandFailure(
-            ExitCode.USAGE, "--image and --hold need the ids from 'image show'");
+        throw CommandFailure.usage("--image and --hold need the ids from 'image show'");
       }
       remove(holds, imageId, holdId, printout);
     } else {
-      throw new CommandFailure(ExitCode.USAGE, "give either FILE, or --image and --hold");
+      throw CommandFailure.usage("give either FILE, or --image and --hold");
     }
     return ExitCode.DONE;
   }
@@ -72,8 +71,7 @@ public final class DiskDetach extends ClientCommand {
             .of(disk)
             .orElseThrow(
                 () ->
-                    new CommandFailure(
-                        ExitCode.NOT_FOUND,
+                    CommandFailure.notFound(
                         "there is no image %s for this access key; a deleted image has no holds"
                             .formatted(image)));
     for (ImageHold hold : all) {
@@ -83,8 +81,7 @@ public final class DiskDetach extends ClientCommand {
       }
     }
     if (!all.isEmpty()) {
-      throw new CommandFailure(
-              ExitCode.REFUSED,
+      throw CommandFailure.refused(
               "the hold is for a disk that was at %s".formatted(DiskHolds.placeOf(all.get(0))))
           .with(
               Remedy.of(
@@ -101,13 +98,11 @@ public final class DiskDetach extends ClientCommand {
 
   private static void requireIndependent(VmDiskFile disk) throws IOException, CommandFailure {
     if (Files.notExists(disk.path())) {
-      throw new CommandFailure(
-          ExitCode.NOT_FOUND,
+      throw CommandFailure.notFound(
           "no such file: %s; if you deleted the disk, add --force".formatted(disk.path()));
     }
     if (disk.isLinked()) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw CommandFailure.refused(
           "%s still has a backing file; run 'virsh blockpull VM %s --wait' or QEMU's block-stream first"
               .formatted(disk.path(), disk.place()));
     }

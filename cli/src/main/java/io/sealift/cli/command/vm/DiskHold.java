@@ -41,7 +41,7 @@ public final class DiskHold extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     VmDiskFile disk = VmDiskFile.read(file);
     if (!disk.isLinked()) {
-      throw new CommandFailure(ExitCode.REFUSED, file + " has no backing file, and needs no hold");
+      throw CommandFailure.refused(file + " has no backing file, and needs no hold");
     }
     if (socket != null) {
       disk = relink(client, disk, socket);
@@ -63,8 +63,7 @@ public final class DiskHold extends ClientCommand {
             .toList()
             .indexOf(disk.content().digest());
     if (number < 0) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw CommandFailure.refused(
           "%s now has other bytes than those that %s was created from; nothing was changed"
               .formatted(disk.content().image(), disk.path()));
     }

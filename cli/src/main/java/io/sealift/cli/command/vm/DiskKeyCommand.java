@@ -28,8 +28,7 @@ public final class DiskKeyCommand extends ClientCommand {
             .passphrase(hostSites(client))
             .orElseThrow(
                 () ->
-                    new CommandFailure(
-                        ExitCode.REFUSED,
+                    CommandFailure.refused(
                         file + " was created with --plain, and has no passphrase"));
     printout.result(Map.of("passphrase", passphrase));
     if (!printout.asJson()) {

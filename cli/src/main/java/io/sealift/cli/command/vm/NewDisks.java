@@ -4,7 +4,6 @@ import io.sealift.api.Remedy;
 import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.CompanionFile;
 import io.sealift.file.Directories;
@@ -45,8 +44,7 @@ final class NewDisks implements AutoCloseable {
   /** Refuses a name that is taken, and creates its unfinished file. */
   void reserve(Path disk) throws IOException, CommandFailure {
     if (!Files.isDirectory(Directories.of(disk))) {
-      throw new CommandFailure(
-          ExitCode.NOT_FOUND, "--output: no such directory: " + Directories.of(disk));
+      throw CommandFailure.notFound("--output: no such directory: " + Directories.of(disk));
     }
     for (Path file : List.of(disk, VmDiskFile.keyFileOf(disk))) {
       if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
@@ -58,8 +56,7 @@ final class NewDisks implements AutoCloseable {
           Files.createFile(
               unfinished(disk), PosixFilePermissions.asFileAttribute(AtomicFile.PRIVATE)));
     } catch (FileAlreadyExistsException e) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw CommandFailure.refused(
           "--output: %s exists; delete it if no other 'disk create' is running"
               .formatted(e.getFile()),
           e);
@@ -67,8 +64,7 @@ final class NewDisks implements AutoCloseable {
   }
 
   private static CommandFailure taken(Path file) {
-    return new CommandFailure(
-            ExitCode.REFUSED, "--output: %s exists; choose another name".formatted(file))
+    return CommandFailure.refused("--output: %s exists; choose another name".formatted(file))
         .with(
             Remedy.of(
                 "to discard the old disk, detach it before you delete it and its key file",

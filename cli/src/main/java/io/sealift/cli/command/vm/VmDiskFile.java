@@ -5,7 +5,6 @@ import io.sealift.api.ImageJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.site.Sites;
 import io.sealift.copy.ImageId;
 import io.sealift.digest.DiskDigest;
@@ -68,16 +67,13 @@ record VmDiskFile(Path path, KeyFile content) {
     try (InputStream input = Files.newInputStream(file)) {
       return new VmDiskFile(disk, CODEC.decode(input.readNBytes(MAX_KEY_FILE_BYTES)));
     } catch (NoSuchFileException e) {
-      throw new CommandFailure(
-          ExitCode.NOT_FOUND,
+      throw CommandFailure.notFound(
           "no such file: %s; 'disk create' writes it, and it must stay next to the disk"
               .formatted(file),
           e);
     } catch (MessageFormatException e) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
-          "%s is not the key file of a disk: %s".formatted(file, e.getMessage()),
-          e);
+      throw CommandFailure.refused(
+          "%s is not the key file of a disk: %s".formatted(file, e.getMessage()), e);
     }
   }
 
@@ -116,7 +112,7 @@ record VmDiskFile(Path path, KeyFile content) {
     try (InputStream input = Files.newInputStream(path)) {
       ByteBuffer header = ByteBuffer.wrap(input.readNBytes(length));
       if (header.limit() < length || header.getInt() != Qcow2Layout.MAGIC) {
-        throw new CommandFailure(ExitCode.REFUSED, path + " is not a qcow2 file");
+        throw CommandFailure.refused(path + " is not a qcow2 file");
       }
       return header.getLong(Long.BYTES) != 0;
     }
@@ -135,8 +131,7 @@ record VmDiskFile(Path path, KeyFile content) {
               .passphrase());
     } catch (RestFailure e) {
       if (e.field().equals("wrappedKey")) {
-        throw new CommandFailure(
-            ExitCode.REFUSED,
+        throw CommandFailure.refused(
             "cannot unwrap %s: it belongs to another account or cluster, was altered, or the region's key ring lacks its key"
                 .formatted(keyFileOf(path)),
             e);

@@ -5,7 +5,6 @@ import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.site.backup.series.BackupSeries;
 import io.sealift.site.backup.series.Part;
 import io.sealift.site.backup.series.Report;
@@ -57,7 +56,7 @@ public final class BackupCommand implements Callable<Integer> {
   @SuppressWarnings("try") // The stop only has to be open.
   public Integer call() throws IOException, InterruptedException, CommandFailure {
     if (days < 0) {
-      throw new CommandFailure(ExitCode.USAGE, "--keep-days: must not be negative");
+      throw CommandFailure.usage("--keep-days: must not be negative");
     }
     Passphrase passphrase = options.passphrase(input);
     Report report = new Report(printout, spec.commandLine().getErr());
@@ -76,14 +75,13 @@ public final class BackupCommand implements Callable<Integer> {
     List<Part> parts = new ArrayList<>(installation.parts());
     parts.addAll(installation.sites());
     if (parts.isEmpty() && installation.trial().isPresent()) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw CommandFailure.usage(
           "nothing to back up: %s holds no cluster; name one with --dir, or the settings of a role with --config"
               .formatted(installation.trial().get().root()));
     }
     if (parts.isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "nothing to back up: the settings name no coordinator and no agent");
+      throw CommandFailure.usage(
+          "nothing to back up: the settings name no coordinator and no agent");
     }
     return parts;
   }

@@ -5,7 +5,6 @@ import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.HostName;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ShellWord;
 import io.sealift.copy.RegionId;
 import io.sealift.site.broker.KafkaOptions;
@@ -79,7 +78,7 @@ final class BackupOptions implements ProgramName.SiteOption {
 
   Passphrase passphrase(InputStream input) throws IOException, CommandFailure {
     if (passphraseFile == null) {
-      throw new CommandFailure(ExitCode.USAGE, "--passphrase-file is missing");
+      throw CommandFailure.usage("--passphrase-file is missing");
     }
     byte[] bytes;
     try (InputStream file =
@@ -87,8 +86,7 @@ final class BackupOptions implements ProgramName.SiteOption {
       // Without the buffer, Java would seek in a pipe.
       bytes = new BufferedInputStream(file).readNBytes(MAX_PASSPHRASE_BYTES);
     } catch (NoSuchFileException e) {
-      throw new CommandFailure(
-          ExitCode.NOT_FOUND,
+      throw CommandFailure.notFound(
           "no such file: %s; for a first backup, create it: (umask 077; openssl rand -base64 32 > %s)"
               .formatted(passphraseFile, ShellWord.quoted(passphraseFile.toString())),
           e);
@@ -96,8 +94,7 @@ final class BackupOptions implements ProgramName.SiteOption {
     String line = new String(bytes, StandardCharsets.UTF_8).lines().findFirst().orElse("").strip();
     // Bytes that are no text would all count as the same character.
     if (line.length() < MIN_PASSPHRASE || line.indexOf(0xFFFD) >= 0) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw CommandFailure.usage(
           "--passphrase-file: the first line must be a text of at least %d characters"
               .formatted(MIN_PASSPHRASE));
     }
@@ -114,7 +111,7 @@ final class BackupOptions implements ProgramName.SiteOption {
   Installation installation(Map<String, String> environment, boolean hasSiteBackup)
       throws IOException, CommandFailure {
     if (directory != null && !configs.isEmpty()) {
-      throw new CommandFailure(ExitCode.USAGE, "--dir and --config: use only one of them");
+      throw CommandFailure.usage("--dir and --config: use only one of them");
     }
     Optional<Path> named =
         Optional.ofNullable(directory).or(() -> ClusterFinder.namedDirectory(environment));
@@ -167,8 +164,7 @@ final class BackupOptions implements ProgramName.SiteOption {
   private String machine() throws IOException, CommandFailure {
     String name = machine != null ? machine : HostName.read().orElse("");
     if (!name.matches("[A-Za-z0-9._-]{1,100}")) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw CommandFailure.usage(
           "--machine: give a name of letters, digits, dots, dashes and underscores");
     }
     return name;

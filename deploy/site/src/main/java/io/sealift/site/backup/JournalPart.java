@@ -4,7 +4,6 @@ import io.sealift.api.Remedy;
 import io.sealift.cipher.Passphrase;
 import io.sealift.client.report.Advised;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.coordinator.account.AccessKeyFile;
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.account.SecretSealer;
@@ -137,8 +136,7 @@ record JournalPart(
         return;
       }
       if (journal.hasCoordinators()) {
-        throw new CommandFailure(
-            ExitCode.REFUSED,
+        throw CommandFailure.refused(
             "a coordinator is running: stop all coordinators, and run this command again");
       }
       // If the saved topic itself reads as empty, its file is cut. It takes no new records.
@@ -196,8 +194,7 @@ record JournalPart(
       JournalSummary saved)
       throws IOException, CommandFailure {
     if (!present.createdAt().equals(saved.createdAt())) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw CommandFailure.refused(
           "Kafka holds another journal than the backup%s; to replace it, stop all coordinators and add --replace-journal"
               .formatted(
                   present
@@ -242,8 +239,7 @@ record JournalPart(
         run.report().unchanged(NAME, "skipped " + e.getMessage());
       }
     }
-    throw new CommandFailure(
-        ExitCode.REFUSED,
+    throw CommandFailure.refused(
         "no backup has the journal's secrets.key: copy it from another coordinator, or add"
             + " --replace-journal");
   }

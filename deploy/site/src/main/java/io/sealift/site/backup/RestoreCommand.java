@@ -79,7 +79,7 @@ public final class RestoreCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException, CommandFailure {
     List<BackupSeries> all = BackupSeries.in(options.backups());
     if (all.isEmpty()) {
-      throw new CommandFailure(ExitCode.NOT_FOUND, "no backups in " + options.backups());
+      throw CommandFailure.notFound("no backups in " + options.backups());
     }
     if (list) {
       return list(all);
@@ -121,8 +121,7 @@ public final class RestoreCommand implements Callable<Integer> {
         site.restore(series(site.name()), run);
       } else if (Role.configuredIn(site.directory()).isEmpty()) {
         if (installation.trial().isEmpty()) {
-          throw new CommandFailure(
-              ExitCode.NOT_FOUND,
+          throw CommandFailure.notFound(
               "no backup of machine %s; choose with --machine from: %s"
                   .formatted(site.machine(), String.join(", ", machines)));
         }
@@ -135,8 +134,8 @@ public final class RestoreCommand implements Callable<Integer> {
       }
     }
     if (installation.sites().isEmpty() && installation.parts().isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "nothing to restore: the settings name no coordinator and no agent");
+      throw CommandFailure.usage(
+          "nothing to restore: the settings name no coordinator and no agent");
     }
     return installation;
   }
@@ -175,8 +174,7 @@ public final class RestoreCommand implements Callable<Integer> {
       if (!site.list().isEmpty()
           && own.hasOtherAuthority(
               site.read(run.chosenOrOldest(site), run.passphrase()), run.now())) {
-        throw new CommandFailure(
-            ExitCode.REFUSED,
+        throw CommandFailure.refused(
             "the backups are of another cluster than the one in %s: name a new directory with --dir"
                 .formatted(trial.root()));
       }
@@ -191,7 +189,7 @@ public final class RestoreCommand implements Callable<Integer> {
     } else if (part instanceof KeyRingPart ring && ring.opens()) {
       run.report().unchanged(part.name(), "has no backup, and was kept");
     } else {
-      throw new CommandFailure(ExitCode.NOT_FOUND, "no backups in " + series.directory());
+      throw CommandFailure.notFound("no backups in " + series.directory());
     }
   }
 
@@ -203,7 +201,7 @@ public final class RestoreCommand implements Callable<Integer> {
     try {
       return at == null ? Instant.MAX : Instant.parse(at);
     } catch (DateTimeParseException e) {
-      throw new CommandFailure(ExitCode.USAGE, "--at: must be a time like 2026-03-01T12:00:00Z", e);
+      throw CommandFailure.usage("--at: must be a time like 2026-03-01T12:00:00Z", e);
     }
   }
 

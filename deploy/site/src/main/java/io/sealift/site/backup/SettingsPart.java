@@ -5,7 +5,6 @@ import io.sealift.authority.RoleCertificate;
 import io.sealift.cipher.Passphrase;
 import io.sealift.client.report.Advised;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import io.sealift.signature.Hashes;
 import io.sealift.site.backup.series.Backup;
@@ -111,8 +110,7 @@ record SettingsPart(MachineLayout layout, String machine) implements Part {
     BackupContents own = contents();
     if (saved.isOfAnotherCluster(own)
         && !own.files().keySet().containsAll(saved.files().keySet())) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw CommandFailure.refused(
           ("the backup %s seems to be of another machine than %s: choose another name with"
                   + " --machine. If it is of this machine, first move the settings and certificates"
                   + " away")

@@ -2,7 +2,6 @@ package io.sealift.site.layout;
 
 import io.sealift.authority.RoleCertificate;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ShellWord;
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.engine.JournalMark;
@@ -153,8 +152,7 @@ public record MachineLayout(Path settings, Path data) {
     String text = Files.readString(agent);
     Optional<Path> moved = otherHome(text).filter(Files::notExists);
     if (moved.isPresent()) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw CommandFailure.refused(
           "the settings in %s name the files of %s: move the directory back there"
               .formatted(settings, moved.get()));
     }
@@ -167,8 +165,7 @@ public record MachineLayout(Path settings, Path data) {
   public void requireHome(String agentSettings, String subject) throws IOException, CommandFailure {
     Optional<Path> home = otherHome(agentSettings);
     if (home.isPresent()) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw CommandFailure.refused(
           "%s name the files of %s: run this %s"
               .formatted(
                   subject,

@@ -2,7 +2,6 @@ package io.sealift.site.layout;
 
 import io.sealift.agent.RegionAgentConfig;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.config.ConfigException;
 import io.sealift.config.ConfigKey;
 import io.sealift.config.ConfigReader;
@@ -104,8 +103,7 @@ public enum Role {
   /** Names the file, if there is one, before each problem of its settings. */
   public static CommandFailure invalid(Optional<Path> file, ConfigException cause) {
     String prefix = file.map(name -> name + ": ").orElse("");
-    return new CommandFailure(
-        ExitCode.USAGE,
+    return CommandFailure.usage(
         cause.problems().stream()
             .map(problem -> prefix + problem)
             .collect(Collectors.joining("\n")),

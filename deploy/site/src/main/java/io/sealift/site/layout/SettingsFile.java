@@ -1,7 +1,6 @@
 package io.sealift.site.layout;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.config.ConfigException;
 import io.sealift.config.ConfigKey;
 import io.sealift.config.ConfigValues;
@@ -164,7 +163,7 @@ public final class SettingsFile {
       }
     }
     if (!problems.isEmpty()) {
-      throw new CommandFailure(ExitCode.REFUSED, String.join("\n", problems));
+      throw CommandFailure.refused(String.join("\n", problems));
     }
   }
 
@@ -177,8 +176,7 @@ public final class SettingsFile {
     for (String name : ports()) {
       int port = Integer.parseInt(get(name));
       if (port > 0 && port < 1024) {
-        throw new CommandFailure(
-            ExitCode.USAGE,
+        throw CommandFailure.usage(
             "%s: the services need a port above 1023; forward port %d to it".formatted(name, port));
       }
     }
@@ -189,8 +187,7 @@ public final class SettingsFile {
     for (Path path : paths) {
       if (layout.isPackage()
           && Stream.of("/home", "/root", "/tmp", "/var/tmp").anyMatch(path::startsWith)) {
-        throw new CommandFailure(
-            ExitCode.USAGE,
+        throw CommandFailure.usage(
             "the services cannot see %s; use a directory below /srv or /mnt".formatted(path));
       }
     }

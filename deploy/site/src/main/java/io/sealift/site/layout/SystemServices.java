@@ -2,7 +2,6 @@ package io.sealift.site.layout;
 
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ShellWord;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
@@ -84,8 +83,7 @@ public record SystemServices(MachineLayout layout) {
       }
       boolean isAlive = state.equals("running") || state.equals("start");
       if (!isAlive || retries.isOver()) {
-        throw new CommandFailure(
-            ExitCode.FAILED,
+        throw CommandFailure.failed(
             "%1$s %2$s; see why with 'journalctl -u %1$s', then repeat this command"
                 .formatted(
                     service,
@@ -162,8 +160,7 @@ public record SystemServices(MachineLayout layout) {
   private static void require(String... arguments)
       throws IOException, InterruptedException, CommandFailure {
     if (!systemctl(arguments)) {
-      throw new CommandFailure(
-          ExitCode.FAILED,
+      throw CommandFailure.failed(
           "'systemctl %s' has failed; fix the cause, then repeat this command"
               .formatted(String.join(" ", arguments)));
     }

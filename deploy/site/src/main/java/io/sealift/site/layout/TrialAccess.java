@@ -2,7 +2,6 @@ package io.sealift.site.layout;
 
 import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ShellWord;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
@@ -91,8 +90,7 @@ public record TrialAccess(TrialLayout trial) {
                 || receipt(environment).filter(Files::exists).isPresent()
                 || hasOnlyStores(root));
     if (!isTrusted) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw CommandFailure.usage(
           "%s was not made here by your 'sealift up': name another directory with --dir; only if you trust this one, run 'sealift up --dir %s' once"
               .formatted(root, ShellWord.quoted(root.toString())));
     }

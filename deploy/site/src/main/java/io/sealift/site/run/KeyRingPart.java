@@ -10,7 +10,6 @@ import io.sealift.agent.store.StoreLocation;
 import io.sealift.agent.store.s3.BucketSettings;
 import io.sealift.cipher.Passphrase;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.config.ConfigException;
 import io.sealift.copy.ClusterId;
 import io.sealift.copy.RegionId;
@@ -195,8 +194,7 @@ public record KeyRingPart(
     BackupContents contents = series.read(chosen, run.passphrase());
     if (contents.marks().stream().anyMatch(mark -> mark.startsWith(ClusterId.PREFIX))
         && contents.isOfAnotherCluster(new BackupContents(name(), cluster(), Map.of(), Map.of()))) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw CommandFailure.refused(
           "%s belongs to another cluster than the store in %s".formatted(chosen.file(), location));
     }
     Map<Backup, KeyRingCopy> copies =
@@ -213,7 +211,7 @@ public record KeyRingPart(
                 change -> run.report().changed(name(), "%s (backup of %s)".formatted(change, at)));
         isQuiet &= restored.changes().isEmpty();
         if (!restored.problems().isEmpty()) {
-          throw new CommandFailure(ExitCode.REFUSED, String.join("; ", restored.problems()));
+          throw CommandFailure.refused(String.join("; ", restored.problems()));
         }
         copy.getValue().noteFirstBackup(place, at);
       }

@@ -59,7 +59,7 @@ abstract class RoleCommand implements Callable<Integer> {
     try {
       values = role.settings(Optional.ofNullable(config), environment);
     } catch (ConfigException e) {
-      throw new CommandFailure(ExitCode.USAGE, String.join("\n", e.problems()), e);
+      throw CommandFailure.usage(String.join("\n", e.problems()), e);
     }
     System.setProperty(
         "sealift.log.format", values.get(LogFormat.SETTING).name().toLowerCase(Locale.ROOT));
@@ -73,6 +73,6 @@ abstract class RoleCommand implements Callable<Integer> {
   }
 
   static CommandFailure cannotStart(Exception problem) {
-    return new CommandFailure(ExitCode.FAILED, "cannot start: " + problem.getMessage(), problem);
+    return CommandFailure.failed("cannot start: " + problem.getMessage(), problem);
   }
 }

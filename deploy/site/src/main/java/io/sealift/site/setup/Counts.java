@@ -1,7 +1,6 @@
 package io.sealift.site.setup;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 
 /** Checks options that are counts. */
 final class Counts {
@@ -10,8 +9,7 @@ final class Counts {
   /** Refuses a value below 1 or above the limit. */
   static void requireUpTo(int limit, String option, int value) throws CommandFailure {
     if (value < 1 || value > limit) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "%s: must be 1 to %d, not %d".formatted(option, limit, value));
+      throw CommandFailure.usage("%s: must be 1 to %d, not %d".formatted(option, limit, value));
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.sealift.site.setup;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.site.layout.SettingsFile;
 import io.sealift.site.layout.StoreAndKeySettings;
 import java.io.IOException;
@@ -37,8 +36,7 @@ public record GivenSettings(Map<String, String> values) {
       List<SettingsFile> owners =
           files.stream().filter(file -> file.key(name).isPresent()).toList();
       if (owners.isEmpty() || FIXED.contains(name)) {
-        throw new CommandFailure(
-            ExitCode.USAGE,
+        throw CommandFailure.usage(
             "--set: %s is not a setting that this command takes; see docs/configuration.md"
                 .formatted(name));
       }
@@ -59,7 +57,7 @@ public record GivenSettings(Map<String, String> values) {
       file.set(name, value instanceof Path path ? path.toAbsolutePath() : text);
     } catch (IllegalArgumentException e) {
       String option = name.equals(StoreAndKeySettings.URL) ? "--store" : "--set " + name;
-      throw new CommandFailure(ExitCode.USAGE, "%s: %s".formatted(option, e.getMessage()), e);
+      throw CommandFailure.usage("%s: %s".formatted(option, e.getMessage()), e);
     }
   }
 
@@ -74,8 +72,7 @@ public record GivenSettings(Map<String, String> values) {
     }
     for (String each : used) {
       if (!each.equals("port 0") && Collections.frequency(used, each) > 1) {
-        throw new CommandFailure(
-            ExitCode.USAGE, "two settings have the %s; give each its own".formatted(each));
+        throw CommandFailure.usage("two settings have the %s; give each its own".formatted(each));
       }
     }
   }

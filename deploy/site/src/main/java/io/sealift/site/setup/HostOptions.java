@@ -1,7 +1,6 @@
 package io.sealift.site.setup;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
@@ -68,6 +67,6 @@ public final class HostOptions {
   }
 
   private static CommandFailure refused(String problem) {
-    return new CommandFailure(ExitCode.USAGE, "--host: " + problem);
+    return CommandFailure.usage("--host: " + problem);
   }
 }

@@ -99,15 +99,14 @@ public final class InitCertificates implements Callable<Integer> {
     Counts.requireUpTo(MAX_DAYS, "--days", days);
     if (Files.isDirectory(directory.resolve("agent"))
         && (forget || rotate.contains(CertificateDirectory.AUTHORITY))) {
-      throw new CommandFailure(ExitCode.REFUSED, directory + " is from server init")
+      throw CommandFailure.refused(directory + " is from server init")
           .with(Remedy.of("to replace its authority", "server init", "--new-authority"));
     }
     List<String> names = names();
     Map<String, Set<String>> given = HostOptions.read(hosts, names);
     for (String name : rotate) {
       if (!names.contains(name) && !name.equals(CertificateDirectory.AUTHORITY)) {
-        throw new CommandFailure(
-            ExitCode.USAGE,
+        throw CommandFailure.usage(
             "--rotate: unknown role \"%s\"; there are: ca, %s"
                 .formatted(name, String.join(", ", names)));
       }
@@ -179,7 +178,7 @@ public final class InitCertificates implements Callable<Integer> {
       }
     }
     if (!problems.isEmpty()) {
-      throw new CommandFailure(ExitCode.REFUSED, String.join("\n", problems));
+      throw CommandFailure.refused(String.join("\n", problems));
     }
   }
 

@@ -66,7 +66,7 @@ public final class InitKafka implements Callable<Integer> {
     List<RegionId> kept = RegionOption.parse("--regions", regions);
     List<RegionId> deletedRegions = RegionOption.parse("--remove", removed);
     if (kept.isEmpty() && deletedRegions.isEmpty()) {
-      throw new CommandFailure(ExitCode.USAGE, "give --regions, --remove or both");
+      throw CommandFailure.usage("give --regions, --remove or both");
     }
     Map<RegionId, String> agents = Principals.agents(kept);
     for (String user : users) {
@@ -76,14 +76,12 @@ public final class InitKafka implements Callable<Integer> {
               .findFirst()
               .orElseThrow(
                   () ->
-                      new CommandFailure(
-                          ExitCode.USAGE,
+                      CommandFailure.usage(
                           "--user: %s belongs to none of the regions".formatted(user))),
           user);
     }
     if (!Collections.disjoint(kept, deletedRegions)) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "--remove and --regions must not name the same region");
+      throw CommandFailure.usage("--remove and --regions must not name the same region");
     }
     ClusterProvisioner provisioner = new ClusterProvisioner(options.kafka());
     for (RegionId region : kept) {

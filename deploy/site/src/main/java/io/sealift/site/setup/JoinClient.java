@@ -6,7 +6,6 @@ import io.sealift.api.SiteApi.JoinStatusJson;
 import io.sealift.authority.JoinToken;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.tls.Pem;
 import io.sealift.tls.ShownCertificate;
 import io.sealift.tls.TlsCertificate;
@@ -67,8 +66,7 @@ record JoinClient(ApiClient server, JoinToken token, TlsCertificate key) {
   }
 
   private static CommandFailure anotherAuthority(URI url) {
-    return new CommandFailure(
-        ExitCode.REFUSED,
+    return CommandFailure.refused(
         "%s has another authority than the token names, so the token was not sent; copy the whole line of 'sealift region add' again"
             .formatted(url));
   }

@@ -110,7 +110,7 @@ public final class JoinCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException, CommandFailure {
     URI server = ClientSettings.endpoint("URL", url.contains("://") ? url : "https://" + url);
     if (!server.getScheme().equals("https")) {
-      throw new CommandFailure(ExitCode.USAGE, "URL: must start with https://");
+      throw CommandFailure.usage("URL: must start with https://");
     }
     JoinToken token = token();
     if (certificateOnly == null) {
@@ -131,8 +131,7 @@ public final class JoinCommand implements Callable<Integer> {
     return JoinToken.parse(text)
         .orElseThrow(
             () ->
-                new CommandFailure(
-                    ExitCode.USAGE,
+                CommandFailure.usage(
                     "--token: is not a join token; copy the whole line of 'sealift region add'"
                         + " again"));
   }
@@ -140,8 +139,7 @@ public final class JoinCommand implements Callable<Integer> {
   private void fetchCertificate(URI server, JoinToken token, Path directory)
       throws IOException, InterruptedException, CommandFailure {
     if (host != null || !options.given().values().isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "--certificate-only: writes no settings, so it takes none");
+      throw CommandFailure.usage("--certificate-only: writes no settings, so it takes none");
     }
     SiteKey key = SiteKey.of(new RoleCertificate(directory), token);
     JoinClient client = JoinClient.connect(server, token, key.key(), environment);
@@ -183,15 +181,13 @@ public final class JoinCommand implements Callable<Integer> {
       MachineLayout layout, SettingsFile agent, String region, List<X509Certificate> authorities)
       throws IOException, CommandFailure {
     if (!agent.isNew() && !agent.get(SettingsFile.REGION).equals(region)) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw CommandFailure.refused(
           "this machine is an agent of region %s, but the token is for %s; run this command at the new site"
               .formatted(agent.get(SettingsFile.REGION), region));
     }
     RoleCertificate old = layout.agentCertificate();
     if (!force && old.isPresent() && !old.isSignedBy(authorities)) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw CommandFailure.refused(
           "%s has a certificate of another cluster; if it is the same cluster with a new authority, add --force"
               .formatted(old.directory()));
     }

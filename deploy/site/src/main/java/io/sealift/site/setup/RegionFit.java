@@ -4,7 +4,6 @@ import io.sealift.api.AgentJson;
 import io.sealift.api.SiteApi.JoinStatusJson;
 import io.sealift.api.StoreJson;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.KeyProtection;
@@ -44,7 +43,7 @@ record RegionFit(SettingsFile agent, JoinStatusJson status, boolean force) {
       lost.put("key-ring", notMounted(ring, "key-ring"));
     }
     if (!lost.isEmpty() && !mayBeLost()) {
-      throw refused(String.join("\n", lost.values()));
+      throw CommandFailure.refused(String.join("\n", lost.values()));
     }
     return List.copyOf(lost.keySet());
   }
@@ -58,18 +57,18 @@ record RegionFit(SettingsFile agent, JoinStatusJson status, boolean force) {
             .toList();
     Optional<String> single = status.store().flatMap(StoreJson::singleAgentReason);
     if (!others.isEmpty() && single.isPresent()) {
-      throw refused(
+      throw CommandFailure.refused(
           "region %s can have only one agent: %s; agent %s runs already"
               .formatted(region(), single.get(), others.get(0)));
     }
     boolean usesVault =
         status.keyProtection().filter(keys -> keys.kind().is(KeyProtection.Kind.VAULT)).isPresent();
     if (usesVault && !settings.hasVault()) {
-      throw refused(
+      throw CommandFailure.refused(
           "region %s uses Vault: add its keys.vault.* settings with --set".formatted(region()));
     }
     if (!usesVault && settings.hasVault() && agent.isNew() && isInUse()) {
-      throw refused(
+      throw CommandFailure.refused(
           "region %s does not use Vault: set up Vault for its running agents first"
               .formatted(region()));
     }
@@ -81,7 +80,7 @@ record RegionFit(SettingsFile agent, JoinStatusJson status, boolean force) {
     if (!mayBeLost()
         && (!url.isEmpty()
             || status.store().filter(store -> store.kind().is(StoreStatus.Kind.S3)).isPresent())) {
-      throw refused(
+      throw CommandFailure.refused(
           "%s is not the store of region %s: give --store %s, on the region's own server%s"
               .formatted(
                   url.isEmpty() ? directory : url,
@@ -104,7 +103,7 @@ record RegionFit(SettingsFile agent, JoinStatusJson status, boolean force) {
       if (mayBeLost()) {
         return false;
       }
-      throw new CommandFailure(ExitCode.REFUSED, String.valueOf(e.getMessage()), e);
+      throw CommandFailure.refused(String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -122,9 +121,5 @@ record RegionFit(SettingsFile agent, JoinStatusJson status, boolean force) {
 
   private String ifLost() {
     return isInUse() ? "" : "; if it is lost, add --force";
-  }
-
-  private static CommandFailure refused(String reason) {
-    return new CommandFailure(ExitCode.REFUSED, reason);
   }
 }

@@ -120,15 +120,14 @@ public final class ServerInit implements Callable<Integer> {
 
   private void requireHost() throws CommandFailure {
     if (HostOptions.host(host, "this machine").contains(":")) {
-      throw new CommandFailure(ExitCode.USAGE, "--host: give a name in place of an IPv6 address");
+      throw CommandFailure.usage("--host: give a name in place of an IPv6 address");
     }
     if (host.equals("0.0.0.0")) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "--host: give the address that other sites connect to, not 0.0.0.0");
+      throw CommandFailure.usage(
+          "--host: give the address that other sites connect to, not 0.0.0.0");
     }
     if (new InetSocketAddress(host, 0).isUnresolved()) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw CommandFailure.usage(
           "--host: this machine cannot find %s; add it to DNS or /etc/hosts, or give an address"
               .formatted(host));
     }
@@ -142,8 +141,7 @@ public final class ServerInit implements Callable<Integer> {
             ? server.coordinator().get(ServerSetup.REGIONS)
             : server.agent().get(SettingsFile.REGION);
     if (!oldHost.equals(host) || !oldRegion.equals(region)) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw CommandFailure.refused(
           "this machine was set up with --host %s --region %s; repeat these, or start over as docs/sites.md describes"
               .formatted(oldHost, oldRegion));
     }

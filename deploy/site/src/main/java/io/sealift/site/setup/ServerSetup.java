@@ -4,7 +4,6 @@ import io.sealift.api.Remedy;
 import io.sealift.authority.CertificateDirectory;
 import io.sealift.authority.RoleCertificate;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.config.ConfigKey;
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.certificate.AuthoritySettings;
@@ -108,8 +107,7 @@ public record ServerSetup(
   /** Refuses a site whose authority is lost: a new one would lock all other sites out. */
   public void requireAuthority() throws IOException, CommandFailure {
     if (!certificates().hasAuthority() && !roles().stream().allMatch(SettingsFile::isNew)) {
-      throw new CommandFailure(
-              ExitCode.REFUSED,
+      throw CommandFailure.refused(
               "%s has the settings of a cluster, but not its authority"
                   .formatted(layout.settings()))
           .with(Remedy.restore("if this was the server"));

@@ -1,7 +1,6 @@
 package io.sealift.site.setup;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.file.Owners;
 import io.sealift.site.layout.MachineLayout;
 import io.sealift.site.layout.SettingsFile;
@@ -47,14 +46,12 @@ final class SetupOptions {
 
   MachineLayout layout() throws IOException, CommandFailure {
     if (directory == null && !Owners.isRoot()) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw CommandFailure.usage(
           "only root can set up the services: use sudo, or name a directory of your own with"
               + " --dir");
     }
     if (directory != null && new TrialLayout(directory).hasSites()) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw CommandFailure.usage(
           "--dir: %s has a trial cluster; name another directory".formatted(directory));
     }
     if (directory == null) {
@@ -78,7 +75,7 @@ final class SetupOptions {
     }
     for (Map.Entry<String, String> setting : settings.entrySet()) {
       if (setting.getValue().isBlank()) {
-        throw new CommandFailure(ExitCode.USAGE, "--set %s: is empty".formatted(setting.getKey()));
+        throw CommandFailure.usage("--set %s: is empty".formatted(setting.getKey()));
       }
       all.putIfAbsent(setting.getKey(), setting.getValue());
     }

@@ -1,7 +1,6 @@
 package io.sealift.site.setup;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.config.ConfigException;
 import io.sealift.copy.RegionId;
 import io.sealift.site.layout.MachineLayout;
@@ -38,8 +37,7 @@ public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreChange c
       if (change.lacksCredentials()
           && layout.isPackage()
           && Stream.of("AWS_SESSION_TOKEN", "AWS_PROFILE").anyMatch(environment::containsKey)) {
-        throw new CommandFailure(
-            ExitCode.USAGE,
+        throw CommandFailure.usage(
             "the service cannot use your AWS session or profile: set a permanent AWS_ACCESS_KEY_ID"
                 + " and AWS_SECRET_ACCESS_KEY, or add --set s3.credentials-file=FILE");
       }
@@ -52,7 +50,7 @@ public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreChange c
   }
 
   private static CommandFailure invalid(ConfigException cause) {
-    return new CommandFailure(ExitCode.USAGE, String.join("; ", cause.problems()), cause);
+    return CommandFailure.usage(String.join("; ", cause.problems()), cause);
   }
 
   /** The settings, once they are saved. */

@@ -2,7 +2,6 @@ package io.sealift.site.trial;
 
 import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -58,8 +57,7 @@ final class ClientLine {
   private void execute(PrintWriter result, String... arguments) throws CommandFailure {
     int code = commands.apply(environment).setOut(result).setErr(err).execute(arguments);
     if (code != 0) {
-      throw new CommandFailure(
-          ExitCode.FAILED,
+      throw CommandFailure.failed(
           "'sealift %s %s' ended with exit code %d".formatted(arguments[0], arguments[1], code));
     }
   }

@@ -9,7 +9,6 @@ import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterSignal;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.site.SavedSites;
 import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.copy.RegionId;
@@ -98,8 +97,7 @@ final class ClusterStart {
               },
               notices(err));
     } catch (TimeoutException e) {
-      throw new CommandFailure(
-          ExitCode.FAILED, "cannot start: %s; see %s".formatted(e.getMessage(), logs), e);
+      throw CommandFailure.failed("cannot start: %s; see %s".formatted(e.getMessage(), logs), e);
     }
     boolean complete = false;
     try {
@@ -158,8 +156,7 @@ final class ClusterStart {
       }
       retries.pause();
     }
-    throw new CommandFailure(
-        ExitCode.FAILED,
+    throw CommandFailure.failed(
         "not every region has its agents after %d s; see %s"
             .formatted(AGENTS_TIMEOUT.toSeconds(), settings.layout().logs()));
   }

@@ -5,7 +5,6 @@ import io.sealift.api.VersionJson;
 import io.sealift.client.input.RawDisk;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.disk.image.ImageFormat;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -143,8 +142,8 @@ final class DemoStory {
     long differs = Files.mismatch(source.file(), output);
     if (Files.size(output) != source.sizeBytes()
         || (differs >= 0 && differs < source.sizeBytes())) {
-      throw new CommandFailure(
-          ExitCode.FAILED, "the export from region %s differs from its source".formatted(region));
+      throw CommandFailure.failed(
+          "the export from region %s differs from its source".formatted(region));
     }
     exports.add(new Export(region, version));
     say("The export is identical to the source of version %d.".formatted(version));

@@ -4,7 +4,6 @@ import io.sealift.api.Remedy;
 import io.sealift.authority.RoleCertificate;
 import io.sealift.client.report.Advised;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.MetricsAddress;
 import io.sealift.coordinator.certificate.AuthoritySettings;
@@ -112,8 +111,7 @@ final class TrialSites {
       own.put("coordinator.bind-host", HOST);
     }
     if (hasBroker && settings.kafka().isPresent()) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw CommandFailure.usage(
           "--kafka: the cluster in %s has its own Kafka; name a new directory"
               .formatted(settings.layout().root()));
     }
@@ -185,8 +183,7 @@ final class TrialSites {
     Optional<List<Object>> bucket = bucket(store);
     for (StoreSetup other : agents.values()) {
       if (bucket.isPresent() && bucket.equals(bucket(other))) {
-        throw new CommandFailure(
-            ExitCode.USAGE,
+        throw CommandFailure.usage(
             "--store: two regions have %s; give each its own prefix"
                 .formatted(bucket.get().get(0)));
       }

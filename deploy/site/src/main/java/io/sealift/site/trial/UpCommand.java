@@ -112,8 +112,7 @@ public final class UpCommand implements Callable<Integer> {
       new TrialAccess(layout).requireMarkedOrNew(environment);
     }
     if (!Role.configuredIn(root).isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw CommandFailure.usage(
           "%s belongs to an installed site: start its services, or name another directory"
               .formatted(root));
     }
@@ -121,8 +120,7 @@ public final class UpCommand implements Callable<Integer> {
     if (kafka != null) {
       requireReachable(kafka);
       if (!clearText && !KafkaSettings.isPrivate(kafka, Map.of())) {
-        throw new CommandFailure(
-            ExitCode.USAGE,
+        throw CommandFailure.usage(
             "--kafka: the connection to %s would not be encrypted: allow it with --kafka-clear-text,"
                     .formatted(kafka)
                 + " or run the roles separately with TLS");
@@ -175,7 +173,7 @@ public final class UpCommand implements Callable<Integer> {
           Optional.ofNullable(diskReserve).map(ByteSize::new),
           stores.given(all));
     } catch (IllegalArgumentException e) {
-      throw new CommandFailure(ExitCode.USAGE, "--" + e.getMessage(), e);
+      throw CommandFailure.usage("--" + e.getMessage(), e);
     }
   }
 
@@ -183,8 +181,7 @@ public final class UpCommand implements Callable<Integer> {
     try {
       KafkaRoute.ownAddress(servers);
     } catch (IllegalArgumentException e) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "--kafka: must be HOST:PORT, not '%s'".formatted(servers), e);
+      throw CommandFailure.usage("--kafka: must be HOST:PORT, not '%s'".formatted(servers), e);
     }
   }
 }

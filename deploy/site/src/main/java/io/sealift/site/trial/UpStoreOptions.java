@@ -1,7 +1,6 @@
 package io.sealift.site.trial;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import io.sealift.site.layout.StoreAndKeySettings;
 import java.util.ArrayList;
@@ -32,27 +31,25 @@ final class UpStoreOptions {
     List<String> all = new ArrayList<>(settings);
     for (String store : stores) {
       if (!store.matches("[^:=]+=.+")) {
-        throw new CommandFailure(ExitCode.USAGE, "--store: must be REGION=s3://BUCKET/PREFIX");
+        throw CommandFailure.usage("--store: must be REGION=s3://BUCKET/PREFIX");
       }
       all.add(store.replaceFirst("=", ":" + StoreAndKeySettings.URL + "="));
     }
     List<String> regions = known.stream().map(RegionId::value).toList();
     for (String setting : all) {
       if (!setting.matches("[^:=]+:[^:=]+=.*")) {
-        throw new CommandFailure(ExitCode.USAGE, "--set: must be REGION:KEY=VALUE");
+        throw CommandFailure.usage("--set: must be REGION:KEY=VALUE");
       }
       String[] parts = setting.split("[:=]", 3);
       if (!regions.contains(parts[0])) {
-        throw new CommandFailure(
-            ExitCode.USAGE,
+        throw CommandFailure.usage(
             "unknown region \"%s\"; available: %s".formatted(parts[0], String.join(", ", regions)));
       }
       if (given
               .computeIfAbsent(new RegionId(parts[0]), any -> new TreeMap<>())
               .put(parts[1], parts[2])
           != null) {
-        throw new CommandFailure(
-            ExitCode.USAGE, "region %s: %s is given twice".formatted(parts[0], parts[1]));
+        throw CommandFailure.usage("region %s: %s is given twice".formatted(parts[0], parts[1]));
       }
     }
     return given;

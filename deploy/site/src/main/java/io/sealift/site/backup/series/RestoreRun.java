@@ -2,7 +2,6 @@ package io.sealift.site.backup.series;
 
 import io.sealift.cipher.Passphrase;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -21,8 +20,7 @@ public record RestoreRun(
         .at(at)
         .orElseThrow(
             () ->
-                new CommandFailure(
-                    ExitCode.NOT_FOUND,
+                CommandFailure.notFound(
                     "no backup of %s or before; --list shows all".formatted(at)));
   }
 
