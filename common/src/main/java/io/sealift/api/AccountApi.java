@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.audit.AuditReader;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
@@ -60,7 +59,6 @@ public final class AccountApi {
    * @param scope absent if the key has all rights of its account
    * @param lastUsedAt up to an hour before the last use; absent if it was never used
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record AccessKeyJson(
       String accessKeyId,
       boolean enabled,
@@ -99,7 +97,6 @@ public final class AccountApi {
    * @param version as {@code web:7}
    * @param repeats an older version with the same build, which a withdrawal would take along
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record ImportedVersion(String version, Instant importedAt, Optional<String> repeats) {}
 
   /**
@@ -123,7 +120,6 @@ public final class AccountApi {
    * @param pageSecret only in the response to signing in; send it in the header {@code
    *     x-sealift-console} with every request of the session
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record SessionJson(
       AccountId accountId,
       Open<AccountRole> role,
@@ -178,7 +174,6 @@ public final class AccountApi {
    * @param storedBytes the size of its snapshots' files, with the finished segments of running jobs
    * @param quotaBytes absent if there is no limit
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record StorageUsage(
       AccountId accountId, RegionId region, long storedBytes, Optional<Long> quotaBytes) {}
 

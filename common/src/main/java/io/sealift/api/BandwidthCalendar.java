@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.RegionId;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +21,6 @@ import java.util.stream.Stream;
  * @param windows of overlapping ones, the lowest rate counts
  * @param zone the windows follow its clocks, as {@code Europe/Berlin}
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record BandwidthCalendar(
     Optional<Long> maxBytesPerSecond, List<RateWindow> windows, String zone) {
   public static final BandwidthCalendar UNLIMITED =

@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.digest.ImageDigest;
 import java.util.Locale;
 import java.util.Optional;
@@ -9,7 +8,6 @@ import java.util.Optional;
  * What makes two versions equal: their bytes, and the machine that starts from them. The same bytes
  * for another kind of machine are another build.
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record Build(
     ImageDigest digest,
     Optional<String> bootMode,

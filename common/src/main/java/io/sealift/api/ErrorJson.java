@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Optional;
 
 /**
@@ -14,7 +13,6 @@ import java.util.Optional;
  * @param message one line: the field, the text and the remedy
  * @param requestId also in the coordinator's log and in the header {@code sealift-request-id}
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record ErrorJson(
     Open<Refusal.Code> code,
     Optional<String> reason,

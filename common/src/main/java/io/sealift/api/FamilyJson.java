@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
@@ -13,7 +12,6 @@ import java.util.Optional;
  * @param latest the version that the bare name means; absent if none is released
  * @param versions the newest first
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record FamilyJson(
     String name,
     AccountId owner,
@@ -34,7 +32,6 @@ public record FamilyJson(
    *     settings decide
    * @param held whether releases and retention wait for the confirmation of a restore
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record Rule(
       boolean allRegions,
       List<RuleRegion> regions,
@@ -50,7 +47,6 @@ public record FamilyJson(
    * @param keyId absent for the default key
    * @param optional whether a release does not wait for it
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record RuleRegion(
       RegionId region, Optional<Open<KeyReference>> keyId, String keyName, boolean optional) {}
 

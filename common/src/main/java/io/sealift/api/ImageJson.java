@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
@@ -32,7 +31,6 @@ import java.util.Optional;
  * @param jobId the job that created the image, or the first of its snapshots
  * @param holds absent if there are none
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 @RecordBuilder
 public record ImageJson(
     ImageId imageId,

@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonView;
 import io.sealift.digest.DiskDigest;
 import io.sealift.digest.ImageDigest;
@@ -24,7 +23,6 @@ import java.util.Optional;
  * @param architecture {@code i386}, {@code x86_64} or {@code arm64}
  * @param platform the operating system, such as {@code Debian}
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 @RecordBuilder
 public record ImportRequest(
     String requestToken,

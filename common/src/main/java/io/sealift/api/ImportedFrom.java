@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Optional;
 
 /**
@@ -11,6 +10,5 @@ import java.util.Optional;
  *     if the file was not checked
  * @param readAs the client's options that decided which disks the file gave, if there were any
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record ImportedFrom(
     Optional<String> address, Optional<String> checksum, Optional<String> readAs) {}

@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
@@ -53,7 +52,6 @@ public final class JobApi {
 
   public record AcceptedJob(CopyJobId jobId, List<AcceptedTarget> targets) {}
 
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record AcceptedTarget(
       RegionId region,
       Optional<ImageId> imageId,
@@ -112,7 +110,6 @@ public final class JobApi {
    * @param waitingReason why the copy would not start at once: its hub, an outage, or the bandwidth
    *     calendar
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   @RecordBuilder
   public record PlannedTarget(
       RegionId region,
@@ -173,7 +170,6 @@ public final class JobApi {
    * @param code the code of a refusal, or of a target's failure
    * @param reason narrows some codes, as in an error
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record TargetProblem(String field, String code, String message, Optional<String> reason) {
     public TargetProblem(String field, String code, String message) {
       this(field, code, message, Optional.empty());

@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
@@ -21,7 +20,6 @@ import java.util.Optional;
  * @param priority 0 to 9; higher runs first
  * @param archived true if the job ended long ago, so that it cannot be retried
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 @RecordBuilder
 public record JobJson(
     CopyJobId jobId,

@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
@@ -15,7 +14,6 @@ import java.util.Optional;
  * @param name {@code default}, {@code service}, the first alias without {@code alias/}, or the id
  * @param missingVersions the versions that the region's outdated key ring lacks
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record KeyJson(
     KeyId keyId,
     String name,

@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.protocol.KeyProtection;
@@ -16,7 +15,6 @@ import java.util.Optional;
  * @param unprotectedSnapshots the same for disks, also those without an image
  * @param examples up to 10 of these images
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record KeyProtectionJson(
     Open<KeyProtection.Kind> kind,
     Optional<String> problem,

@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.Endpoint;
 import java.util.Optional;
@@ -13,7 +12,6 @@ import java.util.Optional;
  * @param bytesPerSecond how fast one agent of the target last received, with the limits of that
  *     time
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record LinkJson(
     RegionId source,
     RegionId target,

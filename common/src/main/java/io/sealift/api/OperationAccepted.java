@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyId;
 import java.util.Optional;
@@ -10,5 +9,4 @@ import java.util.Optional;
  *
  * @param keyId the key that it creates or changes
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record OperationAccepted(CopyJobId operationId, Optional<KeyId> keyId) {}

@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
@@ -21,7 +20,6 @@ import java.util.Optional;
  * @param waitingReason the outage, agent or other work that a running operation waits for
  * @param lines the report of a rebuild or of the replacement of a store or key ring
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 @RecordBuilder
 public record OperationJson(
     CopyJobId operationId,

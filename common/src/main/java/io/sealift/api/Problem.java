@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.RegionId;
 import java.time.Instant;
 import java.util.Optional;
@@ -16,7 +15,6 @@ import java.util.Optional;
  * @param region the affected region, if there is only one
  * @param image the name of the affected images, if they belong to the caller's account
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record Problem(
     String code,
     String subject,

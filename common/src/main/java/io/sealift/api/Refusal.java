@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.protocol.ForeignText;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +10,6 @@ import java.util.Optional;
  * @param field the field that causes the refusal, as users write it: {@code targets[0].keyId}
  * @param details the values in the text of the reason, in order
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record Refusal(Reason reason, String field, List<String> details, Optional<Remedy> remedy) {
   public Refusal {
     details = details.stream().map(ForeignText::of).toList();

@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.RegionId;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +53,6 @@ public final class RegionApi {
   /**
    * @param remaining a command that must still end the region's access to Kafka
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record RemovedRegion(RegionId region, Optional<String> remaining) {}
 
   public record RegionsChange(List<String> regions, RegionChange change) {}

@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
@@ -32,7 +31,6 @@ import java.util.Optional;
  * @param maxOfflineSeconds how long the site serves its hosts without a coordinator; absent for no
  *     limit
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record RegionJson(
     RegionId region,
     int agents,

@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
@@ -20,7 +19,6 @@ import java.util.Optional;
  *     region:NAME} names one
  * @param keyChanges the changes of keys that were unfinished in the backup, and may never be made
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record RestoreJson(
     Optional<Instant> restoredAt,
     boolean confirmed,
@@ -37,7 +35,6 @@ public record RestoreJson(
    * @param waiting the versions that it may release then
    * @param expiring the versions that it deletes after these releases and its grace period
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record HeldRule(
       AccountId owner,
       String name,
@@ -52,12 +49,10 @@ public record RestoreJson(
    * @param compared false while the region's jobs and deletions wait
    * @param operation absent until the region has had an agent
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record RegionComparison(
       RegionId region, boolean compared, Optional<OperationJson> operation) {}
 
   /** An access key that was enabled in the backup. */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record SuspendedAccessKey(
       String accessKeyId,
       AccountId accountId,
@@ -73,7 +68,6 @@ public record RestoreJson(
    * @param name the name of the image, or a version as {@code web:7}
    * @param region absent for a share of a name or a version
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record SuspendedShare(
       String share,
       Optional<ImageId> imageId,

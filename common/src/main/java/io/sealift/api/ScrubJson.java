@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -13,7 +12,6 @@ import java.util.Optional;
  * @param lastEndedAt when the last check of all snapshots ended
  * @param uncheckedSnapshots how many snapshots that check left out, for example for a disabled key
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record ScrubJson(
     long everySeconds,
     long bytesPerSecond,

@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
@@ -14,7 +13,6 @@ import java.util.Optional;
  * @param imageId present if only this image is shared
  * @param region the region of that image
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record ShareJson(
     AccountId account,
     Optional<Integer> version,

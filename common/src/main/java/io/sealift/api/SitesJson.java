@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.Endpoint;
 import java.util.List;
@@ -22,7 +21,6 @@ public record SitesJson(
    * @param behind why the site may still serve an older view: its hosts do not get new releases,
    *     and keep withdrawn rights. Absent if it has applied all changes
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record SiteJson(RegionId region, List<SiteAgentJson> agents, Optional<String> behind) {}
 
   /**

@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
@@ -20,7 +19,6 @@ import java.util.Optional;
  * @param retentionDays 1 to 65536 days that the owner wants to keep the snapshot
  * @param imageIds the images that use the snapshot
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record SnapshotJson(
     SnapshotId snapshotId,
     RegionId region,

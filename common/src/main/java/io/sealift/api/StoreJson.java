@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.protocol.StoreStatus;
 import java.util.Optional;
 
@@ -11,7 +10,6 @@ import java.util.Optional;
  * @param singleAgentReason why the region can have only one agent
  * @param problem why an agent cannot use the store now
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record StoreJson(
     Open<StoreStatus.Kind> kind,
     Optional<String> location,

@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
@@ -20,7 +19,6 @@ import java.util.Optional;
  * @param attempts number of rounds; each retry by the user starts another one
  * @param waitingReason the problem that the target waits for; only NO_DATA needs its user
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record TargetJson(
     RegionId region,
     Optional<RegionId> via,
@@ -53,7 +51,6 @@ public record TargetJson(
   public record TargetDisk(SnapshotId snapshotId, long bytesTotal, long bytesDone) {}
 
   /** Why the target failed or does not continue, and what to do about it. */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record FailureJson(
       Open<FailureCode> code, String message, String advice, Optional<Remedy> remedy) {
     public FailureJson(Open<FailureCode> code, String message, String advice) {

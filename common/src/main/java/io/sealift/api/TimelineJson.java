@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.RegionId;
@@ -22,7 +21,6 @@ public record TimelineJson(CopyJobId jobId, List<TargetTimeline> targets) {
    * @param times how long its segments spent in each stage, as far as this coordinator remembers
    * @param rates absent if this coordinator does not remember them
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record TargetTimeline(
       RegionId region, List<Step> states, StageTimes times, Optional<Rates> rates) {
     public TargetTimeline {
@@ -31,7 +29,6 @@ public record TimelineJson(CopyJobId jobId, List<TargetTimeline> targets) {
   }
 
   /** A state, and when it started. */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record Step(Open<TargetStateName> state, Instant at, Optional<Open<FailureCode>> code) {}
 
   /**

@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
@@ -42,7 +41,6 @@ public final class TransferApi {
    * @param transfer how to send the blocks: {@code auto}, {@code plain}, {@code compact} or {@code
    *     full}
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record ImportAccepted(
       CopyJobId jobId,
       ImageId imageId,
@@ -56,7 +54,6 @@ public final class TransferApi {
    * @param upToDate the number of the newest finished version, if it equals the import and has a
    *     usable copy
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record ImportCheck(Optional<Integer> upToDate) {}
 
   public record UploadComplete(List<UploadedDisk> disks) {}
@@ -119,7 +116,6 @@ public final class TransferApi {
    *     plain}, {@code compact} or {@code full}
    * @param notice says that the data comes from another copy, and why
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record DownloadJson(
       Endpoint endpoint,
       String certificateSha256,

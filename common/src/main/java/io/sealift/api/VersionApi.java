@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.RegionId;
 import java.util.List;
 import java.util.Optional;
@@ -115,7 +114,6 @@ public final class VersionApi {
    * @param notice says that the region is behind, that a newer version is on its way, or that the
    *     version is withdrawn
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record ImageFound(ImageJson image, List<ImageJson> copies, Optional<String> notice) {}
 
   /** Up to 10 accounts in each list, and at least one in either. */
@@ -146,7 +144,6 @@ public final class VersionApi {
    *
    * @param keyId the name or id of a key there; the default key if absent
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record RuleTarget(String region, Optional<String> keyId) {}
 
   private VersionApi() {}

@@ -1,6 +1,5 @@
 package io.sealift.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
@@ -20,7 +19,6 @@ import java.util.Optional;
  * @param needsUser whether it will not reach all of them by itself
  * @param rollbackObstacles the regions that keep a rollback from going to it
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record VersionJson(
     int version,
     Optional<ImageDigest> digest,
@@ -66,7 +64,6 @@ public record VersionJson(
    * @param bytesTransferred how much of that the region has received; absent if a rebuild found it
    * @param storedBytes the size of its files, which are compressed; only for a finished image
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record VersionCopy(
       RegionId region,
       Open<ImageStatus> state,

@@ -1,6 +1,5 @@
 package io.sealift.audit;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.audit.RecordLines.Line;
 import io.sealift.protocol.StrictJson;
@@ -56,7 +55,6 @@ public record AuditReader(Path file, int kept, int mostLookedAt) {
    *
    * @param next an id for {@code before} that continues the search; absent at the end of the log
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record Found(List<JsonNode> records, Optional<String> next) {
     public Found {
       records = List.copyOf(records);

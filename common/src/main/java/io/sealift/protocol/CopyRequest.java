@@ -1,6 +1,5 @@
 package io.sealift.protocol;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +19,6 @@ import java.util.Optional;
  * @param transfer how the blocks reach the targets: {@code auto}, {@code plain}, {@code compact} or
  *     {@code full}; by default, the cluster's settings decide
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 @RecordBuilder
 public record CopyRequest(
     String requestToken,

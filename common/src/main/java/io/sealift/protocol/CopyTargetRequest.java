@@ -1,6 +1,5 @@
 package io.sealift.protocol;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonView;
 import io.sealift.copy.RegionId;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -21,7 +20,6 @@ import java.util.Optional;
  * @param baseId an older version in the target region: an image, or for the copy of a snapshot, a
  *     snapshot. Its equal blocks are not transferred. By default, the engine chooses one
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 @RecordBuilder
 public record CopyTargetRequest(
     String region,

@@ -1,6 +1,5 @@
 package io.sealift.protocol;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AgentName;
@@ -49,7 +48,6 @@ public sealed interface DirectiveMessage {
    * @param wallClock the coordinator's time of day; absent if it is about {@code at}
    * @param confirmed the time of day that elapsed time confirms; absent if it is the wall clock's
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   record TicketKey(
       String coordinatorId,
       String publicKey,

@@ -1,6 +1,5 @@
 package io.sealift.protocol;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
@@ -28,7 +27,7 @@ public record KeyDescription(
     String description,
     Instant createdAt,
     Optional<Instant> deletionAt,
-    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<KeyRotation> rotation,
+    Optional<KeyRotation> rotation,
     long revision)
     implements KeyDescriptionBuilder.With {
   public static final int MAX_DESCRIPTION = 8_192;

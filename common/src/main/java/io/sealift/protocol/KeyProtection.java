@@ -1,6 +1,5 @@
 package io.sealift.protocol;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Optional;
 
 /**
@@ -8,7 +7,6 @@ import java.util.Optional;
  *
  * @param problem why the keys cannot be used now, such as a sealed Vault; absent while they work
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record KeyProtection(Kind kind, Optional<String> problem) {
   /** The default protection, without a problem. */
   public static final KeyProtection DEFAULT =

@@ -1,6 +1,5 @@
 package io.sealift.protocol;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +11,6 @@ import java.util.Optional;
  * @param intervalSeconds time between two automatic rotations; empty if there are none
  * @param nextAt when the next automatic rotation is due
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record KeyRotation(
     List<Instant> madeAt, Optional<Long> intervalSeconds, Optional<Instant> nextAt) {
   /** For a key with one version and no automatic rotation. */

@@ -1,6 +1,5 @@
 package io.sealift.protocol;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyId;
@@ -57,7 +56,6 @@ public sealed interface KeyUse {
   }
 
   /** The agent's response. Its plain bytes, in base64, are only for the caller. */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   record Done(KeyId keyId, int keyVersion, Optional<String> plaintext, Optional<String> blob) {
     @Override
     public String toString() {

@@ -1,6 +1,5 @@
 package io.sealift.protocol;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
@@ -83,7 +82,6 @@ public sealed interface ReportMessage extends RegionMessage {
    *     segment has if an older version of the disk contains some of its blocks
    * @param times how long the stages of the attempt took; only for copied segments
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   record SegmentSealed(
       TaskHead head,
       AttemptId attempt,

@@ -1,6 +1,5 @@
 package io.sealift.protocol;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Optional;
 
 /**
@@ -22,7 +21,6 @@ public final class SegmentTransfer {
    * @param transfer how the agent asks for blocks, and whether it may send them compressed. By
    *     default, {@code FULL}
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record Start(
       Optional<String> key, Optional<String> sealedKey, Optional<Transfer> transfer) {
     // Omits the key, which must not be logged.

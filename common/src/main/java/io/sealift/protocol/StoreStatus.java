@@ -1,6 +1,5 @@
 package io.sealift.protocol;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Optional;
 
 /**
@@ -10,7 +9,6 @@ import java.util.Optional;
  * @param singleAgentReason why the region can have only one agent; absent if it can have several
  * @param problem why the store does not work now; absent while it works
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record StoreStatus(
     Kind kind, String location, Optional<String> singleAgentReason, Optional<String> problem) {
   /** A store without a known size reports this as its free and its total bytes: 1 PiB. */

@@ -1,5 +1,7 @@
 package io.sealift.protocol;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
@@ -35,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The only JSON dialect in Sealift. Unknown, duplicate and missing fields, trailing text and loose
  * types are errors. One exception is {@link JsonMessageCodec#withoutDuplicateCheck}.
+ *
+ * <p>An empty {@link Optional} is left out. A method like {@code isEmpty()} is not a field.
  */
 public final class StrictJson {
   static final int MAX_DEPTH = 32;
@@ -81,6 +85,9 @@ public final class StrictJson {
         JsonMapper.builder()
             .annotationIntrospector(new Annotations())
             .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
+            .defaultPropertyInclusion(
+                JsonInclude.Value.construct(Include.NON_ABSENT, Include.ALWAYS))
+            .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
             .addModule(new Jdk8Module())
             .addModule(new JavaTimeModule())
             .addModule(RecentValues.module())

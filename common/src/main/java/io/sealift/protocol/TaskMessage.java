@@ -1,6 +1,5 @@
 package io.sealift.protocol;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyId;
@@ -65,7 +64,7 @@ public sealed interface TaskMessage {
       String pullTicket,
       String grantTicket,
       Transfer transfer,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SnapshotId> base)
+      Optional<SnapshotId> base)
       implements TaskMessage, TaskMessageCopySegmentBuilder.With {
     /** Returns the same task, for which all blocks are transferred. */
     public CopySegment withoutBase() {
@@ -105,9 +104,7 @@ public sealed interface TaskMessage {
    * @param maxBytesPerSecond absent for no limit
    */
   record VerifySnapshots(
-      TaskHead head,
-      List<SnapshotCheck> snapshots,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> maxBytesPerSecond)
+      TaskHead head, List<SnapshotCheck> snapshots, Optional<Long> maxBytesPerSecond)
       implements TaskMessage {
     public VerifySnapshots {
       snapshots = List.copyOf(snapshots);
@@ -129,7 +126,7 @@ public sealed interface TaskMessage {
       AccountId account,
       String description,
       Optional<Integer> deletionDays,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> rotationSeconds)
+      Optional<Long> rotationSeconds)
       implements TaskMessage {}
 
   /**

@@ -1,6 +1,5 @@
 package io.sealift.ticket;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
@@ -78,7 +77,7 @@ public sealed interface TransferTicket {
       boolean compressed,
       PreparedSnapshot prepared,
       Optional<SnapshotId> base,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> roomBytes,
+      Optional<Long> roomBytes,
       Set<Right> rights,
       Instant expires)
       implements OfUser {

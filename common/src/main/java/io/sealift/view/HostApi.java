@@ -1,6 +1,5 @@
 package io.sealift.view;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.api.ApiRoute;
 import io.sealift.api.Empty;
 import io.sealift.copy.AccountId;
@@ -37,7 +36,6 @@ public final class HostApi {
    *     it begins with {@code certificateSha256}, so that no agent can relay that of another one
    * @param alone present while no coordinator is heard
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record Greeting(
       String certificateSha256, String signature, String challenge, Optional<Alone> alone) {
     private static final String PURPOSE = "sealift/1/agent-certificate";
@@ -69,7 +67,6 @@ public final class HostApi {
    *
    * @param family the name of the versions, of any owner
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record ImageChoice(Optional<String> family, Optional<ImageId> imageId) {}
 
   /**
@@ -77,7 +74,6 @@ public final class HostApi {
    *
    * @param transfer as in {@link HostKey}
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record SiteImages(List<SignedImage> images, String transfer, Optional<Alone> alone) {}
 
   /**

@@ -1,6 +1,5 @@
 package io.sealift.view;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.api.ImageName;
 import io.sealift.copy.AccountId;
 import java.time.Instant;
@@ -14,7 +13,6 @@ import java.util.Optional;
  * @param images the names in its scope; empty for all names
  * @param transfer the mode that the cluster's settings allow, as in {@link DownloadJson}
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record HostKey(
     String accessKeyId,
     AccountId account,

@@ -1,6 +1,5 @@
 package io.sealift.view;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.api.ImageJson;
 import io.sealift.api.Open;
 import io.sealift.api.Refusal;
@@ -21,7 +20,6 @@ import java.util.Optional;
  * @param replaces the failed or lost copies that linked disks may still name
  * @param refusal why the image must not be read now
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record SiteImage(
     ImageJson image,
     List<SnapshotGeometry> geometries,

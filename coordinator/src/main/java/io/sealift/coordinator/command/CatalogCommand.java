@@ -1,6 +1,5 @@
 package io.sealift.coordinator.command;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.copy.ImageId;
 import java.util.List;
@@ -143,7 +142,6 @@ public sealed interface CatalogCommand extends Command {
    *
    * @param snapshots the snapshot of the system disk is first
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   record CreateImageRequest(
       String region,
       List<String> snapshots,
@@ -160,7 +158,6 @@ public sealed interface CatalogCommand extends Command {
   }
 
   /** The parameters of {@code CreateSnapshot}. */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   record CreateSnapshotRequest(
       String diskId,
       Optional<String> name,
@@ -175,7 +172,6 @@ public sealed interface CatalogCommand extends Command {
   }
 
   /** The parameters of {@code ModifyImageAttribute}. Missing ones remain unchanged. */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   record ImageChange(
       String region,
       String imageId,

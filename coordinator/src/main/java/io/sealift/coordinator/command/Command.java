@@ -1,6 +1,5 @@
 package io.sealift.coordinator.command;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.api.ImportRequest;
 import io.sealift.api.TransferApi.UploadedDisk;
@@ -20,7 +19,6 @@ import java.util.Set;
  * names the wrong one when it refuses.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public sealed interface Command
     permits Command.SubmitCopy,
         Command.SubmitImport,

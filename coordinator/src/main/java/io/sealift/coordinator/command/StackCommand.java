@@ -1,6 +1,5 @@
 package io.sealift.coordinator.command;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.protocol.CopyRequest;
 import java.util.Map;
 import java.util.Optional;
@@ -54,7 +53,6 @@ public sealed interface StackCommand extends Command {
    * @param parameters the template's parameters, as the client sent them
    * @param template the body of its template, if the client sent one
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   record StackRequest(
       String name,
       CopyRequest copy,

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.api.AccountRole;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
@@ -42,7 +41,6 @@ public record Account(
   /**
    * An access key. Its secret is encrypted under the coordinators' own key and stored in base64.
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   @RecordBuilder
   public record StoredAccessKey(
       String id,

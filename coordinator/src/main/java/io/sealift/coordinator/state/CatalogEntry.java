@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.ImportedFrom;
 import io.sealift.copy.AccountId;
@@ -36,7 +35,6 @@ import java.util.regex.Pattern;
  * @param profile only for a snapshot that was copied or taken without an image
  * @param image empty for such a snapshot
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record CatalogEntry(
     AccountId owner,
     SnapshotPlan plan,
@@ -60,7 +58,6 @@ public record CatalogEntry(
    *
    * @param disks all its disks in order, including this snapshot
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record OfImage(
       ImageId imageId,
       Image.Attributes attributes,

@@ -1,7 +1,5 @@
 package io.sealift.coordinator.state;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.copy.CopyJobId;
@@ -38,7 +36,7 @@ public record CopyTask(
     Work work,
     int dispatch,
     int failures,
-    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> furthest,
+    Optional<Long> furthest,
     Phase phase,
     Instant phaseSince,
     Optional<Outage> outage)
@@ -51,13 +49,11 @@ public record CopyTask(
   }
 
   /** Returns the id of the target, operation or deletion that the task belongs to. */
-  @JsonIgnore
   public TargetId targetId() {
     return new TargetId(jobId, region);
   }
 
   /** Returns the part of the task that identifies it in messages to agents. */
-  @JsonIgnore
   public TaskHead head() {
     return new TaskHead(taskId, dispatch, jobId, region);
   }
@@ -66,13 +62,11 @@ public record CopyTask(
    * Whether an outage blocks the task. A task that an agent has only handed back does not count,
    * because the target's other tasks may still succeed.
    */
-  @JsonIgnore
   public boolean isBlocked() {
     return outage.filter(by -> by.code().isOutage()).isPresent();
   }
 
   /** Whether the last attempt hung. */
-  @JsonIgnore
   public boolean hasStalled() {
     return outage.filter(by -> by.code() == FailureCode.STALLED).isPresent();
   }

@@ -1,7 +1,5 @@
 package io.sealift.coordinator.state;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.copy.Right;
 import java.util.Set;
@@ -12,7 +10,6 @@ import java.util.Set;
  * Fields are only ever added, as {@code Optional}, because older records must stay readable.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public sealed interface Entity
     permits EngineClaim,
         ClockReading,
@@ -58,14 +55,12 @@ public sealed interface Entity
         Version,
         Suspended {
   /** The record's key: {@code <kind>/<name>}. */
-  @JsonIgnore
   String key();
 
   /**
    * The rights that this object gives to running work, for example to copies of an image. A change
    * that withdraws a right ends the work that needs it.
    */
-  @JsonIgnore
   default Set<Right> rights() {
     return Set.of();
   }

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
@@ -14,7 +13,6 @@ import java.util.Optional;
  *
  * @param copy what the target reads there; empty while it waits for the hub
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record Hop(RegionId via, Optional<HubCopy> copy) {
   /** The hub's disks in the target's order, with their images and keys. */
   public record HubCopy(List<SnapshotId> disks, List<ImageId> images, List<KeyReference> keys) {}

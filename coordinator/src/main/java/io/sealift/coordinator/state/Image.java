@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sealift.api.Build;
 import io.sealift.api.ImageStatus;
@@ -65,13 +64,11 @@ public record Image(
    * What the ECS interface reports as {@code Encrypted}: whether a key other than the region's
    * default key encrypts the image. The data is encrypted in both cases.
    */
-  @JsonIgnore
   public boolean isEncrypted() {
     return !keyReference.equals(KeyReference.DEFAULT);
   }
 
   /** Whether the image was complete once. It may be damaged or lost now. */
-  @JsonIgnore
   public boolean isFinished() {
     return status == ImageStatus.AVAILABLE
         || status == ImageStatus.DAMAGED
@@ -96,7 +93,6 @@ public record Image(
   }
 
   /** Whether the image's job has not ended. */
-  @JsonIgnore
   public boolean isBeingMade() {
     return status == ImageStatus.WAITING || status == ImageStatus.CREATING;
   }

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sealift.api.Build;
 import io.sealift.copy.AccountId;
@@ -64,7 +63,6 @@ public record ImageProfile(
   public record Share(AccountId account, Instant since) {}
 
   /** Operating system and hardware features of the image, in the values of the ECS interface. */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   @RecordBuilder
   public record Traits(
       Optional<String> family,

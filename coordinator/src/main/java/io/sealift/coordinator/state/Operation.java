@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.api.OperationState;
 import io.sealift.copy.AccountId;
@@ -100,7 +99,7 @@ public record Operation(
       KeyId keyId,
       String description,
       Optional<Integer> deletionDays,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> rotationSeconds)
+      Optional<Long> rotationSeconds)
       implements Kind {}
 
   /**
@@ -109,10 +108,7 @@ public record Operation(
    * @param startedAt when its turn came; empty while it waits in the queue
    */
   public record Verification(
-      ImageId imageId,
-      List<SnapshotId> snapshots,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> startedAt)
-      implements Kind {
+      ImageId imageId, List<SnapshotId> snapshots, Optional<Instant> startedAt) implements Kind {
     public Verification {
       snapshots = List.copyOf(snapshots);
     }

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.SnapshotId;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
@@ -22,7 +21,7 @@ import java.util.stream.Stream;
  */
 @RecordBuilder
 public record RebuildTally(
-    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<SnapshotId> after,
+    Optional<SnapshotId> after,
     int keys,
     int added,
     int known,

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Principals;
@@ -54,7 +53,6 @@ public record Region(RegionId region, int generation, @JsonProperty("standing") 
     return KIND + region;
   }
 
-  @JsonIgnore
   public boolean isRemoved() {
     return status == Status.REMOVED;
   }

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.Right;
@@ -90,7 +89,6 @@ public record RegionKey(
   }
 
   /** Whether no version is left. Users no longer see such a key. */
-  @JsonIgnore
   public boolean isDestroyed() {
     return lostVersions.size() >= description.version();
   }
@@ -115,7 +113,6 @@ public record RegionKey(
    * Whether the key belongs to the region itself. All accounts use such a key, and no account owns
    * it.
    */
-  @JsonIgnore
   public boolean isOfRegion() {
     return description.owner().isEmpty();
   }

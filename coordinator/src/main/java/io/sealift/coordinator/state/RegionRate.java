@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.DirectiveMessage;
 import java.time.Instant;
@@ -64,7 +63,6 @@ public record RegionRate(RegionId region, Optional<Long> bytesPerSecond, int age
         .orElse(true);
   }
 
-  @JsonIgnore
   public boolean isOff() {
     return bytesPerSecond.equals(Optional.of(0L));
   }

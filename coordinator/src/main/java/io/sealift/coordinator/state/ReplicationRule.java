@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.Transfer;
@@ -21,7 +20,6 @@ import java.util.Set;
  * @param manual whether a complete version waits until a user releases it
  * @param transfer how imports and copies send blocks; empty if the cluster's settings decide
  */
-@JsonInclude(JsonInclude.Include.NON_ABSENT)
 @RecordBuilder
 public record ReplicationRule(
     boolean allRegions,

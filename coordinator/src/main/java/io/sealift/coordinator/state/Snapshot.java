@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyReference;
@@ -113,7 +112,6 @@ public record Snapshot(
     return withStatus(Status.DAMAGED).withDamage(Optional.of(found));
   }
 
-  @JsonIgnore
   public boolean isLost() {
     return status == Status.LOST;
   }

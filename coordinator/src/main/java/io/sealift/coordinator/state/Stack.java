@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
@@ -67,7 +66,6 @@ public record Stack(
     parameters = Map.copyOf(parameters);
   }
 
-  @JsonIgnore
   public boolean isDeleted() {
     return change.filter(last -> last.act() == Act.DELETED).isPresent();
   }

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
@@ -52,7 +51,6 @@ public record TargetCopy(
     snapshots = List.copyOf(snapshots);
   }
 
-  @JsonIgnore
   public TargetId id() {
     return new TargetId(jobId, region);
   }
@@ -61,13 +59,11 @@ public record TargetCopy(
    * Whether the target counts against the account's limit of running copies in the region. An
    * import does not count: it waits for uploads from its user, and must not delay copies meanwhile.
    */
-  @JsonIgnore
   public boolean takesPlace() {
     return !imported && state.isRunning();
   }
 
   /** Whether the target needs blocks from its source now. */
-  @JsonIgnore
   public boolean needsLink() {
     return takesPlace() && !(state instanceof TargetState.Committing);
   }

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.copy.FailureCode;
 import io.sealift.protocol.StrictJson;
@@ -30,13 +29,11 @@ public sealed interface TargetState {
   }
 
   /** Whether the target stays in this state unless its user acts. */
-  @JsonIgnore
   default boolean isEnd() {
     return this instanceof Available || this instanceof CreateFailed || this instanceof Cancelled;
   }
 
   /** Whether the target has left the queue and has not ended. */
-  @JsonIgnore
   default boolean isRunning() {
     return this instanceof Preflight || this instanceof Creating || this instanceof Committing;
   }

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.api.ImportedFrom;
@@ -28,8 +27,8 @@ public record Version(
     VersionId id,
     @JsonProperty("standing") Status status,
     Optional<String> label,
-    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ImportedFrom> importedFrom,
-    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Importer> importer,
+    Optional<ImportedFrom> importedFrom,
+    Optional<Importer> importer,
     boolean pinned,
     Optional<Instant> expiredAt,
     List<Copy> copies)

@@ -1,6 +1,5 @@
 package io.sealift.cli.command.vm;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.api.ImageJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
@@ -42,7 +41,6 @@ record VmDiskFile(Path path, KeyFile content) {
    * @param digest of a linked disk's backing file
    * @param wrapped the wrapped passphrase, as the site gave it; empty for a plain disk
    */
-  @JsonInclude(JsonInclude.Include.NON_ABSENT)
   record KeyFile(
       UUID diskId,
       ImageId imageId,
