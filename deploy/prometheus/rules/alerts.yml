@@ -92,6 +92,15 @@ groups:
           summary: >-
             A site is behind, so withdrawn rights may still work there
           runbook: docs/operations/alerts.md#sealiftsitebehind
+      - alert: SealiftAgentCloned
+        expr: max(sealift_problems{code="AGENT_CLONED"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Two machines run the same agent
+          runbook: docs/operations/alerts.md#sealiftagentcloned
       # Compares with the last hour, so that an agent that never returns causes only one alert.
       - alert: SealiftAgentSilent
         expr: >-

@@ -780,6 +780,28 @@ tests:
     alert_rule_test:
       - eval_time: 20m
         alertname: SealiftSiteBehind
+  - name: SealiftAgentCloned
+    interval: 1m
+    input_series:
+      - series: 'sealift_problems{code="AGENT_CLONED",severity="NEEDS_PERSON",instance="c:1"}'
+        values: '1x40'
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: SealiftAgentCloned
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+            exp_annotations:
+              summary: "Two machines run the same agent"
+              runbook: "docs/operations/alerts.md#sealiftagentcloned"
+  - name: SealiftAgentCloned is quiet
+    interval: 1m
+    input_series:
+      - series: 'sealift_problems{code="AGENT_CLONED",severity="NEEDS_PERSON"}'
+        values: '0x40'
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: SealiftAgentCloned
   - name: SealiftSourceFaulty
     interval: 1m
     input_series:
