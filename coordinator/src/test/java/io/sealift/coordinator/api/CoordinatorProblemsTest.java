@@ -5,61 +5,12 @@ import static io.sealift.coordinator.api.TestCluster.EAST;
 import static io.sealift.coordinator.api.TestCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.problem.ProblemCode;
-import io.sealift.copy.RegionId;
-import io.sealift.signature.AccessKey;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The problems of the coordinator itself, and of its Kafka. */
-final class CoordinatorProblemsTest {
-  private ApiFixture api;
-
-  @BeforeEach
-  void start(@TempDir Path directory) throws Exception {
-    api = new ApiFixture(directory);
-    pass(0, EAST, WEST);
-  }
-
-  @AfterEach
-  void stop() {
-    api.close();
-  }
-
-  /** Lets time pass, and then hears an agent of each of these regions. */
-  private void pass(int seconds, RegionId... heard) {
-    api.now = api.now.plusSeconds(seconds);
-    for (RegionId region : heard) {
-      api.agents.heard(TestAgents.agent("a-" + region, region, 1, 1, api.now), api.now);
-    }
-  }
-
-  private Stream<JsonNode> problems(AccessKey caller) throws Exception {
-    ApiFixture.Reply reply = api.get(caller, "/v1/problems");
-    assertThat(reply.status()).as(reply.text()).isEqualTo(200);
-    return reply.json().path("problems").valueStream();
-  }
-
-  private List<String> listed(AccessKey caller) throws Exception {
-    return problems(caller)
-        .map(one -> one.path("code").asText() + " " + one.path("subject").asText())
-        .toList();
-  }
-
-  private JsonNode problem(AccessKey caller, ProblemCode code) throws Exception {
-    return problems(caller)
-        .filter(one -> one.path("code").asText().equals(code.name()))
-        .findFirst()
-        .orElseThrow();
-  }
+final class CoordinatorProblemsTest extends ProblemsFixture {
 
   @Test
   void aSilentKafkaIsNamedInPlaceOfTheAgents() throws Exception {

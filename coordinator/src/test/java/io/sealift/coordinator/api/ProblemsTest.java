@@ -61,54 +61,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The list of problems: its content, its times, and who sees what. */
-final class ProblemsTest {
+final class ProblemsTest extends ProblemsFixture {
   private static final KeyRingId RING = new KeyRingId(KeyRingId.PREFIX + "1");
-
-  private ApiFixture api;
-
-  @BeforeEach
-  void start(@TempDir Path directory) throws Exception {
-    api = new ApiFixture(directory);
-    pass(0, EAST, WEST);
-  }
-
-  @AfterEach
-  void stop() {
-    api.close();
-  }
-
-  /** Lets time pass, and then hears an agent of each of these regions. */
-  private void pass(int seconds, RegionId... heard) {
-    api.now = api.now.plusSeconds(seconds);
-    for (RegionId region : heard) {
-      api.agents.heard(TestAgents.agent("a-" + region, region, 1, 1, api.now), api.now);
-    }
-  }
-
-  private Stream<JsonNode> problems(AccessKey caller) throws Exception {
-    ApiFixture.Reply reply = api.get(caller, "/v1/problems");
-    assertThat(reply.status()).as(reply.text()).isEqualTo(200);
-    return reply.json().path("problems").valueStream();
-  }
-
-  private List<String> listed(AccessKey caller) throws Exception {
-    return problems(caller)
-        .map(one -> one.path("code").asText() + " " + one.path("subject").asText())
-        .toList();
-  }
-
-  private JsonNode problem(AccessKey caller, ProblemCode code) throws Exception {
-    return problems(caller)
-        .filter(one -> one.path("code").asText().equals(code.name()))
-        .findFirst()
-        .orElseThrow();
-  }
 
   private Instant since(ProblemCode code) throws Exception {
     return Instant.parse(problem(ADMIN_KEY, code).path("since").asText());

@@ -53,7 +53,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Floods the port of a broker that has the memory of its systemd unit. */
+/** Floods the port of a broker with the memory limits of its systemd unit. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KafkaPortAttackIT {
   private static final String SHOP_ADDRESS = "127.0.9.1";
