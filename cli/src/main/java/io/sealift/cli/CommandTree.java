@@ -1,6 +1,5 @@
 package io.sealift.cli;
 
-import io.sealift.api.AccountApi;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.command.TerminalCommand;
 import io.sealift.cli.command.account.AccessKeyAction;
@@ -200,23 +199,9 @@ public final class CommandTree {
     account.add("quota", AccountQuota::new);
     account.add("key-create", AccessKeyCreate::new);
     account.add("key-rotate", AccessKeyRotate::new);
-    account.add(
-        "key-enable",
-        () ->
-            ObjectCommands.described(
-                new AccessKeyAction(AccountApi.ENABLE_ACCESS_KEY), "Enable an access key."));
-    account.add(
-        "key-disable",
-        () ->
-            ObjectCommands.described(
-                new AccessKeyAction(AccountApi.DISABLE_ACCESS_KEY),
-                "Disable an access key, for example a stolen one, and list the versions that it has"
-                    + " imported."));
-    account.add(
-        "key-delete",
-        () ->
-            ObjectCommands.described(
-                new AccessKeyAction(AccountApi.DELETE_ACCESS_KEY), "Delete an access key."));
+    account.add("key-enable", AccessKeyAction.Enable::new);
+    account.add("key-disable", AccessKeyAction.Disable::new);
+    account.add("key-delete", AccessKeyAction.Delete::new);
     return account;
   }
 

@@ -11,6 +11,7 @@ import io.sealift.coordinator.state.Version.Importer;
 import io.sealift.copy.AccountId;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -31,13 +32,17 @@ public record AccessKeyLegacy(ClusterState state, AccountId account, String acce
   /** Returns the records that change with the key. */
   Stream<? extends Entity> after(ChangeAccessKey request) {
     return switch (request.change()) {
-      case ENABLE -> versions().map(version -> version.withTrust(true));
+      case ENABLE -> changed(version -> version.withTrust(true));
       case DISABLE ->
           request.successor().isPresent()
               ? holdsFor(request.successor().get())
-              : versions().map(AccessKeyLegacy::distrusted);
+              : changed(AccessKeyLegacy::distrusted);
       case DELETE -> Stream.empty();
     };
+  }
+
+  private Stream<Version> changed(UnaryOperator<Version> change) {
+    return versions().filter(version -> !change.apply(version).equals(version)).map(change);
   }
 
   /** A false checksum would make an honest import of that file skip its download. */

@@ -1,14 +1,14 @@
 package io.sealift.cli.command.account;
 
+import io.sealift.api.AccessScopeJson;
 import io.sealift.api.AccountApi;
+import io.sealift.api.AccountApi.AccessKeyJson;
 import io.sealift.api.AccountApi.DisableRequest;
 import io.sealift.api.AccountApi.DisabledAccessKey;
 import io.sealift.api.AccountApi.ImportedVersion;
-import io.sealift.api.ApiRoute;
 import io.sealift.api.Remedy;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.SiteBarrier;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
@@ -24,94 +24,120 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Enables, disables or deletes an access key. */
-@Command
-public final class AccessKeyAction extends ClientCommand {
-  private final ApiRoute<?, ?> route;
-
+/** A command that changes one access key. */
+public abstract class AccessKeyAction extends ClientCommand {
   @Parameters(index = "0", paramLabel = "ACCOUNT", description = "The account's id.")
   private String accountId = "";
 
   @Parameters(index = "1", paramLabel = "KEY", description = "The access key's id.")
   private String accessKeyId = "";
 
-  public AccessKeyAction(ApiRoute<?, ?> route) {
-    this.route = route;
+  /** {@code account key-enable}. */
+  @Command(description = "Enable an access key.")
+  public static final class Enable extends AccessKeyAction {
+    @Override
+    protected ExitCode run(ApiClient client, Printout printout)
+        throws IOException, InterruptedException, CommandFailure {
+      client.call(AccountApi.ENABLE_ACCESS_KEY.of(account(), key()));
+      sites().await();
+      return done(Map.of("accessKeyId", key()), Map.of());
+    }
   }
 
-  @Override
-  protected ExitCode run(ApiClient client, Printout printout)
-      throws IOException, InterruptedException, CommandFailure {
-    String account = PathSteps.require("ACCOUNT", accountId);
-    String key = PathSteps.require("KEY", accessKeyId);
-    Object result = Map.of("accessKeyId", key);
-    Map<String, Object> behind = Map.of();
-    if (route.equals(AccountApi.ENABLE_ACCESS_KEY)) {
-      client.call(AccountApi.ENABLE_ACCESS_KEY.of(account, key));
-      sites().await();
-    } else {
+  /** {@code account key-delete}. */
+  @Command(description = "Delete an access key.")
+  public static final class Delete extends AccessKeyAction {
+    @Override
+    protected ExitCode run(ApiClient client, Printout printout)
+        throws IOException, InterruptedException, CommandFailure {
+      var deletion = AccountApi.DELETE_ACCESS_KEY.of(account(), key());
       List<RegionId> scope = scope(client);
-      if (route.equals(AccountApi.DELETE_ACCESS_KEY)) {
-        client.call(AccountApi.DELETE_ACCESS_KEY.of(account, key));
-      } else {
-        DisabledAccessKey disabled =
-            client.call(
-                AccountApi.DISABLE_ACCESS_KEY.of(account, key),
-                new DisableRequest(Optional.empty()));
-        describe(disabled.imported());
-        result = disabled;
-      }
-      behind = sitesBehind(sites(), scope, key);
+      client.call(deletion);
+      return done(Map.of("accessKeyId", key()), sitesBehind(scope));
     }
-    printout.result(result, behind);
-    printout.line(key);
+  }
+
+  /** {@code account key-disable}. */
+  @Command(
+      description =
+          "Disable an access key, for example a stolen one, and list the versions that it has"
+              + " imported.")
+  public static final class Disable extends AccessKeyAction {
+    @Override
+    protected ExitCode run(ApiClient client, Printout printout)
+        throws IOException, InterruptedException, CommandFailure {
+      var disabling = AccountApi.DISABLE_ACCESS_KEY.of(account(), key());
+      List<RegionId> scope = scope(client);
+      DisabledAccessKey disabled = client.call(disabling, new DisableRequest(Optional.empty()));
+      describe(disabled.imported());
+      return done(disabled, sitesBehind(scope));
+    }
+
+    private void describe(List<ImportedVersion> imported) throws CommandFailure {
+      if (!imported.isEmpty()) {
+        note("this key has imported these versions; retention now keeps the older ones:");
+      }
+      for (ImportedVersion each : imported) {
+        String repeats =
+            each.repeats()
+                .map("; it repeats %s, so delete it if it is unwanted"::formatted)
+                .orElse("");
+        note(
+            "  %s, %s%s"
+                .formatted(each.version(), Amounts.age(each.importedAt(), Instant.now()), repeats));
+      }
+      // A thief can import a good build again, and its withdrawal would take the original along.
+      Object[] builds =
+          imported.stream()
+              .filter(each -> each.repeats().isEmpty())
+              .map(ImportedVersion::version)
+              .toArray();
+      if (builds.length > 0) {
+        String purpose =
+            "if it was stolen, leave out the versions that you trust, and run as account "
+                + account();
+        note(program().hint(Remedy.of(purpose, "image withdraw", builds)));
+      }
+    }
+  }
+
+  final String account() throws CommandFailure {
+    return PathSteps.require("ACCOUNT", accountId);
+  }
+
+  final String key() throws CommandFailure {
+    return PathSteps.require("KEY", accessKeyId);
+  }
+
+  final ExitCode done(Object result, Map<String, Object> behind) {
+    printout().result(result, behind);
+    printout().line(accessKeyId);
     return ExitCode.DONE;
   }
 
-  private void describe(List<ImportedVersion> imported) {
-    if (!imported.isEmpty()) {
-      note("this key has imported these versions; retention now keeps the older ones:");
-    }
-    for (ImportedVersion each : imported) {
-      String repeats =
-          each.repeats()
-              .map("; it repeats %s, so delete it if it is unwanted"::formatted)
-              .orElse("");
-      note(
-          "  %s, %s%s"
-              .formatted(each.version(), Amounts.age(each.importedAt(), Instant.now()), repeats));
-    }
-    // A thief can import a good build again, and its withdrawal would take the original along.
-    Object[] builds =
-        imported.stream()
-            .filter(each -> each.repeats().isEmpty())
-            .map(ImportedVersion::version)
-            .toArray();
-    if (builds.length > 0) {
-      String purpose =
-          "if it was stolen, leave out the versions that you trust, and run as account "
-              + accountId;
-      note(program().hint(Remedy.of(purpose, "image withdraw", builds)));
-    }
+  final AccessKeyJson listed(ApiClient client)
+      throws IOException, InterruptedException, CommandFailure {
+    return AccountList.accounts(client, Optional.of(accountId)).get(0).accessKeys().stream()
+        .filter(key -> key.accessKeyId().equals(accessKeyId))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                CommandFailure.notFound(
+                    "the account %s has no access key %s".formatted(accountId, accessKeyId)));
   }
 
   /** Empty for all regions. After a deletion, it would be too late to ask. */
-  private List<RegionId> scope(ApiClient client) throws IOException, InterruptedException {
+  final List<RegionId> scope(ApiClient client) throws IOException, InterruptedException {
     try {
-      return AccountList.accounts(client, Optional.of(accountId)).get(0).accessKeys().stream()
-          .filter(key -> key.accessKeyId().equals(accessKeyId))
-          .flatMap(key -> key.scope().stream())
-          .flatMap(scope -> scope.regions().stream())
-          .toList();
+      return listed(client).scope().map(AccessScopeJson::regions).orElse(List.of());
     } catch (RestFailure | CommandFailure e) {
       // The action itself gets the better refusal.
       return List.of();
     }
   }
 
-  static Map<String, Object> sitesBehind(SiteBarrier sites, List<RegionId> scope, String key)
-      throws InterruptedException {
-    return sites.behind(
-        region -> scope.isEmpty() || scope.contains(region), "may still accept access key " + key);
+  final Map<String, Object> sitesBehind(List<RegionId> scope) throws InterruptedException {
+    String consequence = "may still accept access key " + accessKeyId;
+    return sites().behind(region -> scope.isEmpty() || scope.contains(region), consequence);
   }
 }

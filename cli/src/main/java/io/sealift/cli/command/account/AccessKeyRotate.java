@@ -8,8 +8,6 @@ import io.sealift.api.AccountApi.DisableRequest;
 import io.sealift.api.AccountApi.NewAccessKey;
 import io.sealift.api.KeyPermission;
 import io.sealift.api.Open;
-import io.sealift.cli.argument.PathSteps;
-import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
@@ -22,7 +20,6 @@ import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
 /**
  * {@code account key-rotate}: creates an access key, shows it, and disables the old one. The old
@@ -33,29 +30,20 @@ import picocli.CommandLine.Parameters;
     description =
         "Replace an access key: create a new one with the same scope, and disable the old one. The"
             + " new secret is shown only once. Administrators only.")
-public final class AccessKeyRotate extends ClientCommand {
-  @Parameters(index = "0", paramLabel = "ACCOUNT", description = "The account's id.")
-  private String accountId = "";
-
-  @Parameters(index = "1", paramLabel = "KEY", description = "The old access key's id.")
-  private String accessKeyId = "";
-
+public final class AccessKeyRotate extends AccessKeyAction {
   @Mixin private ExpiryOption expiry = new ExpiryOption();
 
   @Override
   protected ExitCode run(ApiClient client, Printout printout)
       throws IOException, InterruptedException, CommandFailure {
-    String account = PathSteps.require("ACCOUNT", accountId);
-    String old = PathSteps.require("KEY", accessKeyId);
+    var disabling = AccountApi.DISABLE_ACCESS_KEY.of(account(), key());
     AccessKeyRequest successor = successor(client);
-    NewAccessKey made = client.call(AccountApi.CREATE_ACCESS_KEY.of(account), successor);
+    NewAccessKey made = client.call(AccountApi.CREATE_ACCESS_KEY.of(account()), successor);
     AccountCreate.printVariables(made, printout);
     Map<String, Object> behind = Map.of();
     try {
-      client.call(
-          AccountApi.DISABLE_ACCESS_KEY.of(account, old),
-          new DisableRequest(Optional.of(made.accessKeyId())));
-      behind = AccessKeyAction.sitesBehind(sites(), successor.regions().orElse(List.of()), old);
+      client.call(disabling, new DisableRequest(Optional.of(made.accessKeyId())));
+      behind = sitesBehind(successor.regions().orElse(List.of()));
     } finally {
       // The secret is shown only once, so no failure may hide it.
       printout.result(made, behind);
@@ -66,18 +54,11 @@ public final class AccessKeyRotate extends ClientCommand {
   /** The request for a key with the same scope and description. */
   private AccessKeyRequest successor(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
-    AccessKeyJson old =
-        AccountList.accounts(client, Optional.of(accountId)).get(0).accessKeys().stream()
-            .filter(key -> key.accessKeyId().equals(accessKeyId))
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    CommandFailure.notFound(
-                        "the account %s has no access key %s".formatted(accountId, accessKeyId)));
+    AccessKeyJson old = listed(client);
     if (!old.enabled()) {
       note(
           "warning: %s was already disabled; if you replaced it before, delete that key"
-              .formatted(accessKeyId));
+              .formatted(key()));
     }
     if (expiry.seconds().isEmpty() && old.expiresAt().isPresent()) {
       throw CommandFailure.usage(
@@ -102,6 +83,6 @@ public final class AccessKeyRotate extends ClientCommand {
     }
     throw CommandFailure.refused(
         "the scope of %s is from a newer release; update this program to rotate the key"
-            .formatted(accessKeyId));
+            .formatted(key()));
   }
 }
