@@ -4,7 +4,6 @@ import io.sealift.api.BandwidthCalendar;
 import io.sealift.api.JobApi.PlannedTarget;
 import io.sealift.api.JobApi.TargetProblem;
 import io.sealift.api.Open;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.rest.DryRun;
 import io.sealift.coordinator.job.OlderVersions;
 import io.sealift.coordinator.job.batch.Policy;
@@ -44,17 +43,12 @@ import java.util.stream.Stream;
 public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock)
     implements DryRun {
   @Override
-  public Verdict check(ClusterState state, AccountId account, CopyRequest request) {
-    try {
-      Survey survey =
-          new CopyRules(state, policy.catalog(), policy.maxTargets(), account).survey(request);
-      return new Verdict.Accepted(
-          IntStream.range(0, request.targets().size())
-              .mapToObj(i -> planned(state, account, request, i, survey))
-              .toList());
-    } catch (RefusedException e) {
-      return new Verdict.Refused(e.refusal());
-    }
+  public List<PlannedTarget> check(ClusterState state, AccountId account, CopyRequest request) {
+    Survey survey =
+        new CopyRules(state, policy.catalog(), policy.maxTargets(), account).survey(request);
+    return IntStream.range(0, request.targets().size())
+        .mapToObj(i -> planned(state, account, request, i, survey))
+        .toList();
   }
 
   private PlannedTarget planned(

@@ -1,13 +1,14 @@
 package io.sealift.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.api.ImageStatus;
 import io.sealift.api.JobApi.PlannedTarget;
 import io.sealift.api.JobApi.TargetProblem;
 import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
-import io.sealift.coordinator.api.rest.DryRun.Verdict;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.state.ClusterState;
@@ -124,11 +125,11 @@ class AdmissionDryRunTest {
         Optional.empty());
   }
 
-  private Verdict check(CopyTargetRequest... targets) {
+  private List<PlannedTarget> check(CopyTargetRequest... targets) {
     return check(Optional.empty(), targets);
   }
 
-  private Verdict check(Optional<Long> rate, CopyTargetRequest... targets) {
+  private List<PlannedTarget> check(Optional<Long> rate, CopyTargetRequest... targets) {
     Optional<String> image = state.images().madeOf(SOURCE).stream().findFirst().map(ImageId::value);
     return dryRun.check(
         state,
@@ -146,18 +147,14 @@ class AdmissionDryRunTest {
   }
 
   private Optional<Long> secondsAt(long rate) {
-    Verdict verdict = check(Optional.of(rate), to(WEST, Optional.empty()));
-    return ((Verdict.Accepted) verdict).targets().get(0).estimatedSeconds();
-  }
-
-  private List<PlannedTarget> planned(CopyTargetRequest... targets) {
-    return ((Verdict.Accepted) check(targets)).targets();
+    List<PlannedTarget> planned = check(Optional.of(rate), to(WEST, Optional.empty()));
+    return planned.get(0).estimatedSeconds();
   }
 
   @Test
   void oneBadTargetIsToldBesideTheOthers() {
     List<PlannedTarget> targets =
-        planned(to(SOUTH, Optional.of("key-nowhere")), to(WEST, Optional.empty()));
+        check(to(SOUTH, Optional.of("key-nowhere")), to(WEST, Optional.empty()));
 
     assertThat(targets).extracting(PlannedTarget::region).containsExactly(SOUTH, WEST);
     assertThat(targets.get(0).problem())
@@ -170,16 +167,16 @@ class AdmissionDryRunTest {
 
   @Test
   void whatIsWrongWithTheWholeWishRefusesIt() {
-    assertThat(check(to(WEST, Optional.empty()), to(WEST, Optional.empty())))
-        .isInstanceOf(Verdict.Refused.class);
-    assertThat(check()).isInstanceOf(Verdict.Refused.class);
+    assertThatThrownBy(() -> check(to(WEST, Optional.empty()), to(WEST, Optional.empty())))
+        .isInstanceOf(RefusedException.class);
+    assertThatThrownBy(() -> check()).isInstanceOf(RefusedException.class);
   }
 
   @Test
   void aCopyThatDoesNotFitIsAProblem() {
     agent(WEST, STORED - 1);
     agent(SOUTH, STORED);
-    List<PlannedTarget> targets = planned(to(WEST, Optional.empty()), to(SOUTH, Optional.empty()));
+    List<PlannedTarget> targets = check(to(WEST, Optional.empty()), to(SOUTH, Optional.empty()));
 
     assertThat(targets.get(0).problem().map(TargetProblem::code)).contains("NO_SPACE");
     assertThat(targets.get(1).problem()).isEmpty();
@@ -188,7 +185,7 @@ class AdmissionDryRunTest {
 
   @Test
   void withoutAnAgentNothingIsSaidOfTheSpace() {
-    PlannedTarget target = planned(to(WEST, Optional.empty())).get(0);
+    PlannedTarget target = check(to(WEST, Optional.empty())).get(0);
 
     assertThat(target.storeFreeBytes()).isEmpty();
     assertThat(target.problem()).isEmpty();
@@ -212,8 +209,9 @@ class AdmissionDryRunTest {
                 Optional.empty(),
                 0)));
 
-    assertThat(((Verdict.Refused) check(to(WEST, Optional.empty()))).refusal().message())
-        .endsWith("KEY_DISABLED: its key is disabled");
+    assertThatThrownBy(() -> check(to(WEST, Optional.empty())))
+        .isInstanceOf(RefusedException.class)
+        .hasMessageEndingWith("KEY_DISABLED: its key is disabled");
   }
 
   private ImageId image(String name, int version, RegionId region, SnapshotId... disks) {
@@ -278,7 +276,7 @@ class AdmissionDryRunTest {
   void aCopyTakesAtLeastAsLongAsItsRateLimitAllows() {
     long bytes = 100 << 16;
     put(snapshot(KeyReference.DEFAULT, bytes));
-    assertThat(planned(to(WEST, Optional.empty())).get(0).estimatedSeconds()).isEmpty();
+    assertThat(check(to(WEST, Optional.empty())).get(0).estimatedSeconds()).isEmpty();
     assertThat(secondsAt(1 << 16)).contains(100L);
 
     earlierCopy("web", bytes);
@@ -291,7 +289,7 @@ class AdmissionDryRunTest {
     put(snapshot(KeyReference.DEFAULT, 1_000));
     earlierCopy("payroll", 1_000);
 
-    PlannedTarget target = planned(to(WEST, Optional.empty())).get(0);
+    PlannedTarget target = check(to(WEST, Optional.empty())).get(0);
 
     assertThat(target.estimatedTransferBytes()).isEmpty();
     assertThat(target.estimatedSeconds()).contains(20L);
@@ -303,7 +301,7 @@ class AdmissionDryRunTest {
     put(snapshot(older, WEST, KeyReference.DEFAULT, 1_000, Optional.of(new SnapshotId("s-0"))));
     earlierCopy("web", 1_000, older);
     put(snapshot(KeyReference.DEFAULT, bytes));
-    return planned(to(WEST, Optional.empty())).get(0);
+    return check(to(WEST, Optional.empty())).get(0);
   }
 
   @Test
@@ -327,9 +325,9 @@ class AdmissionDryRunTest {
     agents.heard(TestAgents.withVault("east-1", EAST, Optional.of("east fails"), NOW), NOW);
     agents.heard(TestAgents.withVault("west-1", WEST, Optional.of("west fails"), NOW), NOW);
 
-    Verdict verdict = check(to(WEST, Optional.empty()), to(SOUTH, Optional.empty()));
+    List<PlannedTarget> planned = check(to(WEST, Optional.empty()), to(SOUTH, Optional.empty()));
 
-    assertThat(((Verdict.Accepted) verdict).targets())
+    assertThat(planned)
         .extracting(target -> target.waitingReason().orElseThrow())
         .containsExactly("waits: west fails", "may wait for the source: east fails");
   }

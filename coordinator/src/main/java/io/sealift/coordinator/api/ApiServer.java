@@ -19,10 +19,8 @@ import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.api.http.SessionCookie;
 import io.sealift.coordinator.api.rest.AccountsResource;
 import io.sealift.coordinator.api.rest.AuditResource;
-import io.sealift.coordinator.api.rest.CertificatesResource;
 import io.sealift.coordinator.api.rest.DownloadsResource;
 import io.sealift.coordinator.api.rest.FamiliesResource;
-import io.sealift.coordinator.api.rest.HealthResource;
 import io.sealift.coordinator.api.rest.HoldsResource;
 import io.sealift.coordinator.api.rest.ImagesResource;
 import io.sealift.coordinator.api.rest.ImportsResource;
@@ -30,25 +28,19 @@ import io.sealift.coordinator.api.rest.JobsResource;
 import io.sealift.coordinator.api.rest.JoinResource;
 import io.sealift.coordinator.api.rest.KeyTrials;
 import io.sealift.coordinator.api.rest.KeysResource;
-import io.sealift.coordinator.api.rest.OpenApiResource;
+import io.sealift.coordinator.api.rest.MetaResource;
 import io.sealift.coordinator.api.rest.OperationsResource;
-import io.sealift.coordinator.api.rest.ProblemsResource;
 import io.sealift.coordinator.api.rest.QuotasResource;
-import io.sealift.coordinator.api.rest.RebuildResource;
+import io.sealift.coordinator.api.rest.RecoveryResource;
 import io.sealift.coordinator.api.rest.RegionChangesResource;
 import io.sealift.coordinator.api.rest.RegionsResource;
-import io.sealift.coordinator.api.rest.RepairResource;
 import io.sealift.coordinator.api.rest.ResourceGroupsResource;
-import io.sealift.coordinator.api.rest.RestoreResource;
 import io.sealift.coordinator.api.rest.SessionsResource;
 import io.sealift.coordinator.api.rest.SharesResource;
-import io.sealift.coordinator.api.rest.SitesResource;
 import io.sealift.coordinator.api.rest.SnapshotsResource;
-import io.sealift.coordinator.api.rest.TokensResource;
 import io.sealift.coordinator.api.rest.TransferOffers;
 import io.sealift.coordinator.problem.ProblemList;
 import io.sealift.coordinator.view.CatalogReader;
-import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.FamilyReader;
 import io.sealift.coordinator.view.JobLookup;
 import io.sealift.coordinator.view.JobReader;
@@ -114,11 +106,14 @@ public final class ApiServer implements AutoCloseable {
         new RequestPipeline(
             services.authenticator(),
             new RequestPipeline.Services(
-                workers, services.clock(), services.audits(), settings.maxEventStreams()));
+                workers,
+                services.view(),
+                new Commands(services.commands(), workers),
+                services.clock(),
+                services.audits(),
+                settings.maxEventStreams()));
     Function<SessionCookie, Routes> newRoutes =
-        own ->
-            new Routes(
-                vertx, pipeline, services.authenticator(), own, services.clock(), services.ids());
+        own -> new Routes(vertx, pipeline, services.authenticator(), own, services.ids());
     AgentCalls calls = new AgentCalls(services.agents(), services.tickets(), services.clock());
     AgentUploads uploads = new AgentUploads(vertx, calls, services.agents(), services.clock());
     this.problems = services.newProblemList();
@@ -172,7 +167,6 @@ public final class ApiServer implements AutoCloseable {
   }
 
   private RpcServer rpc(RequestPipeline pipeline, ApiServices services, AgentCalls calls) {
-    Commands commands = new Commands(services.commands(), workers);
     RpcActions actions =
         ApiActions.of(
             new EcsServices(
@@ -187,11 +181,7 @@ public final class ApiServer implements AutoCloseable {
                 new AgentKeyUses(calls)::use,
                 settings.kmsRegion()));
     return new RpcServer(
-        pipeline,
-        new RpcAuthenticator(services.authenticator(), settings.oldSignature()),
-        actions,
-        commands,
-        services.clock());
+        pipeline, new RpcAuthenticator(services.authenticator(), settings.oldSignature()), actions);
   }
 
   private Routes addResources(
@@ -207,25 +197,21 @@ public final class ApiServer implements AutoCloseable {
     TransferOffers offers =
         new TransferOffers(
             services.agents(), services.tickets(), services.ids(), services.catalogPolicy());
-    new ImagesResource(services.view(), catalog, commands, services.clock()).addTo(routes);
-    new DownloadsResource(services.view(), commands, offers, services.clock()).addTo(routes);
-    new SharesResource(services.view(), commands).addTo(routes);
-    new HoldsResource(commands).addTo(routes);
-    KeyTrials keyTrials = new KeyTrials(new AgentKeyUses(calls)::tryOut);
     JobLookup allJobs = new JobLookup(services.view(), services.archive(), jobs, services.clock());
-    new JobsResource(
-            services.view(), services.operations(), allJobs, commands, services.dryRun(), keyTrials)
-        .addTo(routes);
-    new ImportsResource(services.view(), commands, offers, uploads, services.clock()).addTo(routes);
-    new FamiliesResource(
-            services.view(),
-            new FamilyReader(catalog, jobs, services.catalogPolicy()),
-            commands,
-            services.clock())
-        .addTo(routes);
-    new SnapshotsResource(services.view(), catalog, commands).addTo(routes);
-    new KeysResource(services.view(), catalog, commands, services.clock()).addTo(routes);
-    new QuotasResource(services.view(), commands).addTo(routes);
+    KeyTrials keyTrials = new KeyTrials(new AgentKeyUses(calls)::tryOut);
+    RegionReader regions = new RegionReader(services.agents(), services.progress());
+    List<String> signingKeys = services.accessKeys().sealer().signer().verifier().encoded();
+
+    new ImagesResource(catalog).addTo(routes);
+    new DownloadsResource(offers).addTo(routes);
+    new SharesResource().addTo(routes);
+    new HoldsResource().addTo(routes);
+    new JobsResource(services.operations(), allJobs, services.dryRun(), keyTrials).addTo(routes);
+    new ImportsResource(offers, uploads).addTo(routes);
+    new FamiliesResource(new FamilyReader(catalog, jobs, services.catalogPolicy())).addTo(routes);
+    new SnapshotsResource(catalog).addTo(routes);
+    new KeysResource(catalog).addTo(routes);
+    new QuotasResource().addTo(routes);
     new AccountsResource(
             services.view(),
             commands,
@@ -233,41 +219,17 @@ public final class ApiServer implements AutoCloseable {
             services.authenticator().lastUses(),
             services.clock())
         .addTo(routes);
-    new ResourceGroupsResource(services.view(), commands, services.ids()).addTo(routes);
+    new ResourceGroupsResource(services.ids()).addTo(routes);
     new AuditResource(services.auditLog()).addTo(routes);
-    addRegions(routes, services, commands);
-    new RebuildResource(commands).addTo(routes);
-    new RestoreResource(services.view(), commands).addTo(routes);
-    new RepairResource(commands).addTo(routes);
-    new OperationsResource(services.view(), catalog, services.archive(), commands, services.clock())
+    new RegionsResource(regions, services.maxTargets(), problems, signingKeys).addTo(routes);
+    new RegionChangesResource(services.regionTopics()).addTo(routes);
+    new JoinResource(services.certificates(), regions, services.authenticator().refusals())
         .addTo(routes);
-    new TokensResource(services.authenticator().tokens(), services.clock()).addTo(routes);
-    new OpenApiResource().addTo(routes);
-    new HealthResource(services.health()::whyNotReady).addTo(routes);
-    new ProblemsResource(problems).addTo(routes);
-    new SessionsResource(
-            services.authenticator().sessions(), cookie, services.clock(), services.ids())
-        .addTo(routes);
+    new RecoveryResource().addTo(routes);
+    new OperationsResource(catalog, services.archive()).addTo(routes);
+    new MetaResource(services.health()::whyNotReady).addTo(routes);
+    new SessionsResource(services.authenticator(), cookie, services.ids()).addTo(routes);
     return routes;
-  }
-
-  private static void addRegions(Routes routes, ApiServices services, Commands commands) {
-    ClusterView view = services.view();
-    RegionReader regions = new RegionReader(services.agents(), services.progress());
-    new RegionsResource(view, regions, services.maxTargets(), services.clock()).addTo(routes);
-    List<String> signingKeys = services.accessKeys().sealer().signer().verifier().encoded();
-    new SitesResource(view, services.agents().views(), signingKeys, services.clock()).addTo(routes);
-    new RegionChangesResource(view, services.regionTopics(), commands).addTo(routes);
-    new CertificatesResource(view, services.certificates(), commands, services.clock())
-        .addTo(routes);
-    new JoinResource(
-            view,
-            services.certificates(),
-            regions,
-            commands,
-            services.authenticator().refusals(),
-            services.clock())
-        .addTo(routes);
   }
 
   /** Uses another certificate for new connections. Open connections continue unchanged. */

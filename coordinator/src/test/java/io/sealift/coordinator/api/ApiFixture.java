@@ -5,8 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.api.AccountRole;
-import io.sealift.api.Reason;
-import io.sealift.api.Refusal;
+import io.sealift.api.RefusedException;
 import io.sealift.audit.AuditReader;
 import io.sealift.audit.AuditSettings;
 import io.sealift.connection.ConnectionGuard;
@@ -103,8 +102,9 @@ final class ApiFixture implements AutoCloseable {
   volatile Optional<String> diskShortage = Optional.empty();
   volatile Optional<String> whyNotReady = Optional.empty();
   volatile DryRun dryRun =
-      (state, account, request) ->
-          new DryRun.Verdict.Refused(Refusal.of(Reason.INVALID, "", "not planned"));
+      (state, account, request) -> {
+        throw RefusedException.invalid("", "not planned");
+      };
   final HttpClient client =
       HttpClient.newBuilder()
           .version(HttpClient.Version.HTTP_1_1)

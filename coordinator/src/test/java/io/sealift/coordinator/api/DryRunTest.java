@@ -10,7 +10,6 @@ import io.sealift.api.Open;
 import io.sealift.api.Reason;
 import io.sealift.api.Refusal;
 import io.sealift.coordinator.api.ApiFixture.Reply;
-import io.sealift.coordinator.api.rest.DryRun;
 import io.sealift.copy.KeyReference;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +41,7 @@ final class DryRunTest extends WithApi {
             problem,
             List.of(),
             Optional.empty());
-    api.dryRun = (state, account, request) -> new DryRun.Verdict.Accepted(List.of(target));
+    api.dryRun = (state, account, request) -> List.of(target);
   }
 
   @Test

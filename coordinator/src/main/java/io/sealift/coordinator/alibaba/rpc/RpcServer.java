@@ -7,7 +7,6 @@ import io.sealift.coordinator.account.Authentication;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
 import io.sealift.coordinator.alibaba.rpc.BodyLimits.Allowance;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.HttpExchange;
 import io.sealift.coordinator.api.http.RequestHead;
 import io.sealift.coordinator.api.http.RequestHead.BodyFormat;
@@ -16,7 +15,6 @@ import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.audit.RequestAudit;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpServerRequest;
-import java.time.InstantSource;
 import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
@@ -36,22 +34,13 @@ public final class RpcServer implements Handler<HttpServerRequest> {
   private final RequestPipeline pipeline;
   private final RpcAuthenticator authenticator;
   private final RpcActions actions;
-  private final Commands commands;
   private final BodyLimits limits;
-  private final InstantSource clock;
 
-  public RpcServer(
-      RequestPipeline pipeline,
-      RpcAuthenticator authenticator,
-      RpcActions actions,
-      Commands commands,
-      InstantSource clock) {
-    this.commands = commands;
+  public RpcServer(RequestPipeline pipeline, RpcAuthenticator authenticator, RpcActions actions) {
     this.pipeline = pipeline;
     this.authenticator = authenticator;
     this.actions = actions;
     this.limits = new BodyLimits(actions);
-    this.clock = clock;
   }
 
   @Override
@@ -118,9 +107,9 @@ public final class RpcServer implements Handler<HttpServerRequest> {
             caller.identity(),
             exchange.trace(),
             parameters,
-            clock.instant(),
+            pipeline.services().clock().instant(),
             request.host(),
-            commands);
+            pipeline.services().commands());
     return pipeline
         .admit(caller, spec.effectOfRepeating(parameters), audit)
         .thenComposeAsync(admitted -> action.run().apply(call), workers)

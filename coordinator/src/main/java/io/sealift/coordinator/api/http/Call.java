@@ -6,14 +6,18 @@ import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.audit.RequestAudit;
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.Right;
 import io.sealift.copy.TraceParent;
 import io.sealift.signature.SessionToken;
 import io.vertx.core.buffer.Buffer;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
@@ -34,7 +38,8 @@ public record Call(
     Map<String, String> pathParameters,
     Map<String, String> query,
     Buffer body,
-    RequestAudit audit)
+    RequestAudit audit,
+    RequestPipeline.Services services)
     implements AuthenticatedRequest {
   @Override
   public AccountId account() {
@@ -46,6 +51,20 @@ public record Call(
     return exchange.trace();
   }
 
+  public Instant now() {
+    return services.clock().instant();
+  }
+
+  /** Computes a result from the cluster's state. The rules of {@link ClusterView#read} apply. */
+  public <T> T read(Function<ClusterState, T> question) {
+    return services.view().read(question);
+  }
+
+  /** Sends a command to the engine. {@code answer} converts the id of its subject. */
+  public <T> CompletionStage<T> send(Command command, Function<String, T> answer) {
+    return services.commands().send(this, command, answer);
+  }
+
   /** False for a key with a scope, even in an administrator's account. */
   public boolean isAdministrator() {
     return identity.role() == AccountRole.ADMINISTRATOR;
@@ -55,13 +74,13 @@ public record Call(
    * Allows a look at this account, or at all accounts if it is empty. Only administrators may look
    * at others, and the audit log records it. Refuses an unknown account.
    */
-  public void requireSightOf(ClusterView view, Optional<AccountId> wanted) {
+  public void requireSightOf(Optional<AccountId> wanted) {
     if (wanted.equals(Optional.of(account()))) {
       return;
     }
     requireAdministrator();
     audit.oversees(wanted);
-    if (wanted.isPresent() && view.read(state -> state.account(wanted.get())).isEmpty()) {
+    if (wanted.isPresent() && read(state -> state.account(wanted.get())).isEmpty()) {
       throw new RefusedException(Reason.NO_SUCH_ACCOUNT, "account", wanted.get());
     }
   }

@@ -152,7 +152,7 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
     }
   }
 
-  private static Call call(
+  private Call call(
       Admitted admitted, Request request, Map<String, String> path, Map<String, String> query) {
     Caller caller = admitted.caller();
     return new Call(
@@ -163,7 +163,8 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
         path,
         query,
         admitted.body(),
-        request.audit());
+        request.audit(),
+        pipeline.services());
   }
 
   /** Ends an event stream when its access key, token or session becomes invalid. */

@@ -11,6 +11,7 @@ import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.audit.CoordinatorAudit;
 import io.sealift.coordinator.audit.RequestAudit;
 import io.sealift.coordinator.engine.EngineUnavailableException;
+import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.TraceParent;
 import io.sealift.telemetry.TraceScope;
 import io.sealift.telemetry.Traces;
@@ -41,9 +42,7 @@ public final class RequestPipeline {
   private static final Logger LOGGER = LoggerFactory.getLogger(RequestPipeline.class);
 
   private final Authenticator authenticator;
-  private final Executor workers;
-  private final InstantSource clock;
-  private final CoordinatorAudit audits;
+  private final Services services;
   private final ResponseWriter writer;
   private final Traces traces = new Traces();
 
@@ -53,14 +52,21 @@ public final class RequestPipeline {
    * @param workers run slow work and work that takes locks; may refuse tasks
    */
   public record Services(
-      Executor workers, InstantSource clock, CoordinatorAudit audits, int maxEventStreams) {}
+      Executor workers,
+      ClusterView view,
+      Commands commands,
+      InstantSource clock,
+      CoordinatorAudit audits,
+      int maxEventStreams) {}
+
+  public Services services() {
+    return services;
+  }
 
   public RequestPipeline(Authenticator authenticator, Services services) {
     this.authenticator = authenticator;
-    this.workers = services.workers();
-    this.clock = services.clock();
-    this.audits = services.audits();
-    this.writer = new ResponseWriter(workers, services.maxEventStreams());
+    this.services = services;
+    this.writer = new ResponseWriter(services.workers(), services.maxEventStreams());
   }
 
   /** An error in the format of an interface, with its code for the audit log. */
@@ -141,10 +147,11 @@ public final class RequestPipeline {
   @SuppressWarnings("FutureReturnValueIgnored") // The last step handles success and failure.
   public void handle(HttpExchange exchange, String action, Steps steps, Errors errors) {
     RequestAudit audit =
-        audits
+        services
+            .audits()
             .begin(action, exchange.requestId(), Optional.of(exchange.address()))
             .of(exchange.trace());
-    Executor scoped = TraceScope.over(workers, exchange.trace());
+    Executor scoped = TraceScope.over(services.workers(), exchange.trace());
     CompletableFuture<Response> running;
     try {
       running =
@@ -189,7 +196,7 @@ public final class RequestPipeline {
   public Authentication authenticate(
       HttpExchange exchange, RequestAudit audit, Function<Instant, Authentication> check) {
     authenticator.requireCurrent();
-    Instant now = clock.instant();
+    Instant now = services.clock().instant();
     Authentication authentication = authentic(exchange, audit, check, now);
     authenticator.authorize(authentication.identity(), audit.action(), now);
     return authentication;

@@ -16,7 +16,6 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.lang.reflect.RecordComponent;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -60,12 +59,14 @@ public final class Routes {
       RequestPipeline pipeline,
       Authenticator authenticator,
       SessionCookie cookie,
-      InstantSource clock,
       IdSource ids) {
     this.router = Router.router(vertx);
     this.endpoints =
         new EndpointHandler(
-            pipeline, new RestAuthenticator(pipeline, authenticator, cookie, clock, ids), ids);
+            pipeline,
+            new RestAuthenticator(
+                pipeline, authenticator, cookie, pipeline.services().clock(), ids),
+            ids);
   }
 
   /** Adds a signed GET. Its query parameters are the components of these records. */

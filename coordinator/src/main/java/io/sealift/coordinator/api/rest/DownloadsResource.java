@@ -4,7 +4,6 @@ import io.sealift.api.RefusedException;
 import io.sealift.api.TransferApi;
 import io.sealift.api.TransferApi.MismatchReport;
 import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.HealthCommand;
@@ -14,11 +13,9 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Mismatch;
-import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.Right;
 import io.sealift.copy.SnapshotId;
-import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -27,8 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Lets users read the disks of an own or shared image from an agent. */
-public record DownloadsResource(
-    ClusterView view, Commands commands, TransferOffers offers, InstantSource clock) {
+public record DownloadsResource(TransferOffers offers) {
   private static final String ID = "imageId";
 
   public void addTo(Routes routes) {
@@ -45,7 +41,7 @@ public record DownloadsResource(
     call.requireNoBody();
     ImageId id = call.id(ID, ImageId::new);
     TransferOffers.Downloads disks =
-        view.read(
+        call.read(
             state -> {
               Image image = visible(state, call, id);
               // After a report, the region may have found the damage. Another copy is read anyway.
@@ -55,7 +51,7 @@ public record DownloadsResource(
               return disks(state, call, image, source(state, call, image));
             });
     return CompletableFuture.completedFuture(
-        Response.ok(offers.download(call.identity(), disks, clock.instant())));
+        Response.ok(offers.download(call.identity(), disks, call.now())));
   }
 
   /**
@@ -66,13 +62,13 @@ public record DownloadsResource(
     call.requireNoBody();
     ImageId id = call.id(ID, ImageId::new);
     TransferOffers.Downloads disks =
-        view.read(
+        call.read(
             state -> {
               Image image = current(state, call, id);
               return disks(state, call, image, source(state, call, image));
             });
     return CompletableFuture.completedFuture(
-        Response.ok(offers.download(call.identity(), disks, clock.instant())));
+        Response.ok(offers.download(call.identity(), disks, call.now())));
   }
 
   /**
@@ -83,11 +79,10 @@ public record DownloadsResource(
   private CompletionStage<Response> reportMismatch(Call call) {
     ImageId id = call.id(ID, ImageId::new);
     SnapshotId disk = call.body(MismatchReport.class).snapshotId();
-    if (!view.read(state -> mayHaveRead(state, call, current(state, call, id), disk))) {
+    if (!call.read(state -> mayHaveRead(state, call, current(state, call, id), disk))) {
       throw RefusedException.notFound("snapshotId", "there is no " + disk);
     }
-    return commands.send(
-        call,
+    return call.send(
         new HealthCommand.ReportMismatch(disk, call.identity().accessKeyId()),
         reported -> Response.empty());
   }
@@ -105,7 +100,7 @@ public record DownloadsResource(
         usual,
         Mismatch.Reporter.ofKey(call.account(), call.identity().accessKeyId()),
         other -> mayRead(state, call, other),
-        region -> offers.agents().pickForTransfer(region, clock.instant()).isPresent());
+        region -> offers.agents().pickForTransfer(region, call.now()).isPresent());
   }
 
   private static Optional<String> notice(Image image, Image usual, Image source) {

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.api.rest;
 
 import io.sealift.api.JobApi.PlannedTarget;
-import io.sealift.api.Refusal;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.copy.AccountId;
 import io.sealift.protocol.CopyRequest;
@@ -10,19 +10,11 @@ import java.util.List;
 /** Checks a copy request without changing anything. */
 @FunctionalInterface
 public interface DryRun {
-  /** Checks the request. Runs inside a read of the view, so it must be fast. */
-  Verdict check(ClusterState state, AccountId account, CopyRequest request);
-
-  /** The result of the check. */
-  sealed interface Verdict {
-    /** The request would be accepted, but not for targets with a problem. */
-    record Accepted(List<PlannedTarget> targets) implements Verdict {
-      public Accepted {
-        targets = List.copyOf(targets);
-      }
-    }
-
-    /** The request would be refused. */
-    record Refused(Refusal refusal) implements Verdict {}
-  }
+  /**
+   * Checks the request. Runs inside a read of the view, so it must be fast.
+   *
+   * @return the targets; the request would be accepted, but not for those with a problem
+   * @throws RefusedException if the whole request would be refused
+   */
+  List<PlannedTarget> check(ClusterState state, AccountId account, CopyRequest request);
 }

@@ -17,7 +17,6 @@ import io.sealift.api.VersionApi.VersionsDeleted;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.RouteHandler;
 import io.sealift.coordinator.api.http.Routes;
@@ -40,14 +39,12 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.view.CatalogReader;
-import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.FamilyQuery;
 import io.sealift.coordinator.view.FamilyReader;
 import io.sealift.coordinator.view.ListPage;
 import io.sealift.coordinator.view.ScopedFamilies;
 import io.sealift.copy.RegionId;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -62,8 +59,7 @@ import java.util.stream.Stream;
  * {@code /v1/families}, {@code /v1/versions} and {@code /v1/lookup}. Names are in the query or the
  * body, because paths allow only a few characters.
  */
-public record FamiliesResource(
-    ClusterView view, FamilyReader families, Commands commands, InstantSource clock) {
+public record FamiliesResource(FamilyReader families) {
 
   public void addTo(Routes routes) {
     routes
@@ -83,10 +79,10 @@ public record FamiliesResource(
   private Response listFamilies(Call call) {
     FamilyQuery query = call.query(FamilyQuery.class);
     ListPage.Part<FamilyJson> found =
-        view.read(
+        call.read(
             state ->
                 families.families(
-                    state, call.account(), call.identity().scope(), query, clock.instant()));
+                    state, call.account(), call.identity().scope(), query, call.now()));
     return Response.ok(new FamiliesJson(found.shown(), found.total()));
   }
 
@@ -94,31 +90,35 @@ public record FamiliesResource(
   private CompletionStage<Response> replicateFamily(Call call) {
     RuleChange body = call.body(RuleChange.class);
 
-    audit(view, call, body.name(), FamiliesResource::newest);
+    audit(call, body.name(), FamiliesResource::newest);
     if (body.dryRun().orElse(false)) {
       ReplicationPlan planned =
-          view.read(
+          call.read(
               state ->
                   plan(
+                      call,
                       state,
                       new ReplicationRules(state, families.policy(), call.account()).check(body),
                       List.of()));
       return CompletableFuture.completedFuture(Response.ok(planned));
     }
     List<Version> before =
-        view.read(
+        call.read(
             state ->
                 ImageReference.find(state, call.account(), body.name()).stream()
                     .flatMap(found -> found.family().newestFirst())
                     .toList());
-    return commands.send(
-        call,
+    return call.send(
         new FamilyCommand.Replicate(body),
         name -> {
           ReplicationPlan planned =
-              view.read(
+              call.read(
                   state ->
-                      plan(state, Family.of(state, new FamilyId(call.account(), name)), before));
+                      plan(
+                          call,
+                          state,
+                          Family.of(state, new FamilyId(call.account(), name)),
+                          before));
           return Response.ok(planned);
         });
   }
@@ -127,7 +127,7 @@ public record FamiliesResource(
    * Also takes the versions from before the change, because a stored rule may already have released
    * or deleted some.
    */
-  private ReplicationPlan plan(ClusterState state, Family wanted, List<Version> before) {
+  private ReplicationPlan plan(Call call, ClusterState state, Family wanted, List<Version> before) {
     FamilyVersions family = new FamilyVersions(state, wanted.id());
     List<PlannedCopy> copies = new ArrayList<>();
     List<Integer> releases = new ArrayList<>();
@@ -143,7 +143,7 @@ public record FamiliesResource(
                   KeptVersions.of(
                       family, rule, version -> family.isReleased(version) || due.contains(version));
               for (VersionId version : kept.wanted()) {
-                rule.regions(view.regions()).stream()
+                rule.regions(state.regions()).stream()
                     .filter(
                         region ->
                             family
@@ -165,7 +165,7 @@ public record FamiliesResource(
       }
     }
     return new ReplicationPlan(
-        families.json(family, wanted.rule(), Integer.MAX_VALUE, clock.instant()),
+        families.json(family, wanted.rule(), Integer.MAX_VALUE, call.now()),
         copies,
         releases,
         deletions);
@@ -174,55 +174,53 @@ public record FamiliesResource(
   /** Removes the replication rule of a name. All images stay, and waiting versions are released. */
   private CompletionStage<Response> stopReplication(Call call) {
     String name = call.body(FamilyName.class).name();
-    audit(view, call, name, FamiliesResource::newest);
-    return commands.send(
-        call,
-        new FamilyCommand.StopReplication(name),
-        stopped -> Response.ok(family(call, stopped)));
+    audit(call, name, FamiliesResource::newest);
+    return call.send(
+        new FamilyCommand.StopReplication(name), stopped -> Response.ok(family(call, stopped)));
   }
 
   private RouteHandler changeVersion(VersionAction action) {
     return call -> {
       VersionChange body = call.body(VersionChange.class);
-      audit(view, call, body.image(), FamiliesResource::named);
-      return commands.send(
-          call,
+      audit(call, body.image(), FamiliesResource::named);
+      return call.send(
           new FamilyCommand.ChangeVersion(body.image(), action, body.force().orElse(false)),
           version -> {
             // Audits the version that the engine has chosen, because the latest may have moved
             // meanwhile.
-            audit(view, call, version, FamiliesResource::named);
+            audit(call, version, FamiliesResource::named);
             return Response.ok(family(call, version.substring(0, version.lastIndexOf(':'))));
           });
     };
   }
 
   private FamilyJson family(Call call, String name) {
-    return view.read(
+    return call.read(
         state -> {
           FamilyVersions family = new FamilyVersions(state, new FamilyId(call.account(), name));
-          return families.json(family, family.rule(), Integer.MAX_VALUE, clock.instant());
+          return families.json(family, family.rule(), Integer.MAX_VALUE, call.now());
         });
   }
 
   /** Tells the audit log which versions and images a reference means. */
-  static void audit(
-      ClusterView view, Call call, String text, Function<ImageReference, Stream<Version>> chosen) {
+  static void audit(Call call, String text, Function<ImageReference, Stream<Version>> chosen) {
     Map<Integer, List<String>> images = new HashMap<>();
-    view.visit(
-        state -> {
-          Optional<ImageReference> found = ImageReference.find(state, call.account(), text);
-          for (Version version : found.stream().flatMap(chosen).toList()) {
-            images.put(
-                version.number(),
-                found
-                    .get()
-                    .family()
-                    .images(version.id())
-                    .map(image -> image.imageId().value())
-                    .toList());
-          }
-        });
+    call.services()
+        .view()
+        .visit(
+            state -> {
+              Optional<ImageReference> found = ImageReference.find(state, call.account(), text);
+              for (Version version : found.stream().flatMap(chosen).toList()) {
+                images.put(
+                    version.number(),
+                    found
+                        .get()
+                        .family()
+                        .images(version.id())
+                        .map(image -> image.imageId().value())
+                        .toList());
+              }
+            });
     call.audit().concerns(images);
   }
 
@@ -248,9 +246,8 @@ public record FamiliesResource(
   /** Deletes a version or all versions of a name. If one image must stay, none is deleted. */
   private CompletionStage<Response> deleteVersions(Call call) {
     VersionDeletion body = call.body(VersionDeletion.class);
-    audit(view, call, body.image(), FamiliesResource::all);
-    return commands.send(
-        call,
+    audit(call, body.image(), FamiliesResource::all);
+    return call.send(
         new FamilyCommand.DeleteVersions(
             body.image(),
             body.region(),
@@ -266,10 +263,13 @@ public record FamiliesResource(
     String text =
         query.image().orElseThrow(() -> RefusedException.invalid("image", "must be given"));
     Optional<RegionId> region =
-        query.region().map(named -> FieldRules.region("region", named, view.regions()));
+        query
+            .region()
+            .map(named -> FieldRules.region("region", named, call.read(ClusterState::regions)));
     Identity caller = call.identity();
     region.ifPresent(named -> Permissions.requireRegion(caller, named.value()));
-    ImageFound found = view.read(state -> found(reference(state, caller, text), caller, region));
+    ImageFound found =
+        call.read(state -> found(call, reference(state, caller, text), caller, region));
     return Response.ok(found);
   }
 
@@ -285,8 +285,9 @@ public record FamiliesResource(
         .orElseThrow(() -> AccountResources.noImage(text));
   }
 
-  private ImageFound found(ImageReference reference, Identity caller, Optional<RegionId> region) {
-    Instant now = clock.instant();
+  private ImageFound found(
+      Call call, ImageReference reference, Identity caller, Optional<RegionId> region) {
+    Instant now = call.now();
     CatalogReader catalog = families.catalog();
     FamilyVersions family = reference.family();
     Function<Image, ImageJson> shown =

@@ -5,7 +5,6 @@ import io.sealift.api.HoldApi.HoldAdded;
 import io.sealift.api.HoldApi.NewHold;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.CatalogCommand;
@@ -15,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
 /** The holds by which linked disks keep their images. */
-public record HoldsResource(Commands commands) {
+public final class HoldsResource {
   private static final String ID = "imageId";
   private static final Pattern DISK_ID =
       Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
@@ -32,8 +31,7 @@ public record HoldsResource(Commands commands) {
   private CompletionStage<Response> addHold(Call call) {
     ImageId id = call.id(ID, ImageId::new);
     NewHold body = call.body(NewHold.class);
-    return commands.send(
-        call,
+    return call.send(
         new CatalogCommand.AddHold(
             id, diskId(body.diskId()), body.host(), body.path(), call.identity().accessKeyId()),
         hold -> Response.ok(new HoldAdded(hold)));
@@ -41,8 +39,7 @@ public record HoldsResource(Commands commands) {
 
   /** Removes a hold. The cluster cannot check whether its disk still needs the image. */
   private CompletionStage<Response> removeHold(Call call) {
-    return commands.send(
-        call,
+    return call.send(
         new CatalogCommand.RemoveHold(
             call.id(ID, ImageId::new),
             call.id("holdId", String::valueOf),

@@ -3,13 +3,14 @@ package io.sealift.coordinator.api.rest;
 import io.sealift.api.ImageApi;
 import io.sealift.api.ImageApi.ImageCreated;
 import io.sealift.api.ImageApi.ImageDeletion;
+import io.sealift.api.ImageApi.ImageRepair;
 import io.sealift.api.ImageApi.ImageTags;
 import io.sealift.api.ImageApi.ImagesJson;
 import io.sealift.api.ImageApi.NewImage;
+import io.sealift.api.ImageApi.RepairAccepted;
 import io.sealift.api.ImageJson;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.CatalogCommand.ChangeTags;
@@ -20,22 +21,22 @@ import io.sealift.coordinator.command.CatalogCommand.Removed;
 import io.sealift.coordinator.command.CatalogCommand.Resource;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.Command.VerifyImage;
+import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.view.CatalogReader;
-import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.ImageQuery;
 import io.sealift.coordinator.view.ListPage;
+import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import java.time.Instant;
-import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/images}. */
-public record ImagesResource(
-    ClusterView view, CatalogReader catalog, Commands commands, InstantSource clock) {
+public record ImagesResource(CatalogReader catalog) {
 
   private static final String ID = "imageId";
 
@@ -46,14 +47,15 @@ public record ImagesResource(
         .get(ImageApi.GET_IMAGE, this::getImage)
         .delete(ImageApi.DELETE_IMAGE, this::deleteImage, ImageDeletion.class)
         .post(ImageApi.TAG_IMAGE, this::tagImage)
-        .post(ImageApi.VERIFY_IMAGE, this::verifyImage);
+        .post(ImageApi.VERIFY_IMAGE, this::verifyImage)
+        .post(ImageApi.REPAIR_IMAGE, this::repairImage);
   }
 
   private Response listImages(Call call) {
     ImageQuery query = call.query(ImageQuery.class);
-    Instant now = clock.instant();
+    Instant now = call.now();
     ListPage.Part<ImageJson> images =
-        view.read(
+        call.read(
             state -> catalog.images(state, call.account(), call.identity().scope(), query, now));
     return Response.ok(new ImagesJson(images.shown(), images.total()));
   }
@@ -71,14 +73,14 @@ public record ImagesResource(
             body.tags().orElse(Map.of()),
             ImageProfile.Traits.NONE,
             body.requestToken());
-    return commands.send(
-        call, new CreateImage(request), image -> Response.ok(new ImageCreated(new ImageId(image))));
+    return call.send(
+        new CreateImage(request), image -> Response.ok(new ImageCreated(new ImageId(image))));
   }
 
   private Response getImage(Call call) {
     ImageId id = call.id(ID, ImageId::new);
-    Instant now = clock.instant();
-    return view.read(state -> catalog.image(state, call.account(), id, now))
+    Instant now = call.now();
+    return call.read(state -> catalog.image(state, call.account(), id, now))
         .map(Response::ok)
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }
@@ -91,8 +93,7 @@ public record ImagesResource(
     ImageId id = call.id(ID, ImageId::new);
     ImageDeletion query = call.query(ImageDeletion.class);
     boolean keep = query.keepSnapshots().orElse(false);
-    return commands.send(
-        call,
+    return call.send(
         new DeleteImage(
             Optional.empty(), id.value(), keep ? Retention.KEEP : Retention.DELETE, query.force()),
         subject -> Response.empty());
@@ -101,8 +102,7 @@ public record ImagesResource(
   /** Replaces all tags of an image. */
   private CompletionStage<Response> tagImage(Call call) {
     ImageId id = call.id(ID, ImageId::new);
-    return commands.send(
-        call,
+    return call.send(
         new ChangeTags(
             Resource.IMAGE,
             Optional.empty(),
@@ -116,7 +116,19 @@ public record ImagesResource(
   /** Decrypts and checks every block of an image. */
   private CompletionStage<Response> verifyImage(Call call) {
     call.requireNoBody();
-    return commands.send(
-        call, new VerifyImage(call.id(ID, ImageId::new)), OperationsResource::accepted);
+    return call.send(new VerifyImage(call.id(ID, ImageId::new)), OperationsResource::accepted);
+  }
+
+  /**
+   * Repairs a damaged or lost image from a healthy copy. A repair that already runs is returned.
+   */
+  private CompletionStage<Response> repairImage(Call call) {
+    return call.send(
+        new HealthCommand.RepairImage(
+            call.id("imageId", ImageId::new), call.body(ImageRepair.class).from()),
+        jobs ->
+            Response.accepted(
+                new RepairAccepted(
+                    Arrays.stream(jobs.split(",", -1)).map(CopyJobId::new).toList())));
   }
 }

@@ -14,7 +14,6 @@ import io.sealift.api.TransferApi.UploadReady;
 import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.api.agent.AgentUploads;
 import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.Command.CompleteImport;
@@ -28,7 +27,6 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.VersionId;
-import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.JobReader;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
@@ -39,7 +37,6 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.SegmentTransfer;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -47,12 +44,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 /** {@code /v1/imports}. */
-public record ImportsResource(
-    ClusterView view,
-    Commands commands,
-    TransferOffers offers,
-    AgentUploads uploads,
-    InstantSource clock) {
+public record ImportsResource(TransferOffers offers, AgentUploads uploads) {
   private static final String ID = "jobId";
 
   /** The request lists the data segments of every disk. A disk of 32 TiB has 32,768 segments. */
@@ -81,25 +73,28 @@ public record ImportsResource(
 
   private CompletionStage<Response> createImport(Call call) {
     ImportRequest request = call.body(ImportRequest.class);
-    view.visit(state -> Permissions.requireImport(state, call.identity(), request));
-    return commands.send(
-        call,
+    call.services()
+        .view()
+        .visit(state -> Permissions.requireImport(state, call.identity(), request));
+    return call.send(
         new SubmitImport(request, Optional.of(call.identity().accessKeyId())),
-        job -> Response.accepted(accepted(call.account(), new CopyJobId(job))));
+        job -> Response.accepted(accepted(call, new CopyJobId(job))));
   }
 
   private CompletionStage<Response> checkImport(Call call) {
     ImportRequest request = call.body(ImportRequest.class);
-    view.visit(state -> Permissions.requireImport(state, call.identity(), request));
+    call.services()
+        .view()
+        .visit(state -> Permissions.requireImport(state, call.identity(), request));
     Optional<VersionId> equal =
-        view.read(state -> ImportRules.upToDate(state, call.account(), request));
+        call.read(state -> ImportRules.upToDate(state, call.account(), request));
     return completedFuture(Response.ok(new ImportCheck(equal.map(VersionId::number))));
   }
 
-  private ImportAccepted accepted(AccountId account, CopyJobId id) {
-    TargetCopy target = view.read(state -> target(state, account, id));
+  private ImportAccepted accepted(Call call, CopyJobId id) {
+    TargetCopy target = call.read(state -> target(state, call.account(), id));
     Optional<VersionId> version =
-        view.read(state -> state.image(imageOf(target)).map(Image::version));
+        call.read(state -> state.image(imageOf(target)).map(Image::version));
     return new ImportAccepted(
         id,
         imageOf(target),
@@ -118,7 +113,7 @@ public record ImportsResource(
   private CompletionStage<Response> uploadImport(Call call) {
     call.requireNoBody();
     CopyJobId id = call.id(ID, CopyJobId::new);
-    Found found = view.read(state -> found(state, target(state, call.account(), id)));
+    Found found = call.read(state -> found(state, target(state, call.account(), id)));
     return completedFuture(
         Response.ok(
             offers.upload(
@@ -127,7 +122,7 @@ public record ImportsResource(
                 found.target().region(),
                 found.disks(),
                 TransferOffers.rights(call, imageOf(found.target()), found.target().keyReference()),
-                clock.instant())));
+                call.now())));
   }
 
   private static Found found(ClusterState state, TargetCopy target) {
@@ -196,7 +191,7 @@ public record ImportsResource(
   private CompletionStage<Response> completeImport(Call call) {
     CopyJobId id = call.id(ID, CopyJobId::new);
     UploadComplete body = call.body(UploadComplete.class);
-    return commands.send(call, new CompleteImport(id, body.disks()), subject -> Response.empty());
+    return call.send(new CompleteImport(id, body.disks()), subject -> Response.empty());
   }
 
   private static TargetCopy target(ClusterState state, AccountId account, CopyJobId id) {

@@ -13,7 +13,6 @@ import io.sealift.api.JobJson;
 import io.sealift.api.JobState;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Response.Event;
 import io.sealift.coordinator.api.http.Response.Position;
@@ -25,7 +24,6 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
-import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.JobLookup;
 import io.sealift.coordinator.view.JobQuery;
 import io.sealift.coordinator.view.JobReader;
@@ -43,12 +41,7 @@ import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/jobs}. */
 public record JobsResource(
-    ClusterView view,
-    OperationWatch ends,
-    JobLookup jobs,
-    Commands commands,
-    DryRun dryRun,
-    KeyTrials keyTrials) {
+    OperationWatch ends, JobLookup jobs, DryRun dryRun, KeyTrials keyTrials) {
   private static final String ID = "jobId";
 
   public void addTo(Routes routes) {
@@ -69,7 +62,7 @@ public record JobsResource(
   private Response listJobs(Call call) {
     JobQuery query = call.query(JobQuery.class);
     Optional<AccountId> owner = query.owner(call.account());
-    call.requireSightOf(view, owner);
+    call.requireSightOf(owner);
     ListPage.Part<JobJson> found = jobs.jobs(owner.orElse(call.account()), query);
     return Response.ok(new JobsJson(found.shown(), found.total()));
   }
@@ -83,7 +76,7 @@ public record JobsResource(
       return CompletableFuture.completedFuture(Response.ok(job));
     }
     return ends.jobEnded(id, Duration.ofMillis(waitMillis))
-        .thenApplyAsync(ended -> Response.ok(job(owner, id)), commands.workers());
+        .thenApplyAsync(ended -> Response.ok(job(owner, id)), call.services().workers());
   }
 
   /** Returns the history of a job's targets. */
@@ -98,28 +91,21 @@ public record JobsResource(
   private CompletionStage<Response> createJob(Call call) {
     CopyRequest request = call.body(CopyRequest.class);
     if (request.dryRun().orElse(false)) {
+      List<PlannedTarget> planned =
+          call.read(state -> dryRun.check(state, call.account(), request));
       return keyTrials
-          .tried(call.account(), call.trace(), planned(call.account(), request))
+          .tried(call.account(), call.trace(), planned)
           .thenApply(targets -> Response.ok(new PlannedJob(true, targets)));
     }
-    return commands.send(
-        call,
+    return call.send(
         new Command.SubmitCopy(request),
-        job -> Response.accepted(accepted(call.account(), new CopyJobId(job))));
+        job -> Response.accepted(accepted(call, new CopyJobId(job))));
   }
 
-  private List<PlannedTarget> planned(AccountId account, CopyRequest request) {
-    DryRun.Verdict verdict = view.read(state -> dryRun.check(state, account, request));
-    if (verdict instanceof DryRun.Verdict.Refused refused) {
-      throw new RefusedException(refused.refusal());
-    }
-    return ((DryRun.Verdict.Accepted) verdict).targets();
-  }
-
-  private AcceptedJob accepted(AccountId account, CopyJobId id) {
-    return view.read(
+  private AcceptedJob accepted(Call call, CopyJobId id) {
+    return call.read(
         state ->
-            JobReader.find(state, account, id)
+            JobReader.find(state, call.account(), id)
                 .map(job -> state.targets(job).stream().map(target -> accepted(state, target)))
                 .map(targets -> new AcceptedJob(id, targets.toList()))
                 .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id)));
@@ -143,8 +129,7 @@ public record JobsResource(
         requireOwn(call, id);
       }
       AccountId owner = action == Action.CANCEL ? owner(call, id) : call.account();
-      return commands.send(
-          call,
+      return call.send(
           owner.equals(call.account())
               ? new Command.ControlJob(id, region, action)
               : new Command.CancelAnyJob(id, region),
@@ -160,8 +145,7 @@ public record JobsResource(
     if (limits.maxBytesPerSecond().isEmpty() && limits.priority().isEmpty()) {
       throw RefusedException.invalid("body", "needs maxBytesPerSecond or priority");
     }
-    return commands.send(
-        call,
+    return call.send(
         new Command.LimitJob(id, limits.maxBytesPerSecond(), limits.priority()),
         subject -> Response.ok(job(call.account(), id)));
   }
@@ -192,7 +176,7 @@ public record JobsResource(
    * one.
    */
   private AccountId owner(Call call, CopyJobId id) {
-    if (view.read(state -> state.operation(id))
+    if (call.read(state -> state.operation(id))
         .filter(operation -> operation.account().equals(call.account()))
         .isPresent()) {
       throw RefusedException.notFound(ID, id + " is an operation, not a job")
@@ -200,9 +184,9 @@ public record JobsResource(
     }
     AccountId owner =
         call.isAdministrator()
-            ? view.read(state -> state.job(id).map(CopyJob::account)).orElse(call.account())
+            ? call.read(state -> state.job(id).map(CopyJob::account)).orElse(call.account())
             : call.account();
-    call.requireSightOf(view, Optional.of(owner));
+    call.requireSightOf(Optional.of(owner));
     return owner;
   }
 

@@ -3,14 +3,17 @@ package io.sealift.coordinator.api.rest;
 import io.sealift.api.AgentJson;
 import io.sealift.api.RefusedException;
 import io.sealift.api.SiteApi;
+import io.sealift.api.SiteApi.AuthorityJson;
+import io.sealift.api.SiteApi.CertificatesJson;
 import io.sealift.api.SiteApi.JoinStatusJson;
+import io.sealift.api.SiteApi.JoinTokenJson;
 import io.sealift.api.SiteApi.JoinedJson;
 import io.sealift.api.SiteApi.Joining;
+import io.sealift.api.SiteApi.NewJoinToken;
 import io.sealift.authority.CertificateAuthority;
 import io.sealift.authority.JoinToken;
 import io.sealift.coordinator.account.RefusalLimit;
 import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.certificate.AuthoritySettings;
@@ -21,7 +24,6 @@ import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionStore;
-import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.RegionReader;
 import io.sealift.coordinator.view.RegionViews;
 import io.sealift.copy.RegionId;
@@ -32,20 +34,18 @@ import io.sealift.tls.Pem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.PublicKey;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** {@code /v1/join}: the requests of a new machine. A join token in the body authenticates them. */
+/**
+ * Lets machines join: the cluster's certificates and its authority, the creation of join tokens,
+ * and {@code /v1/join}. A join token in the body authenticates the requests of a new machine.
+ */
 public record JoinResource(
-    ClusterView view,
-    ClusterCertificates certificates,
-    RegionReader regions,
-    Commands commands,
-    RefusalLimit refusals,
-    InstantSource clock) {
+    ClusterCertificates certificates, RegionReader regions, RefusalLimit refusals) {
 
   /** This program is not older, so a clock that shows an earlier time is wrong. */
   private static final Instant WRITTEN = Instant.parse("2026-01-01T00:00:00Z");
@@ -53,7 +53,10 @@ public record JoinResource(
   public void addTo(Routes routes) {
     routes
         .openPost(SiteApi.GET_JOIN_STATUS, this::getJoinStatus)
-        .openPost(SiteApi.JOIN, this::join);
+        .openPost(SiteApi.JOIN, this::join)
+        .get(SiteApi.LIST_CERTIFICATES, this::listCertificates)
+        .open(SiteApi.GET_AUTHORITY, this::getAuthority)
+        .post(SiteApi.CREATE_JOIN_TOKEN, this::createJoinToken);
   }
 
   /**
@@ -62,12 +65,12 @@ public record JoinResource(
    */
   private CompletionStage<Response> getJoinStatus(Call call) {
     RegionId region = admit(call).region();
-    Instant now = clock.instant();
+    Instant now = call.now();
     List<AgentRegistered> alive = regions.agents().aliveIn(region, now);
     List<AgentJson> agents = alive.stream().map(agent -> RegionViews.agent(agent, true)).toList();
     return CompletableFuture.completedFuture(
         Response.ok(
-            view.read(
+            call.read(
                 state ->
                     new JoinStatusJson(
                         region,
@@ -89,18 +92,18 @@ public record JoinResource(
     JoinTokens tokens = admit(call);
     Joining body = call.body(Joining.class);
     // Signed first, so that a failure does not use up the token.
-    JoinedJson joined = new JoinedJson(tokens.region(), sign(tokens, key(body)));
-    return commands.send(call, use(body), region -> Response.ok(joined));
+    JoinedJson joined = new JoinedJson(tokens.region(), sign(call, tokens, key(body)));
+    return call.send(use(body), region -> Response.ok(joined));
   }
 
   /**
    * A site cannot choose host names: with the server's, it could pose as a broker or a coordinator.
    */
-  private String sign(JoinTokens tokens, PublicKey key) {
+  private String sign(Call call, JoinTokens tokens, PublicKey key) {
     AuthoritySettings own = certificates.requireAuthority();
     // By a clock that is behind, the certificate would be expired once the clock is corrected.
-    Instant confirmed = view.read(state -> ClockReading.confirmed(state, clock.instant()));
-    Instant now = confirmed.isAfter(clock.instant()) ? confirmed : clock.instant();
+    Instant confirmed = call.read(state -> ClockReading.confirmed(state, call.now()));
+    Instant now = confirmed.isAfter(call.now()) ? confirmed : call.now();
     if (now.isBefore(WRITTEN)) {
       throw RefusedException.conflict(
           "clock", "the server's clock shows %s; correct it first".formatted(now));
@@ -122,10 +125,10 @@ public record JoinResource(
   }
 
   private JoinTokens admit(Call call) {
-    Instant now = clock.instant();
+    Instant now = call.now();
     try {
       JoinTokenCommand.UseJoinToken use = use(call.body(Joining.class));
-      JoinTokens tokens = view.read(state -> JoinRules.used(state, use, now));
+      JoinTokens tokens = call.read(state -> JoinRules.used(state, use, now));
       call.audit().by(tokens.find(use.tokenId()).orElseThrow().createdBy().value(), "JOIN_TOKEN");
       return tokens;
     } catch (RefusedException e) {
@@ -146,5 +149,58 @@ public record JoinResource(
             () ->
                 RefusedException.invalid(
                     "publicKey", "must be a P-256 key, X.509 encoding in base64"));
+  }
+
+  /**
+   * Lists when the certificates of brokers, regions and this coordinator expire. Only for
+   * administrators.
+   */
+  private Response listCertificates(Call call) {
+    call.requireAdministrator();
+    return Response.ok(
+        new CertificatesJson(certificates.authority().isPresent(), certificates.list()));
+  }
+
+  /** Returns the certificates of the authority. A new site compares them with its token. */
+  private Response getAuthority(Call call) {
+    return Response.ok(new AuthorityJson(Pem.of(authorities(call))));
+  }
+
+  /**
+   * Creates a token that lets one machine join the region, within an hour. Only for administrators.
+   */
+  private CompletionStage<Response> createJoinToken(Call call) {
+    call.requireAdministrator();
+    NewJoinToken body = call.body(NewJoinToken.class);
+    RegionId region = call.id("region", RegionId::new);
+    JoinToken token = JoinToken.create(authorities(call).get(0));
+    String url =
+        certificates.requireAuthority().joinUrl().orElseGet(() -> "https://" + call.header("host"));
+    return call.send(
+        new JoinTokenCommand.CreateJoinToken(
+            region.value(), token.id(), call.identity().accessKeyId(), body.expiresInSeconds()),
+        subject ->
+            Response.ok(
+                new JoinTokenJson(
+                    region,
+                    token.text(),
+                    url,
+                    "sealift join %s --token %s".formatted(url, token.text()),
+                    expiry(call, region, token))));
+  }
+
+  private Instant expiry(Call call, RegionId region, JoinToken token) {
+    return call.read(state -> state.find(JoinTokens.class, JoinTokens.KIND + region))
+        .flatMap(all -> all.find(token.id()))
+        .orElseThrow(JoinRules::unknown)
+        .expiresAt();
+  }
+
+  private List<X509Certificate> authorities(Call call) {
+    try {
+      return certificates.requireAuthority().at(call.now()).authorities();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -11,7 +11,6 @@ import io.sealift.api.OperationAccepted;
 import io.sealift.api.OperationJson;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.RouteHandler;
 import io.sealift.coordinator.api.http.Routes;
@@ -23,20 +22,16 @@ import io.sealift.coordinator.command.Command.DescribeKey;
 import io.sealift.coordinator.command.Command.SetKeyRotation;
 import io.sealift.coordinator.rules.KeyRules;
 import io.sealift.coordinator.view.CatalogReader;
-import io.sealift.coordinator.view.ClusterView;
-import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.TaskMessage.KeyAction;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/keys}. */
-public record KeysResource(
-    ClusterView view, CatalogReader catalog, Commands commands, InstantSource clock) {
+public record KeysResource(CatalogReader catalog) {
   private static final String ID = "keyId";
 
   private record KeyQuery(Optional<RegionId> region) {}
@@ -61,7 +56,7 @@ public record KeysResource(
     Optional<RegionId> region = call.query(KeyQuery.class).region();
     return Response.ok(
         new KeysJson(
-            view.read(state -> catalog.keys(state, call.account(), region)).stream()
+            call.read(state -> catalog.keys(state, call.account(), region)).stream()
                 .filter(key -> call.identity().covers(key.region()))
                 .toList()));
   }
@@ -71,7 +66,7 @@ public record KeysResource(
   }
 
   private Response key(Call call, KeyId id) {
-    return view.read(state -> catalog.key(state, call.account(), id))
+    return call.read(state -> catalog.key(state, call.account(), id))
         .map(Response::ok)
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }
@@ -88,11 +83,11 @@ public record KeysResource(
     String name = call.body(KeyName.class).name();
     KeyId id = call.id(ID, KeyId::new);
     Optional<CatalogCommand.PutAlias> command =
-        view.read(state -> KeyRules.naming(state, call.account(), id, name));
+        call.read(state -> KeyRules.naming(state, call.account(), id, name));
     if (command.isEmpty()) {
       return CompletableFuture.completedFuture(key(call, id));
     }
-    return commands.send(call, command.get(), alias -> key(call, id));
+    return call.send(command.get(), alias -> key(call, id));
   }
 
   private CompletionStage<Response> describeKey(Call call) {
@@ -122,13 +117,13 @@ public record KeysResource(
   }
 
   private CompletionStage<Response> send(Call call, Command command) {
-    return commands.send(call, command, operation -> accepted(call.account(), operation));
+    return call.send(command, operation -> accepted(call, operation));
   }
 
-  private Response accepted(AccountId account, String operation) {
+  private Response accepted(Call call, String operation) {
     CopyJobId id = new CopyJobId(operation);
     Optional<KeyId> keyId =
-        view.read(state -> catalog.operation(state, account, id, clock.instant()))
+        call.read(state -> catalog.operation(state, call.account(), id, call.now()))
             .flatMap(OperationJson::keyId);
     return Response.accepted(new OperationAccepted(id, keyId));
   }

@@ -7,28 +7,20 @@ import io.sealift.api.OperationAccepted;
 import io.sealift.api.OperationJson;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.view.Archive;
 import io.sealift.coordinator.view.CatalogReader;
-import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.ListPage;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/operations}. */
-public record OperationsResource(
-    ClusterView view,
-    CatalogReader catalog,
-    Archive archive,
-    Commands commands,
-    InstantSource clock) {
+public record OperationsResource(CatalogReader catalog, Archive archive) {
   private static final String ID = "operationId";
 
   /**
@@ -48,14 +40,14 @@ public record OperationsResource(
     OperationQuery query = call.query(OperationQuery.class);
     Optional<AccountId> owner =
         query.allAccounts().orElse(false) ? Optional.empty() : Optional.of(call.account());
-    call.requireSightOf(view, owner);
+    call.requireSightOf(owner);
     ListPage.Part<OperationJson> found =
-        view.read(state -> catalog.runningOperations(state, owner, query.page(), clock.instant()));
+        call.read(state -> catalog.runningOperations(state, owner, query.page(), call.now()));
     return Response.ok(new OperationsJson(found.shown(), found.total()));
   }
 
   private Response getOperation(Call call) {
-    return Response.ok(operation(call.account(), call.id(ID, CopyJobId::new)));
+    return Response.ok(operation(call, call.account(), call.id(ID, CopyJobId::new)));
   }
 
   /**
@@ -67,21 +59,21 @@ public record OperationsResource(
     call.requireNoBody();
     // The answer is read only after the engine has allowed the cancel.
     AccountId owner =
-        view.read(state -> state.operation(id).map(Operation::account)).orElse(call.account());
-    return commands.send(
-        call, new Command.CancelOperation(id), subject -> Response.ok(operation(owner, id)));
+        call.read(state -> state.operation(id).map(Operation::account)).orElse(call.account());
+    return call.send(
+        new Command.CancelOperation(id), subject -> Response.ok(operation(call, owner, id)));
   }
 
-  private OperationJson operation(AccountId account, CopyJobId id) {
-    return view.read(state -> catalog.operation(state, account, id, clock.instant()))
-        .or(() -> archived(account, id))
+  private OperationJson operation(Call call, AccountId account, CopyJobId id) {
+    return call.read(state -> catalog.operation(state, account, id, call.now()))
+        .or(() -> archived(call, account, id))
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }
 
-  private Optional<OperationJson> archived(AccountId account, CopyJobId id) {
+  private Optional<OperationJson> archived(Call call, AccountId account, CopyJobId id) {
     return archive
         .find(Operation.KIND, account, id)
-        .flatMap(work -> catalog.operation(work.shown(), account, id, clock.instant()));
+        .flatMap(work -> catalog.operation(work.shown(), account, id, call.now()));
   }
 
   static Response accepted(String operationId) {

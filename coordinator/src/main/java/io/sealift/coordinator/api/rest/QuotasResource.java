@@ -5,18 +5,16 @@ import io.sealift.api.AccountApi.QuotaRequest;
 import io.sealift.api.AccountApi.StorageUsage;
 import io.sealift.api.AccountApi.UsageListJson;
 import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/usage}, and the quotas of accounts. */
-public record QuotasResource(ClusterView view, Commands commands) {
+public final class QuotasResource {
 
   /**
    * @param account by default, all accounts for an administrator, and the own account for others
@@ -37,10 +35,10 @@ public record QuotasResource(ClusterView view, Commands commands) {
         query
             .account()
             .or(() -> call.isAdministrator() ? Optional.empty() : Optional.of(call.account()));
-    call.requireSightOf(view, account);
+    call.requireSightOf(account);
     return Response.ok(
         new UsageListJson(
-            view.read(state -> state.usage().all()).stream()
+            call.read(state -> state.usage().all()).stream()
                 .filter(row -> account.map(row.accountId()::equals).orElse(true))
                 .filter(row -> query.region().map(row.region()::equals).orElse(true))
                 .toList()));
@@ -55,21 +53,19 @@ public record QuotasResource(ClusterView view, Commands commands) {
     call.audit().sets("quota", bytes);
     AccountId account = call.id("accountId", AccountId::new);
     RegionId region = call.id("region", RegionId::new);
-    return commands.send(
-        call,
+    return call.send(
         new Command.SetQuota(account, region, Optional.of(bytes)),
-        subject -> Response.ok(usage(account, region)));
+        subject -> Response.ok(usage(call, account, region)));
   }
 
-  private StorageUsage usage(AccountId account, RegionId region) {
-    return view.read(state -> state.usage().of(account, region));
+  private StorageUsage usage(Call call, AccountId account, RegionId region) {
+    return call.read(state -> state.usage().of(account, region));
   }
 
   /** Removes a quota, if there is one. */
   private CompletionStage<Response> removeQuota(Call call) {
     call.requireAdministrator();
-    return commands.send(
-        call,
+    return call.send(
         new Command.SetQuota(
             call.id("accountId", AccountId::new),
             call.id("region", RegionId::new),

@@ -8,7 +8,6 @@ import io.sealift.api.RegionApi.RegionsChange;
 import io.sealift.api.RegionApi.RemovalQuery;
 import io.sealift.api.RegionApi.RemovedRegion;
 import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.RegionCommand;
@@ -16,14 +15,13 @@ import io.sealift.coordinator.region.RegionTopics;
 import io.sealift.coordinator.rules.RegionRemoval;
 import io.sealift.coordinator.rules.RegionRules;
 import io.sealift.coordinator.state.Region;
-import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.RegionId;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Adds, changes and removes regions. Only for administrators. */
-public record RegionChangesResource(ClusterView view, RegionTopics topics, Commands commands) {
+public record RegionChangesResource(RegionTopics topics) {
 
   public void addTo(Routes routes) {
     routes
@@ -38,13 +36,12 @@ public record RegionChangesResource(ClusterView view, RegionTopics topics, Comma
     call.requireAdministrator();
     RegionId id = call.body(NewRegion.class).region();
     RegionRules.requireFreeName(id);
-    Region region = view.read(state -> Region.added(state, id, topics.lowestGeneration()));
+    Region region = call.read(state -> Region.added(state, id, topics.lowestGeneration()));
     return topics
         .create(region)
         .thenCompose(
             created ->
-                commands.send(
-                    call,
+                call.send(
                     new RegionCommand.AddRegion(id, region.generation()),
                     name -> Response.ok(new AddedRegion(id, region.principal()))));
   }
@@ -58,17 +55,15 @@ public record RegionChangesResource(ClusterView view, RegionTopics topics, Comma
     body.change()
         .maxOfflineSeconds()
         .ifPresent(limit -> call.audit().sets("maxOfflineSeconds", limit.toString()));
-    return commands.send(
-        call,
-        new RegionCommand.SetRegions(body.regions(), body.change()),
-        names -> Response.empty());
+    return call.send(
+        new RegionCommand.SetRegions(body.regions(), body.change()), names -> Response.empty());
   }
 
   /** Lists what the removal of the region would cost. */
   private Response getRegionRemoval(Call call) {
     RegionId region = known(call).region();
-    call.requireSightOf(view, Optional.empty());
-    return Response.ok(view.read(state -> RegionRemoval.of(state, region)));
+    call.requireSightOf(Optional.empty());
+    return Response.ok(call.read(state -> RegionRemoval.of(state, region)));
   }
 
   /** Removes a region, and ends its access to Kafka and to other agents. Can be repeated. */
@@ -78,8 +73,7 @@ public record RegionChangesResource(ClusterView view, RegionTopics topics, Comma
     CompletionStage<Region> removed =
         region.isRemoved()
             ? CompletableFuture.completedFuture(region)
-            : commands.send(
-                call,
+            : call.send(
                 new RegionCommand.RemoveRegion(region.region().value(), force),
                 name -> region.removed());
     return removed
@@ -90,7 +84,7 @@ public record RegionChangesResource(ClusterView view, RegionTopics topics, Comma
   private Region known(Call call) {
     call.requireAdministrator();
     RegionId id = call.id("region", RegionId::new);
-    return view.read(state -> Region.of(state, id))
+    return call.read(state -> Region.of(state, id))
         .orElseThrow(() -> RefusedException.notFound("region", "there is no region " + id));
   }
 }

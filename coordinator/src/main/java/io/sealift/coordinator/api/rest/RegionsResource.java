@@ -4,37 +4,52 @@ import io.sealift.api.AccountRole;
 import io.sealift.api.RegionApi;
 import io.sealift.api.RegionApi.AgentsJson;
 import io.sealift.api.RegionApi.LinksJson;
+import io.sealift.api.RegionApi.ProblemsJson;
 import io.sealift.api.RegionApi.RegionsJson;
+import io.sealift.api.SitesJson;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
-import io.sealift.coordinator.view.ClusterView;
+import io.sealift.coordinator.problem.ProblemList;
+import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.view.RegionReader;
 import io.sealift.coordinator.view.RegionViews;
 import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
 import java.time.Instant;
-import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
-/** {@code /v1/regions} and {@code /v1/agents}. */
+/**
+ * Shows the cluster: {@code /v1/regions}, {@code /v1/agents}, {@code /v1/links}, {@code /v1/sites}
+ * and {@code /v1/problems}.
+ *
+ * @param signingKeys as in {@link SitesJson}
+ */
 public record RegionsResource(
-    ClusterView view, RegionReader regions, int maxTargets, InstantSource clock) {
+    RegionReader regions, int maxTargets, ProblemList problems, List<String> signingKeys) {
 
   public void addTo(Routes routes) {
     routes
         .get(RegionApi.LIST_REGIONS, this::listRegions)
         .get(RegionApi.LIST_AGENTS, this::listAgents)
-        .get(RegionApi.LIST_LINKS, this::listLinks);
+        .get(RegionApi.LIST_LINKS, this::listLinks)
+        .get(RegionApi.LIST_PROBLEMS, this::listProblems)
+        .getLater(RegionApi.LIST_SITES, this::listSites);
   }
 
   private Response listRegions(Call call) {
-    Instant now = clock.instant();
+    Instant now = call.now();
     Predicate<AccountId> counted = counted(call.identity());
 
     return Response.ok(
         new RegionsJson(
-            view.read(state -> regions.regions(state, counted, call.isAdministrator(), now)),
+            call.read(state -> regions.regions(state, counted, call.isAdministrator(), now)),
             maxTargets));
   }
 
@@ -52,11 +67,38 @@ public record RegionsResource(
   /** Lists which region reaches which. */
   private Response listLinks(Call call) {
     return Response.ok(
-        new LinksJson(
-            view.read(state -> RegionViews.links(state, regions.agents(), clock.instant()))));
+        new LinksJson(call.read(state -> RegionViews.links(state, regions.agents(), call.now()))));
   }
 
   private Response listAgents(Call call) {
-    return Response.ok(new AgentsJson(regions.agents(clock.instant())));
+    return Response.ok(new AgentsJson(regions.agents(call.now())));
+  }
+
+  /** Lists what is wrong now, as far as the caller may see it. */
+  private Response listProblems(Call call) {
+    return Response.ok(new ProblemsJson(problems.seenBy(call.identity())));
+  }
+
+  /**
+   * Returns the agents that answer hosts, and the keys to check their answers. It first waits up to
+   * 3 seconds until all running agents have applied the changes so far. So call it after a release
+   * or a withdrawal, to learn which sites are behind.
+   */
+  private CompletionStage<Response> listSites(Call call) {
+    Set<RegionId> covered = new TreeSet<>(call.read(ClusterState::regions));
+    covered.removeIf(region -> !call.identity().covers(region));
+    return regions
+        .agents()
+        .views()
+        .applied(covered)
+        .thenApply(
+            done ->
+                Response.ok(
+                    new SitesJson(
+                        SessionsResource.json(call, Optional.empty()),
+                        signingKeys,
+                        covered.stream()
+                            .map(each -> regions.agents().views().site(each, call.now()))
+                            .toList())));
   }
 }

@@ -6,19 +6,17 @@ import io.sealift.api.AccountApi.ResourceGroupCreated;
 import io.sealift.api.AccountApi.ResourceGroupJson;
 import io.sealift.api.AccountApi.ResourceGroupsJson;
 import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.AccountCommand.CreateGroup;
 import io.sealift.coordinator.command.AccountCommand.DeleteGroup;
 import io.sealift.coordinator.state.ResourceGroup;
-import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.IdSource;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/resource-groups}. */
-public record ResourceGroupsResource(ClusterView view, Commands commands, IdSource ids) {
+public record ResourceGroupsResource(IdSource ids) {
 
   public void addTo(Routes routes) {
     routes
@@ -29,7 +27,7 @@ public record ResourceGroupsResource(ClusterView view, Commands commands, IdSour
 
   private Response listResourceGroups(Call call) {
     List<ResourceGroupJson> groups =
-        view.read(
+        call.read(
             state ->
                 state.all(ResourceGroup.class, ResourceGroup.KIND).stream()
                     .filter(group -> group.account().equals(call.account()))
@@ -43,15 +41,13 @@ public record ResourceGroupsResource(ClusterView view, Commands commands, IdSour
   private CompletionStage<Response> createResourceGroup(Call call) {
     NewResourceGroup body = call.body(NewResourceGroup.class);
     String id = body.resourceGroupId().orElseGet(() -> "rg-" + ids.next());
-    return commands.send(
-        call,
-        new CreateGroup(id, body.name()),
-        group -> Response.ok(new ResourceGroupCreated(group)));
+    return call.send(
+        new CreateGroup(id, body.name()), group -> Response.ok(new ResourceGroupCreated(group)));
   }
 
   /** Deletes an empty resource group. */
   private CompletionStage<Response> deleteResourceGroup(Call call) {
-    return commands.send(
-        call, new DeleteGroup(call.id("resourceGroupId", text -> text)), group -> Response.empty());
+    return call.send(
+        new DeleteGroup(call.id("resourceGroupId", text -> text)), group -> Response.empty());
   }
 }

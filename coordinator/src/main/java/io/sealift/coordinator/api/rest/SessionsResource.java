@@ -3,29 +3,40 @@ package io.sealift.coordinator.api.rest;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sealift.api.AccountApi;
+import io.sealift.api.AccountApi.NewToken;
 import io.sealift.api.AccountApi.SessionJson;
 import io.sealift.api.AccountApi.SignInLinkJson;
+import io.sealift.api.AccountApi.TokenJson;
 import io.sealift.api.Open;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
+import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.account.SessionAuthenticator;
+import io.sealift.coordinator.account.TokenAuthenticator;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.api.http.SessionCookie;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.copy.IdSource;
+import io.sealift.signature.BearerToken;
 import io.sealift.signature.SessionToken;
 import io.sealift.signature.SignInLink;
-import java.time.InstantSource;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** {@code /v1/sessions}: signs browsers in and out. */
-public record SessionsResource(
-    SessionAuthenticator sessions, SessionCookie cookie, InstantSource clock, IdSource ids) {
+/**
+ * {@code /v1/sessions} signs browsers in and out. {@code /v1/tokens} gives short-lived tokens to
+ * clients that cannot sign requests.
+ */
+public record SessionsResource(Authenticator authenticator, SessionCookie cookie, IdSource ids) {
+  private static final long LEAST_SECONDS = 60;
+  private static final long DEFAULT_SECONDS = 900;
   private static final String SET_COOKIE = "set-cookie";
 
   public void addTo(Routes routes) {
@@ -33,13 +44,14 @@ public record SessionsResource(
         .signIn(AccountApi.CREATE_SESSION, this::createSession)
         .forViewersToo(AccountApi.CREATE_SIGN_IN_LINK, this::createSignInLink)
         .get(AccountApi.GET_SESSION, this::getSession)
-        .deleteForViewersToo(AccountApi.END_SESSION, this::endSession);
+        .deleteForViewersToo(AccountApi.END_SESSION, this::endSession)
+        .forViewersToo(AccountApi.CREATE_TOKEN, this::createToken);
   }
 
   /** Creates a link that signs one browser in, within two minutes. The request must be signed. */
   private CompletionStage<Response> createSignInLink(Call call) {
     call.requireNoBody();
-    SignInLink link = sessions.link(call.identity(), ids.next(), clock.instant());
+    SignInLink link = authenticator.sessions().link(call.identity(), ids.next(), call.now());
     return completedFuture(
         Response.ok(new SignInLinkJson(link.text(), call.identity().account(), link.expires())));
   }
@@ -51,8 +63,8 @@ public record SessionsResource(
     return completedFuture(
         new Response.Json(
             200,
-            json(call, Optional.of(sessions.pageSecret(token))),
-            Map.of(SET_COOKIE, cookie.set(token, clock.instant()))));
+            json(call, Optional.of(authenticator.sessions().pageSecret(token))),
+            Map.of(SET_COOKIE, cookie.set(token, call.now()))));
   }
 
   private Response getSession(Call call) {
@@ -77,8 +89,32 @@ public record SessionsResource(
             .orElseThrow(
                 () ->
                     new RefusedException(Reason.NOT_FOUND, "cookie", "the request has no session"));
-    return sessions
-        .end(token, clock.instant())
+    return authenticator
+        .sessions()
+        .end(token, call.now())
         .thenApply(done -> new Response.Json(200, Map.of(), Map.of(SET_COOKIE, cookie.cleared())));
+  }
+
+  /** Creates a bearer token for the access key that signs this request. */
+  private CompletionStage<Response> createToken(Call call) {
+    long seconds = call.body(NewToken.class).validitySeconds().orElse(DEFAULT_SECONDS);
+    long most = TokenAuthenticator.MOST_VALIDITY.toSeconds();
+    if (seconds < LEAST_SECONDS || seconds > most) {
+      throw RefusedException.invalid(
+          "validitySeconds", "must be %d to %d, not %d".formatted(LEAST_SECONDS, most, seconds));
+    }
+    Instant now = call.now().truncatedTo(ChronoUnit.SECONDS);
+    Instant expires = now.plus(call.identity().limit(Duration.ofSeconds(seconds), now));
+    BearerToken token =
+        authenticator
+            .tokens()
+            .make(call.identity(), expires)
+            .orElseThrow(
+                () ->
+                    new RefusedException(
+                        Reason.NOT_PERMITTED,
+                        "authorization",
+                        "tokens can be created only with an access key"));
+    return completedFuture(Response.ok(new TokenJson(token.text(), expires)));
   }
 }

@@ -7,7 +7,6 @@ import io.sealift.api.VersionApi.ShareChange;
 import io.sealift.api.VersionApi.ShareDrop;
 import io.sealift.api.VersionApi.SharesChanged;
 import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.CatalogCommand;
@@ -15,7 +14,6 @@ import io.sealift.coordinator.command.FamilyCommand;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.ImageRules;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.ImageId;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** {@code /v1/shares}, and the shares of a single image. */
-public record SharesResource(ClusterView view, Commands commands) {
+public final class SharesResource {
 
   public void addTo(Routes routes) {
     routes
@@ -39,10 +37,9 @@ public record SharesResource(ClusterView view, Commands commands) {
     FamilyCommand.ChangeShares change =
         checked(id.value(), body.addAccounts(), body.removeAccounts());
     Image image =
-        view.read(state -> new AccountResources(state, call.account()).image(id.value()))
+        call.read(state -> new AccountResources(state, call.account()).image(id.value()))
             .orElseThrow(() -> RefusedException.notFound("imageId", "there is no " + id));
-    return commands.send(
-        call,
+    return call.send(
         new CatalogCommand.ShareImage(
             image.region().value(), id.value(), change.add(), change.remove()),
         subject -> Response.empty());
@@ -55,8 +52,7 @@ public record SharesResource(ClusterView view, Commands commands) {
   private CompletionStage<Response> changeShares(Call call) {
     ShareChange body = call.body(ShareChange.class);
     audit(call, body.image());
-    return commands.send(
-        call,
+    return call.send(
         checked(body.image(), body.addAccounts(), body.removeAccounts()),
         image -> Response.ok(new SharesChanged(image)));
   }
@@ -65,16 +61,13 @@ public record SharesResource(ClusterView view, Commands commands) {
   private CompletionStage<Response> dropShare(Call call) {
     ShareDrop body = call.body(ShareDrop.class);
     audit(call, body.image());
-    return commands.send(
-        call,
-        new FamilyCommand.DropShare(body.image()),
-        image -> Response.ok(new SharesChanged(image)));
+    return call.send(
+        new FamilyCommand.DropShare(body.image()), image -> Response.ok(new SharesChanged(image)));
   }
 
   private void audit(Call call, String text) {
     // Only a name must be resolved. The audit log records an id by itself.
     FamiliesResource.audit(
-        view,
         call,
         text,
         reference ->

@@ -6,14 +6,12 @@ import io.sealift.api.ImageApi.SnapshotsJson;
 import io.sealift.api.RefusedException;
 import io.sealift.api.SnapshotJson;
 import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
 import io.sealift.coordinator.command.CatalogCommand.ModifySnapshot;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.view.CatalogReader;
-import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.ListPage;
 import io.sealift.coordinator.view.SnapshotQuery;
 import io.sealift.copy.SnapshotId;
@@ -21,7 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/snapshots}. */
-public record SnapshotsResource(ClusterView view, CatalogReader catalog, Commands commands) {
+public record SnapshotsResource(CatalogReader catalog) {
   private static final String ID = "snapshotId";
 
   public void addTo(Routes routes) {
@@ -36,13 +34,13 @@ public record SnapshotsResource(ClusterView view, CatalogReader catalog, Command
   private Response listSnapshots(Call call) {
     SnapshotQuery query = call.query(SnapshotQuery.class);
     ListPage.Part<SnapshotJson> found =
-        view.read(state -> catalog.snapshots(state, call.account(), query));
+        call.read(state -> catalog.snapshots(state, call.account(), query));
     return Response.ok(new SnapshotsJson(found.shown(), found.total()));
   }
 
   private Response getSnapshot(Call call) {
     SnapshotId id = call.id(ID, SnapshotId::new);
-    return view.read(state -> catalog.snapshot(state, call.account(), id))
+    return call.read(state -> catalog.snapshot(state, call.account(), id))
         .map(Response::ok)
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }
@@ -50,14 +48,13 @@ public record SnapshotsResource(ClusterView view, CatalogReader catalog, Command
   /** Deletes a snapshot that no image uses. For a lost snapshot, only the record is deleted. */
   private CompletionStage<Response> deleteSnapshot(Call call) {
     SnapshotId id = call.id(ID, SnapshotId::new);
-    return commands.send(call, new DeleteSnapshot(id.value()), subject -> Response.empty());
+    return call.send(new DeleteSnapshot(id.value()), subject -> Response.empty());
   }
 
   /** Notes how long to keep a snapshot. Nothing is deleted. */
   private CompletionStage<Response> retainSnapshot(Call call) {
     SnapshotId id = call.id(ID, SnapshotId::new);
-    return commands.send(
-        call,
+    return call.send(
         new ModifySnapshot(
             id.value(),
             Optional.empty(),

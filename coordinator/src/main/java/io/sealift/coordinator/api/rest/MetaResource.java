@@ -6,18 +6,24 @@ import io.sealift.api.SiteApi.StatusJson;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
+import io.sealift.file.Resources;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * {@code /health}, for monitoring.
+ * {@code /health} for monitoring, and {@code /v1/openapi.json}: the description of this API for
+ * programs.
  *
  * @param whyNotReady is empty if the coordinator can take requests.
  */
-public record HealthResource(Supplier<Optional<String>> whyNotReady) {
+public record MetaResource(Supplier<Optional<String>> whyNotReady) {
+  private static final String DOCUMENT = Resources.text(MetaResource.class, "openapi.json");
 
   public void addTo(Routes routes) {
-    routes.open(SiteApi.LIVE, this::live).open(SiteApi.READY, this::ready);
+    routes
+        .open(SiteApi.LIVE, this::live)
+        .open(SiteApi.READY, this::ready)
+        .open(SiteApi.OPENAPI, this::openapi);
   }
 
   /** Answers as soon as the coordinator runs. */
@@ -34,5 +40,9 @@ public record HealthResource(Supplier<Optional<String>> whyNotReady) {
               throw RefusedException.unavailable("coordinator", reason);
             });
     return Response.ok(new StatusJson("ready"));
+  }
+
+  private Response openapi(Call call) {
+    return Response.text("application/json", DOCUMENT);
   }
 }

@@ -2,23 +2,27 @@ package io.sealift.coordinator.api.rest;
 
 import io.sealift.api.RecoveryApi;
 import io.sealift.api.RecoveryApi.AcceptKeyRing;
+import io.sealift.api.RecoveryApi.Confirmation;
 import io.sealift.api.RecoveryApi.Rebuild;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.AcceptStore;
 import io.sealift.coordinator.command.Command.RebuildRegion;
 import io.sealift.coordinator.state.Operation.Effect;
+import io.sealift.coordinator.view.RestoreReader;
 import io.sealift.copy.RegionId;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
-/** Helps administrators recover after the journal or a region's store or key ring is lost. */
-public record RebuildResource(Commands commands) {
+/**
+ * Helps administrators recover after the journal or a region's store or key ring is lost. {@code
+ * /v1/restore} has the steps after the restore of a backup.
+ */
+public final class RecoveryResource {
 
   private static final Pattern ENTRY = Pattern.compile(Rebuild.ALL + "|e-[0-9a-f]{32}");
   private static final int MAX_ADOPTED = 100;
@@ -26,17 +30,18 @@ public record RebuildResource(Commands commands) {
   public void addTo(Routes routes) {
     routes.post(RecoveryApi.REBUILD_REGION, this::rebuildRegion);
     routes.post(RecoveryApi.ACCEPT_STORE, this::acceptStore);
-    routes.post(RecoveryApi.ACCEPT_KEY_RING, this::acceptKeyRing);
+    routes
+        .post(RecoveryApi.ACCEPT_KEY_RING, this::acceptKeyRing)
+        .get(RecoveryApi.GET_RESTORE, this::getRestore)
+        .post(RecoveryApi.CONFIRM_RESTORE, this::confirmRestore);
   }
 
   /** Accepts the new store that the region's agents found in place of the lost one. */
   private CompletionStage<Response> acceptStore(Call call) {
     call.requireAdministrator();
     call.requireNoBody();
-    return commands.send(
-        call,
-        new AcceptStore(call.id("region", RegionId::new).value()),
-        OperationsResource::accepted);
+    return call.send(
+        new AcceptStore(call.id("region", RegionId::new).value()), OperationsResource::accepted);
   }
 
   /** Rebuilds the catalogue from the region's store and key ring. */
@@ -51,8 +56,7 @@ public record RebuildResource(Commands commands) {
               .formatted(MAX_ADOPTED));
     }
     adopt.forEach(entry -> call.audit().sets("adopt", entry));
-    return commands.send(
-        call,
+    return call.send(
         new RebuildRegion(
             call.id("region", RegionId::new).value(),
             body.dryRun().orElse(false) ? Effect.TELL : Effect.ADD,
@@ -64,10 +68,23 @@ public record RebuildResource(Commands commands) {
   private CompletionStage<Response> acceptKeyRing(Call call) {
     call.requireAdministrator();
     AcceptKeyRing body = call.body(AcceptKeyRing.class);
-    return commands.send(
-        call,
+    return call.send(
         new Command.AcceptKeyRing(
             call.id("region", RegionId::new).value(), body.dryRun() ? Effect.TELL : Effect.ADD),
         OperationsResource::accepted);
+  }
+
+  /** Shows which regions are compared, and which access keys and shares are suspended. */
+  private Response getRestore(Call call) {
+    call.requireAdministrator();
+    return Response.ok(call.read(state -> RestoreReader.read(state)));
+  }
+
+  /** Lets the suspended access keys and shares work again. */
+  private CompletionStage<Response> confirmRestore(Call call) {
+    call.requireAdministrator();
+    Confirmation body = call.body(Confirmation.class);
+    return call.send(
+        new Command.ConfirmRestore(body.except().orElse(List.of())), at -> Response.empty());
   }
 }
