@@ -2,6 +2,8 @@ package io.sealift.connection;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelPipeline;
@@ -9,7 +11,9 @@ import io.netty.util.AttributeKey;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -49,6 +53,11 @@ public final class ConnectionGuard {
   /** Above this, a flood is refused at once. Otherwise honest clients would wait behind it. */
   static final int MAX_CLOSING = 16;
 
+  /** New connections in a second, for each port: of one known address, and of all others. */
+  static final int KNOWN_STARTS = 200;
+
+  static final int STRANGER_STARTS = 100;
+
   private static final int MAX_KNOWN = 10_000;
 
   // A client with one IPv6 address usually controls all addresses that start with these bytes.
@@ -65,6 +74,7 @@ public final class ConnectionGuard {
   public record Limits(int connections, Duration head, Duration idle) {}
 
   private final Limits limits;
+  private final LoadingCache<Channel, HandshakeBudget> budgets;
 
   // Oldest first.
   private final Set<Place> places = new LinkedHashSet<>();
@@ -72,8 +82,14 @@ public final class ConnectionGuard {
   private final Cache<String, Boolean> known =
       Caffeine.newBuilder().maximumSize(MAX_KNOWN).executor(Runnable::run).build();
 
-  ConnectionGuard(Limits limits) {
+  ConnectionGuard(Limits limits, Ticker time) {
     this.limits = limits;
+    this.budgets =
+        Caffeine.newBuilder()
+            .ticker(time)
+            .expireAfterWrite(Duration.ofSeconds(1))
+            .executor(Runnable::run)
+            .build(port -> new HandshakeBudget(KNOWN_STARTS, KNOWN_PLACES, STRANGER_STARTS));
   }
 
   /** Returns the place of a request's connection. Needs the Vert.x of {@link WatchedTransport}. */
@@ -100,6 +116,9 @@ public final class ConnectionGuard {
    */
   synchronized boolean admit(Channel channel) {
     Place place = new Place(channel);
+    if (!spendStart(place)) {
+      return false;
+    }
     places.add(place);
     List<Place> anonymous =
         places.stream()
@@ -116,6 +135,19 @@ public final class ConnectionGuard {
     channel.attr(PLACE).set(place);
     channel.pipeline().addFirst(place.new Start());
     return true;
+  }
+
+  private synchronized boolean spendStart(Place place) {
+    Channel channel = place.channel;
+    // A reverse proxy on this machine may open a connection for each request.
+    return addressOf(channel.remoteAddress()).equals(addressOf(channel.localAddress()))
+        || budgets
+            .get(channel.parent())
+            .admits(place.client, known.asMap().containsKey(place.client));
+  }
+
+  private static InetAddress addressOf(SocketAddress socket) {
+    return ((InetSocketAddress) socket).getAddress();
   }
 
   /** Counts each client's connections, less the further places of a known address. */
@@ -154,11 +186,12 @@ public final class ConnectionGuard {
     private final String client;
     private volatile boolean isAnonymous = true;
     private volatile boolean isWaiting = true;
+    private int requests;
     private @Nullable Future<?> deadline;
 
     private Place(Channel channel) {
       this.channel = channel;
-      byte[] address = ((InetSocketAddress) channel.remoteAddress()).getAddress().getAddress();
+      byte[] address = addressOf(channel.remoteAddress()).getAddress();
       this.client =
           HexFormat.of().formatHex(address, 0, Math.min(address.length, IPV6_NETWORK_BYTES));
     }
@@ -175,6 +208,14 @@ public final class ConnectionGuard {
 
     boolean isAnonymous() {
       return isAnonymous;
+    }
+
+    /**
+     * Returns whether the server may work on a new request. For servers whose refusals cost as much
+     * as a handshake: each further request without credentials counts as a new connection.
+     */
+    public boolean admitsRequest() {
+      return !isAnonymous || requests++ == 0 || spendStart(this);
     }
 
     /** A request had valid credentials. */

@@ -1,5 +1,6 @@
 package io.sealift.connection;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -21,7 +22,7 @@ public final class WatchedTransport {
 
   /** Creates a Vert.x. All its servers share these limits. */
   public static Vertx vertx(VertxOptions options, ConnectionGuard.Limits limits) {
-    ConnectionGuard guard = new ConnectionGuard(limits);
+    ConnectionGuard guard = new ConnectionGuard(limits, Ticker.systemTicker());
     Transport wanted = options.getPreferNativeTransport() ? Transport.EPOLL : null;
     boolean isNative = wanted != null && wanted.available();
     Transport transport =

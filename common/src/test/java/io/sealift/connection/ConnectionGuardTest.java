@@ -19,15 +19,19 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ConnectionGuardTest {
+  private static final String SERVER = "10.0.0.9";
   private static final String GREEDY = "10.0.0.1";
   private static final String OTHER = "10.0.0.2";
   private final List<Connection> all = new ArrayList<>();
+  private long nanos;
+  private Duration pause = Duration.ofMillis(50);
   private Channel port = new EmbeddedChannel();
   private ConnectionGuard guard = guard(3);
 
-  private static ConnectionGuard guard(int connections) {
+  private ConnectionGuard guard(int connections) {
     return new ConnectionGuard(
-        new ConnectionGuard.Limits(connections, Duration.ofSeconds(10), Duration.ofSeconds(60)));
+        new ConnectionGuard.Limits(connections, Duration.ofSeconds(10), Duration.ofSeconds(60)),
+        () -> nanos);
   }
 
   /** Its event loop runs only when the test asks whether it is alive. */
@@ -43,6 +47,11 @@ class ConnectionGuardTest {
     @Override
     public SocketAddress remoteAddress() {
       return new InetSocketAddress(address, 1);
+    }
+
+    @Override
+    public SocketAddress localAddress() {
+      return new InetSocketAddress(SERVER, 443);
     }
 
     ConnectionGuard.Place place() {
@@ -64,6 +73,7 @@ class ConnectionGuardTest {
   @SuppressWarnings("checkstyle:IllegalCatch") // Netty declares it.
   private Connection open(String address) {
     Connection connection = new Connection(address);
+    nanos += pause.toNanos();
     connection.isAdmitted = guard.admit(connection);
     try {
       connection.register();
@@ -183,6 +193,34 @@ class ConnectionGuardTest {
     floodFromManyAddresses();
 
     assertThat(monitoring.isAlive()).isTrue();
+  }
+
+  @Test
+  void strangersStartFewHandshakesInASecondAndKnownAddressesKeepTheirOwn() {
+    guard = guard(1000);
+    pause = Duration.ZERO;
+    open(OTHER).place().authenticated();
+    nanos += Duration.ofSeconds(1).toNanos();
+
+    assertThat(open(GREEDY, 500)).filteredOn(Connection::isAlive).hasSize(KNOWN_PLACES);
+    floodFromManyAddresses();
+    assertThat(all).filteredOn(Connection::isAlive).hasSize(1 + ConnectionGuard.STRANGER_STARTS);
+    assertThat(open(OTHER, KNOWN_PLACES)).allMatch(Connection::isAlive);
+    assertThat(open(SERVER).isAlive()).isTrue();
+
+    assertThat(open("10.0.0.3").isAlive()).isFalse();
+    nanos += Duration.ofSeconds(1).toNanos();
+    assertThat(open("10.0.0.3").isAlive()).isTrue();
+  }
+
+  @Test
+  void furtherRequestsWithoutCredentialsCountAsNewConnections() {
+    pause = Duration.ZERO;
+    ConnectionGuard.Place place = open(GREEDY).place();
+
+    assertThat(IntStream.range(0, 1000).filter(n -> place.admitsRequest())).hasSize(KNOWN_PLACES);
+    place.authenticated();
+    assertThat(IntStream.range(0, 1000).filter(n -> place.admitsRequest())).hasSize(1000);
   }
 
   @Test

@@ -42,7 +42,8 @@ final class SlowReaderTest {
   private static final Duration FAR = Duration.ofMinutes(10);
   private static final long TIMEOUT_SECONDS = 60;
 
-  private static final AtomicInteger ASKED = new AtomicInteger();
+  // Each server gets its own counter, because a closed one may still finish an answer.
+  private AtomicInteger asked = new AtomicInteger();
 
   @TempDir private Path directory;
 
@@ -57,16 +58,17 @@ final class SlowReaderTest {
 
   private ApiFixture api(Duration idle) throws Exception {
     ApiFixture api = new ApiFixture(directory, ApiFixture.limited(100, 1, FAR, idle));
-    addLongMetric(api);
+    asked = addLongMetric(api);
     return api;
   }
 
   /** Makes an answer long, and counts how often it is made. */
-  private static void addLongMetric(ApiFixture api) {
-    ASKED.set(0);
-    Gauge.builder("long.text", ASKED, AtomicInteger::incrementAndGet)
+  private static AtomicInteger addLongMetric(ApiFixture api) {
+    AtomicInteger count = new AtomicInteger();
+    Gauge.builder("long.text", count::incrementAndGet)
         .description("x".repeat(ANSWER_BYTES))
         .register(api.telemetry.registry());
+    return count;
   }
 
   @Test
@@ -76,7 +78,7 @@ final class SlowReaderTest {
       client.asking().drop();
       assertThat(client.writesUntilRefused()).isLessThan(MOST_WRITES);
 
-      assertThat(ASKED.get()).isBetween(1, ANSWERS_AT_HAND);
+      assertThat(asked.get()).isBetween(1, ANSWERS_AT_HAND);
       assertThat(api.exchange(LIVE)).startsWith("HTTP/1.1 200 ");
     }
   }
@@ -92,7 +94,7 @@ final class SlowReaderTest {
         client.drip();
 
         assertThat(client.writesUntilRefused()).isLessThan(MOST_WRITES);
-        assertThat(ASKED.get()).isLessThanOrEqualTo(ANSWERS_AT_HAND);
+        assertThat(asked.get()).isLessThanOrEqualTo(ANSWERS_AT_HAND);
         drops = client.drops();
       }
     }
@@ -111,7 +113,7 @@ final class SlowReaderTest {
         for (int i = 0; i < 20; i++) {
           assertThat(api.exchange(LIVE)).startsWith("HTTP/1.1 200 ");
         }
-        assertThat(ASKED.get()).isLessThanOrEqualTo(many * ANSWERS_AT_HAND);
+        assertThat(asked.get()).isLessThanOrEqualTo(many * ANSWERS_AT_HAND);
       } finally {
         for (Greedy client : greedy) {
           client.close();

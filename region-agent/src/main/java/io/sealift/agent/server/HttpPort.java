@@ -74,6 +74,11 @@ public abstract class HttpPort {
     server.requestHandler(
         request -> {
           ConnectionGuard.Place place = ConnectionGuard.placeOf(request);
+          // The block port signs each refusal, on the event loop.
+          if (!place.admitsRequest()) {
+            place.cut();
+            return;
+          }
           place.arrived();
           request.response().endHandler(ended -> place.answered());
           requests.handle(request);

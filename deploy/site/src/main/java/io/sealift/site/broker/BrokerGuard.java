@@ -1,5 +1,6 @@
 package io.sealift.site.broker;
 
+import io.sealift.connection.HandshakeBudget;
 import io.sealift.kafka.Principals;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.apache.kafka.common.memory.MemoryPool;
 import org.apache.kafka.common.memory.SimpleMemoryPool;
@@ -34,7 +36,7 @@ final class BrokerGuard {
   /** Each takes up to 100 KiB. */
   private static final int MAX_HANDSHAKES = 512;
 
-  /** New connections in a period. Each handshake takes milliseconds from the threads of all. */
+  /** New connections in a period. */
   private static final int USER_STARTS = 500;
 
   private static final int STRANGER_STARTS = 30;
@@ -56,17 +58,15 @@ final class BrokerGuard {
   private Predicate<String> hasRules = user -> false;
   // The oldest first. A connection is a handshake until its first request.
   private final List<Connection> handshakes = new ArrayList<>();
-  private final Map<String, Site> sites = new HashMap<>();
+  private final Map<String, Site> sites = new ConcurrentHashMap<>();
 
-  // By user, or by address if that is unknown.
-  private final Map<String, Integer> starts = new HashMap<>();
-  private int strangerStarts;
+  private HandshakeBudget starts = newBudget();
 
   private static final class Site {
     final List<Connection> connections = new ArrayList<>();
     final SiteRequests requests = new SiteRequests();
     boolean isAllowed;
-    boolean isOverBudget;
+    volatile boolean isOverBudget;
     long spent;
 
     /** Kafka closes the connection after the exception. */
@@ -111,7 +111,8 @@ final class BrokerGuard {
   /** If there are too many handshakes, the address with the most loses its oldest. */
   synchronized MemoryPool opened(SelectionKey key) {
     Connection fresh = new Connection(key);
-    if (!mayStart(fresh.address)) {
+    Optional<String> user = known.userOf(fresh.address);
+    if (!starts.admits(user.orElse(fresh.address), user.isPresent())) {
       cut(key);
     } else if (isFull(handshakes, fresh, MAX_HANDSHAKES)) {
       Map<String, Integer> loads = new HashMap<>();
@@ -124,17 +125,8 @@ final class BrokerGuard {
     return fresh;
   }
 
-  private boolean mayStart(String address) {
-    Optional<String> user = known.userOf(address);
-    if (user.isPresent()) {
-      return starts.merge(user.get(), 1, Integer::sum) <= USER_STARTS;
-    }
-    if (strangerStarts >= ALL_STRANGER_STARTS
-        || starts.merge(address, 1, Integer::sum) > STRANGER_STARTS) {
-      return false;
-    }
-    strangerStarts++;
-    return true;
+  private static HandshakeBudget newBudget() {
+    return new HandshakeBudget(USER_STARTS, STRANGER_STARTS, ALL_STRANGER_STARTS);
   }
 
   private static boolean isFull(List<Connection> connections, Connection added, int most) {
@@ -156,11 +148,13 @@ final class BrokerGuard {
     }
   }
 
-  /** Checks a complete request, before Kafka parses it. */
-  synchronized void received(KafkaChannel channel, ByteBuffer request) {
+  /** Checks a complete request, before Kafka parses it. Only that site waits meanwhile. */
+  void received(KafkaChannel channel, ByteBuffer request) {
     @Nullable Site site = sites.get(channel.principal().getName());
     if (site != null) {
-      site.require(site.requests.allows(channel, request));
+      synchronized (site) {
+        site.require(site.requests.allows(channel, request));
+      }
     }
   }
 
@@ -182,8 +176,7 @@ final class BrokerGuard {
   synchronized void nextPeriod() {
     handshakes.stream().filter(each -> each.isOld).forEach(each -> cut(each.key));
     handshakes.forEach(each -> each.isOld = true);
-    starts.clear();
-    strangerStarts = 0;
+    starts = newBudget();
     sites.forEach(this::nextPeriod);
     known.save();
   }

@@ -10,6 +10,7 @@ import io.sealift.tls.ShownCertificate;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -19,6 +20,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocketFactory;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -110,6 +113,19 @@ class PortAttackIT {
         new Flood(metrics, null, hello, 1000));
   }
 
+  /** Each of them asks the server for a key exchange and a signature. */
+  @Test
+  void completeHellosKeepNoKnownAddressOut() throws Exception {
+    becomeKnown();
+    SSLEngine client = SSLContext.getDefault().createSSLEngine();
+    client.setUseClientMode(true);
+    ByteBuffer packet = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
+    client.wrap(ByteBuffer.allocate(0), packet);
+    byte[] hello = Arrays.copyOf(packet.array(), packet.position());
+
+    survive(3000, new Flood(api, null, hello, 3000), new Flood(control, null, hello, 3000));
+  }
+
   @Test
   @EnabledIfSystemProperty(
       named = "sealift.long",
@@ -193,7 +209,7 @@ class PortAttackIT {
     try (Stream<Path> files = Files.walk(sites.directory(NORTH))) {
       marker = files.filter(file -> file.endsWith("store.json")).findFirst().orElseThrow();
     }
-    // Each read of a pipe waits until somebody writes.
+    // Each read of a pipe waits until a process writes to it.
     Path saved = Files.copy(marker, work.resolve("saved"));
     Path pipe = work.resolve("pipe");
     Shell.run("mkfifo", pipe.toString());
