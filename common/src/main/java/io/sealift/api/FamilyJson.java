@@ -3,6 +3,7 @@ package io.sealift.api;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,6 +13,7 @@ import java.util.Optional;
  * @param latest the version that the bare name means; absent if none is released
  * @param versions the newest first
  */
+@RecordBuilder
 public record FamilyJson(
     String name,
     AccountId owner,
@@ -19,7 +21,8 @@ public record FamilyJson(
     int versionCount,
     Optional<Rule> rule,
     List<ShareJson> shares,
-    List<VersionJson> versions) {
+    List<VersionJson> versions)
+    implements FamilyJsonBuilder.With {
 
   /**
    * A replication rule.
@@ -49,8 +52,4 @@ public record FamilyJson(
    */
   public record RuleRegion(
       RegionId region, Optional<Open<KeyReference>> keyId, String keyName, boolean optional) {}
-
-  public FamilyJson withName(String shown) {
-    return new FamilyJson(shown, owner, latest, versionCount, rule, shares, versions);
-  }
 }

@@ -130,22 +130,13 @@ public final class JobApi {
       implements JobApiPlannedTargetBuilder.With {
     /** Returns the plan for a region that needs no copy. */
     public static PlannedTarget present(RegionId region, String keyName) {
-      return new PlannedTarget(
-          region,
-          true,
-          0,
-          0,
-          Optional.empty(),
-          Optional.of(keyName),
-          Optional.empty(),
-          Optional.of(0L),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          List.of(),
-          Optional.empty());
+      return JobApiPlannedTargetBuilder.builder()
+          .region(region)
+          .present(true)
+          .keyName(Optional.of(keyName))
+          .estimatedTransferBytes(Optional.of(0L))
+          .route(List.of())
+          .build();
     }
 
     public PlannedTarget checked(KeyCheck check, Optional<TargetProblem> found) {

@@ -27,8 +27,4 @@ public record KeyJson(
     Optional<Instant> deletionAt,
     Optional<Long> rotationSeconds,
     Optional<Instant> nextRotationAt,
-    Optional<AccountId> owner) {
-  public KeyJson {
-    aliases = List.copyOf(aliases);
-  }
-}
+    Optional<AccountId> owner) {}

@@ -37,9 +37,6 @@ public record SnapshotJson(
     List<ImageId> imageIds,
     CopyJobId jobId,
     Instant createdAt) {
-  public SnapshotJson {
-    imageIds = List.copyOf(imageIds);
-  }
 
   /** Whether the snapshot can be used. */
   public enum Status {

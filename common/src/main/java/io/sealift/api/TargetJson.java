@@ -37,10 +37,6 @@ public record TargetJson(
     List<TargetDisk> disks,
     Optional<FailureJson> waitingReason,
     Optional<FailureJson> failure) {
-  public TargetJson {
-    snapshotIds = List.copyOf(snapshotIds);
-    disks = List.copyOf(disks);
-  }
 
   /**
    * The progress of one disk.

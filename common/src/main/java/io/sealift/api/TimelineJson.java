@@ -10,9 +10,6 @@ import java.util.Optional;
 
 /** The history of a job's targets, in the order of the request. */
 public record TimelineJson(CopyJobId jobId, List<TargetTimeline> targets) {
-  public TimelineJson {
-    targets = List.copyOf(targets);
-  }
 
   /**
    * The history of one target.
@@ -22,11 +19,7 @@ public record TimelineJson(CopyJobId jobId, List<TargetTimeline> targets) {
    * @param rates absent if this coordinator does not remember them
    */
   public record TargetTimeline(
-      RegionId region, List<Step> states, StageTimes times, Optional<Rates> rates) {
-    public TargetTimeline {
-      states = List.copyOf(states);
-    }
-  }
+      RegionId region, List<Step> states, StageTimes times, Optional<Rates> rates) {}
 
   /** A state, and when it started. */
   public record Step(Open<TargetStateName> state, Instant at, Optional<Open<FailureCode>> code) {}
@@ -36,9 +29,5 @@ public record TimelineJson(CopyJobId jobId, List<TargetTimeline> targets) {
    *
    * @param since start of the first step
    */
-  public record Rates(Instant since, long stepSeconds, List<Long> bytes) {
-    public Rates {
-      bytes = List.copyOf(bytes);
-    }
-  }
+  public record Rates(Instant since, long stepSeconds, List<Long> bytes) {}
 }

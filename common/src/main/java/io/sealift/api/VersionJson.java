@@ -4,6 +4,7 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
 import io.sealift.digest.ImageDigest;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param needsUser whether it will not reach all of them by itself
  * @param rollbackObstacles the regions that keep a rollback from going to it
  */
+@RecordBuilder
 public record VersionJson(
     int version,
     Optional<ImageDigest> digest,
@@ -33,7 +35,8 @@ public record VersionJson(
     List<RegionId> waitsFor,
     boolean needsUser,
     List<RegionId> rollbackObstacles,
-    List<VersionCopy> regions) {
+    List<VersionCopy> regions)
+    implements VersionJsonBuilder.With {
 
   /** How far a version has come. */
   public enum VersionState {
@@ -64,6 +67,7 @@ public record VersionJson(
    * @param bytesTransferred how much of that the region has received; absent if a rebuild found it
    * @param storedBytes the size of its files, which are compressed; only for a finished image
    */
+  @RecordBuilder
   public record VersionCopy(
       RegionId region,
       Open<ImageStatus> state,

@@ -66,33 +66,21 @@ record TopicDescription(String name, Map<String, String> config) {
   }
 
   private static TopicDescription kept(String name, Duration retention) {
-    return new TopicDescription(
-        name,
-        Map.of(
-            TopicConfig.CLEANUP_POLICY_CONFIG,
-            TopicConfig.CLEANUP_POLICY_DELETE,
-            TopicConfig.RETENTION_MS_CONFIG,
-            String.valueOf(retention.toMillis())));
+    return new TopicDescription(name, Map.of())
+        .with(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE)
+        .with(TopicConfig.RETENTION_MS_CONFIG, retention.toMillis());
   }
 
   // Segments are small and end after an hour, and cleaning starts early, because a role reads each
   // of these topics completely when it starts.
   private static TopicDescription compacted(String name) {
-    return new TopicDescription(
-        name,
-        Map.of(
-            TopicConfig.CLEANUP_POLICY_CONFIG,
-            TopicConfig.CLEANUP_POLICY_COMPACT,
-            TopicConfig.DELETE_RETENTION_MS_CONFIG,
-            String.valueOf(Absence.TOMBSTONES.toMillis()),
-            TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG,
-            "60000",
-            TopicConfig.MIN_CLEANABLE_DIRTY_RATIO_CONFIG,
-            "0.2",
-            TopicConfig.SEGMENT_MS_CONFIG,
-            String.valueOf(Duration.ofHours(1).toMillis()),
-            TopicConfig.SEGMENT_BYTES_CONFIG,
-            SMALL_SEGMENT));
+    return new TopicDescription(name, Map.of())
+        .with(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT)
+        .with(TopicConfig.DELETE_RETENTION_MS_CONFIG, Absence.TOMBSTONES.toMillis())
+        .with(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG, "60000")
+        .with(TopicConfig.MIN_CLEANABLE_DIRTY_RATIO_CONFIG, "0.2")
+        .with(TopicConfig.SEGMENT_MS_CONFIG, Duration.ofHours(1).toMillis())
+        .with(TopicConfig.SEGMENT_BYTES_CONFIG, SMALL_SEGMENT);
   }
 
   // The write quota counts compressed bytes, so compressed records are refused. A larger limit for

@@ -185,8 +185,8 @@ public final class Coordinator implements AutoCloseable {
     Supplier<List<String>> topics = () -> regions.get().stream().map(Topics::agents).toList();
     opened(TopicReader.following(Optional.empty(), kafka, topics, health, listener));
     opened(new ProgressFeed(progress, view::visit, clock).start(kafka, regions, health));
-    KafkaArchive archive = opened(KafkaArchive.start(kafka, health));
-    KafkaNonceLog nonceLog = opened(KafkaNonceLog.start(kafka, nonces, health, ids, clock));
+    KafkaArchive archive = opened(new KafkaArchive(kafka, health));
+    KafkaNonceLog nonceLog = opened(new KafkaNonceLog(kafka, nonces, health, ids, clock));
     nonceLog.awaitCaughtUp(JOURNAL_TIMEOUT);
     watch(
         kafka,

@@ -121,8 +121,7 @@ public final class Permissions {
                 target ->
                     caller.covers(target.region())
                         && target
-                            .imageId()
-                            .flatMap(state::image)
+                            .image(state)
                             .map(caller::covers)
                             .or(
                                 () ->

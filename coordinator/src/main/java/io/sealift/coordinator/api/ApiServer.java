@@ -9,7 +9,6 @@ import io.sealift.coordinator.alibaba.rpc.RpcActions;
 import io.sealift.coordinator.alibaba.rpc.RpcAuthenticator;
 import io.sealift.coordinator.alibaba.rpc.RpcServer;
 import io.sealift.coordinator.api.agent.AgentCalls;
-import io.sealift.coordinator.api.agent.AgentKeyUses;
 import io.sealift.coordinator.api.agent.AgentUploads;
 import io.sealift.coordinator.api.console.ConsoleServer;
 import io.sealift.coordinator.api.framing.StrictRequestDecoder;
@@ -176,10 +175,7 @@ public final class ApiServer implements AutoCloseable {
                 services.catalogPolicy(),
                 services.ids()),
             new KmsServices(
-                services.view(),
-                services.operations(),
-                new AgentKeyUses(calls)::use,
-                settings.kmsRegion()));
+                services.view(), services.operations(), calls::use, settings.kmsRegion()));
     return new RpcServer(
         pipeline, new RpcAuthenticator(services.authenticator(), settings.oldSignature()), actions);
   }
@@ -198,7 +194,7 @@ public final class ApiServer implements AutoCloseable {
         new TransferOffers(
             services.agents(), services.tickets(), services.ids(), services.catalogPolicy());
     JobLookup allJobs = new JobLookup(services.view(), services.archive(), jobs, services.clock());
-    KeyTrials keyTrials = new KeyTrials(new AgentKeyUses(calls)::tryOut);
+    KeyTrials keyTrials = new KeyTrials(calls::tryOut);
     RegionReader regions = new RegionReader(services.agents(), services.progress());
     List<String> signingKeys = services.accessKeys().sealer().signer().verifier().encoded();
 

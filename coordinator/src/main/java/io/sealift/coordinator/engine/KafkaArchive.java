@@ -76,14 +76,10 @@ public final class KafkaArchive implements Archive, AutoCloseable {
     }
   }
 
-  private KafkaArchive(KafkaSettings settings, KafkaHealth health) {
+  public KafkaArchive(KafkaSettings settings, KafkaHealth health) {
     this.settings = settings;
     this.reader =
         TopicReader.fromBeginning(settings, List.of(Topics.ARCHIVE), health, new Places());
-  }
-
-  public static KafkaArchive start(KafkaSettings settings, KafkaHealth health) {
-    return new KafkaArchive(settings, health);
   }
 
   private final class Places implements RecordHandler {

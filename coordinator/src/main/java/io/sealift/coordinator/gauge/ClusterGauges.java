@@ -2,23 +2,32 @@ package io.sealift.coordinator.gauge;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import io.sealift.api.AccountApi.StorageUsage;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.Problem;
 import io.sealift.api.TargetStateName;
 import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.HeldFamily;
+import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.view.ClusterView;
+import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.telemetry.MetricNames;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The gauges that are computed from the cluster's state for each scrape. */
 public final class ClusterGauges {
@@ -26,7 +35,6 @@ public final class ClusterGauges {
   private final MeterRegistry registry;
   private final GaugeRows rows;
   private final RegionGauges regions;
-  private final AccountGauges accounts;
   private final RuleGauges rules;
   private final TargetGauges targets;
 
@@ -37,7 +45,6 @@ public final class ClusterGauges {
     this.registry = registry;
     this.rows = new GaugeRows(registry);
     this.regions = new RegionGauges(view, agents, rows);
-    this.accounts = new AccountGauges(view, rows);
     this.rules = new RuleGauges(view, rows);
     this.targets = new TargetGauges(view, progress, rows);
   }
@@ -55,7 +62,7 @@ public final class ClusterGauges {
       registry.counter(MetricNames.DAMAGE_FOUND, "region", region.value());
       regions.add(region, now);
     }
-    accounts.add(now);
+    addAccounts(now);
     rules.add(now);
     targets.add(now);
   }
@@ -102,6 +109,37 @@ public final class ClusterGauges {
                 .count();
         Tags tags = Tags.of("code", code.name(), "severity", severity.name());
         rows.count(MetricNames.PROBLEMS, tags, count);
+      }
+    }
+  }
+
+  /** Gauges of the accounts: stored data, quotas, received shares, and access keys that expire. */
+  private void addAccounts(Instant now) {
+    for (StorageUsage usage : view.read(state -> state.usage().all())) {
+      Tags tags = Tags.of("account", usage.accountId().value(), "region", usage.region().value());
+      rows.bytes(MetricNames.ACCOUNT_STORED, tags, usage.storedBytes());
+      usage.quotaBytes().ifPresent(bytes -> rows.bytes(MetricNames.ACCOUNT_QUOTA, tags, bytes));
+    }
+    for (Account account :
+        view.read(state -> List.copyOf(state.all(Account.class, Account.KIND)))) {
+      Tags tags = Tags.of("account", account.accountId().value());
+      view.visit(state -> addShares(state, account.accountId(), tags));
+      account.accessKeys().stream()
+          .filter(Account.StoredAccessKey::enabled)
+          .flatMap(key -> key.expiresAt().stream())
+          .min(Comparator.naturalOrder())
+          .map(first -> Duration.between(now, first).toSeconds())
+          .ifPresent(seconds -> rows.seconds(MetricNames.ACCESS_KEY_REMAINING, tags, seconds));
+    }
+  }
+
+  private void addShares(ClusterState state, AccountId account, Tags tags) {
+    Set<ImageIndex.Relation> shared = Set.of(ImageIndex.Relation.SHARED);
+    for (RegionId region : state.images().regions()) {
+      int count =
+          state.images().seenBy(account, region, shared, EnumSet.allOf(ImageStatus.class)).size();
+      if (count > 0) {
+        rows.count(MetricNames.SHARED_IMAGES, tags.and("region", region.value()), count);
       }
     }
   }

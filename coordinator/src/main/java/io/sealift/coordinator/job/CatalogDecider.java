@@ -59,20 +59,20 @@ record CatalogDecider(DecisionContext context) implements Decider {
 
   private CatalogChange change(AccountId account, CatalogCommand command) {
     if (command instanceof CatalogCommand.ModifySnapshot modify) {
-      return SnapshotRules.modify(state(), account, modify);
+      return new SnapshotRules(state(), account).modify(modify);
 
     } else if (command instanceof CatalogCommand.ChangeTags tags) {
-      return TagRules.change(state(), account, tags);
+      return new TagRules(state(), account).change(tags);
     } else if (command instanceof CatalogCommand.JoinGroup join) {
-      return TagRules.join(state(), account, join);
+      return new TagRules(state(), account).join(join);
     } else if (command instanceof CatalogCommand.PutAlias put) {
-      return KeyRules.put(state(), account, put);
+      return new KeyRules(state(), account).put(put);
     } else if (command instanceof CatalogCommand.DeleteAlias delete) {
-      return KeyRules.delete(state(), state().regions(), account, delete);
+      return new KeyRules(state(), account).delete(delete);
     } else if (command instanceof CatalogCommand.ProtectKey protect) {
-      return KeyRules.protect(state(), account, protect);
+      return new KeyRules(state(), account).protect(protect);
     } else if (command instanceof CatalogCommand.KeepIntervalText keep) {
-      return KeyRules.keepIntervalText(state(), account, keep);
+      return new KeyRules(state(), account).keepIntervalText(keep);
     }
     throw new IllegalStateException("no such command: " + command.getClass().getSimpleName());
   }
@@ -83,17 +83,17 @@ record CatalogDecider(DecisionContext context) implements Decider {
 
   private CatalogChange change(AccountId caller, AccountCommand command) {
     if (command instanceof AccountCommand.CreateAccount create) {
-      return AccountRules.create(state(), caller, create, now());
+      return new AccountRules(state(), caller).create(create, now());
     } else if (command instanceof AccountCommand.AddAccessKey add) {
-      return AccountRules.addKey(state(), caller, add);
+      return new AccountRules(state(), caller).addKey(add);
     } else if (command instanceof AccountCommand.RecordKeyUses uses) {
       return AccountRules.recordUses(state(), uses);
     } else if (command instanceof AccountCommand.ChangeAccessKey change) {
-      return AccountRules.changeKey(state(), caller, change);
+      return new AccountRules(state(), caller).changeKey(change);
     } else if (command instanceof AccountCommand.CreateGroup create) {
-      return AccountRules.createGroup(state(), caller, create, now());
+      return new AccountRules(state(), caller).createGroup(create, now());
     }
-    return AccountRules.deleteGroup(state(), caller, (AccountCommand.DeleteGroup) command);
+    return new AccountRules(state(), caller).deleteGroup((AccountCommand.DeleteGroup) command);
   }
 
   private String apply(CatalogChange change) {
@@ -147,7 +147,7 @@ record CatalogDecider(DecisionContext context) implements Decider {
             .orElseGet(
                 () ->
                     jobs()
-                        .copy(account, SnapshotRules.create(state(), account, request), request)
+                        .copy(account, new SnapshotRules(state(), account).create(request), request)
                         .jobId());
     TargetCopy target = state().targets(state().job(jobId).orElseThrow()).get(0);
     return target.snapshots().get(0).value();

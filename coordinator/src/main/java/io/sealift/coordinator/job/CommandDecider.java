@@ -23,7 +23,7 @@ import io.sealift.coordinator.job.lifecycle.Rebuilding;
 import io.sealift.coordinator.job.region.KeyRingReplacement;
 import io.sealift.coordinator.job.region.RegionDecider;
 import io.sealift.coordinator.job.region.Restoring;
-import io.sealift.coordinator.job.region.StoreReplacement;
+import io.sealift.coordinator.job.region.StoreDecider;
 import io.sealift.coordinator.job.scrub.FaultySources;
 import io.sealift.coordinator.job.scrub.Repairs;
 import io.sealift.coordinator.job.version.Replicator;
@@ -122,8 +122,8 @@ record CommandDecider(DecisionContext context) implements Decider {
       }
       return restoredAt;
     } else if (command instanceof Command.AcceptStore accept) {
-      return new StoreReplacement(context)
-          .accept(account, FieldRules.region("region", accept.region(), state().regions()));
+      return new StoreDecider(context)
+          .replace(account, FieldRules.region("region", accept.region(), state().regions()));
     } else if (command instanceof Command.AcceptKeyRing accept) {
       return new KeyRingReplacement(context)
           .accept(
@@ -189,8 +189,8 @@ record CommandDecider(DecisionContext context) implements Decider {
             name ->
                 changes()
                     .put(
-                        KeyRules.named(
-                            state(), account, wanted.region(), name, wanted.change().keyId())));
+                        new KeyRules(state(), account)
+                            .named(wanted.region(), name, wanted.change().keyId())));
     return operate(account, wanted);
   }
 
@@ -218,7 +218,7 @@ record CommandDecider(DecisionContext context) implements Decider {
                 jobs()
                     .importImage(
                         account,
-                        ImportRules.upload(state(), policy().catalog(), account, request),
+                        new ImportRules(state(), account).upload(policy().catalog(), request),
                         submit)
                     .jobId());
   }

@@ -9,6 +9,8 @@ import io.sealift.coordinator.job.lifecycle.HubCopies;
 import io.sealift.coordinator.job.lifecycle.Rebuilding;
 import io.sealift.coordinator.job.region.Restoring;
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionRate;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.SegmentRef;
@@ -17,6 +19,7 @@ import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.FailureCode;
+import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.AgentMessage;
@@ -62,7 +65,7 @@ final class Dispatcher implements Decider {
         regions.add(id.region());
       }
     }
-    VerificationStarter verifications = new VerificationStarter(context);
+
     for (RegionId region : regions) {
       dispatches.add(Decision.repeated("rate of region " + region, () -> followCalendar(region)));
       dispatches.add(Decision.repeated("store of region " + region, () -> compare(region)));
@@ -74,7 +77,7 @@ final class Dispatcher implements Decider {
               "copies via region " + region, () -> new HubCopies(context).advance(region)));
       dispatches.add(Decision.repeated("segments of region " + region, () -> fillWindow(region)));
       dispatches.add(
-          Decision.repeated("images of region " + region, () -> verifications.start(region)));
+          Decision.repeated("images of region " + region, () -> startVerifications(region)));
       dispatches.add(Decision.repeated("garbage of region " + region, () -> deleteGarbage(region)));
     }
     return dispatches;
@@ -166,5 +169,34 @@ final class Dispatcher implements Decider {
     CopyJobId id =
         new CopyJobId(CopyJobId.PREFIX + some.get(0).value().substring(SnapshotId.PREFIX.length()));
     lifecycle().start(new TargetId(id, region), new CopyTask.Delete(some));
+  }
+
+  /**
+   * Hands out queued verifications. One attempt reads a whole image, so they use at most half of a
+   * region's slots. The other slots stay free for copies and changes of keys.
+   */
+  private void startVerifications(RegionId region) {
+    int most = Math.max(1, roster().slots(region, engineTime()) / 2);
+    Optional<TargetId> next = state().verifications().next(region);
+    while (next.isPresent() && state().verifications().working(region).size() < most) {
+      TargetId id = next.get();
+      startVerification(id, state().operation(id.jobId()).orElseThrow());
+      next = state().verifications().next(region);
+    }
+  }
+
+  /** A repair may have replaced the image's snapshots while the operation waited. */
+  private void startVerification(TargetId id, Operation operation) {
+    Optional<Image> image = operation.image().flatMap(state()::image);
+    if (image.isEmpty()) {
+      changes().put(operation.failed("the image was deleted before its turn came", now()));
+      return;
+    }
+    ImageId imageId = image.get().imageId();
+    List<SnapshotId> snapshots = image.get().snapshots();
+    changes()
+        .ensure(
+            operation.withKind(new Operation.Verification(imageId, snapshots, Optional.of(now()))));
+    lifecycle().start(id, new CopyTask.Operate());
   }
 }

@@ -61,7 +61,7 @@ public record OlderVersions(ClusterState state) {
   }
 
   private Disk disk(TargetCopy target, int position, Snapshot disk) {
-    Optional<Image> image = target.imageId().flatMap(state::image);
+    Optional<Image> image = target.image(state);
     Optional<Image> source =
         image.flatMap(Image::source).flatMap(found -> state.image(found.imageId()));
     return new Disk(

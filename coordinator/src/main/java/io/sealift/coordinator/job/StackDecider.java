@@ -71,14 +71,14 @@ record StackDecider(DecisionContext context) implements Decider {
   }
 
   private CopyPlan plan(AccountId account, StackRequest request) {
-    StackRules.check(state(), account, request);
+    new StackRules(state(), account).check(request);
     return new CopyRules(state(), policy().catalog(), policy().maxTargets(), account)
         .check(request.copy(), CopyOption.ECS);
   }
 
   private String update(AccountId account, StackCommand.UpdateStack update) {
     Stack stack =
-        StackRules.stack(state(), account, Optional.of(update.region()), update.stackId());
+        new StackRules(state(), account).stack(Optional.of(update.region()), update.stackId());
     StackRules.checkUpdate(stack, job(stack), update);
     Optional<Rollback> rollback =
         update
@@ -101,7 +101,7 @@ record StackDecider(DecisionContext context) implements Decider {
 
   private String delete(AccountId account, StackCommand.DeleteStack delete) {
     Stack stack =
-        StackRules.stack(state(), account, Optional.of(delete.region()), delete.stackId());
+        new StackRules(state(), account).stack(Optional.of(delete.region()), delete.stackId());
     if (stack.isDeleted()) {
       return stack.stackId();
     }

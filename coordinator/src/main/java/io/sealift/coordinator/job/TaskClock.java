@@ -164,9 +164,7 @@ record TaskClock(DecisionContext context) implements Decider {
 
   private void archive(CopyJob job) {
     Optional<AcceptedRequest> request =
-        state()
-            .find(AcceptedRequest.class, AcceptedRequest.key(job.account(), job.requestToken()))
-            .filter(accepted -> accepted.jobId().equals(job.jobId()));
+        job.request(state()).filter(accepted -> accepted.jobId().equals(job.jobId()));
     // A job with a recent request only seems old: a clock that was behind has dated its end.
     if (request.stream().allMatch(accepted -> isOver(accepted.at(), policy().archiveAfter()))) {
       changes().archive(ArchivedWork.of(state(), job));

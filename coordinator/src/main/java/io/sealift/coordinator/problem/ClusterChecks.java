@@ -8,6 +8,9 @@ import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.view.RegionReader;
+import io.sealift.copy.AccountId;
 import io.sealift.copy.Counted;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.BackupCoverage;
@@ -17,10 +20,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
-/** The problems of restores, backups, certificates and clocks. Only administrators see them. */
+/**
+ * The problems of links, restores, backups, certificates and clocks. Only administrators see them,
+ * except closed links.
+ */
 final class ClusterChecks {
   private static final String CLUSTER = "cluster";
   private static final Remedy BACKUP =
@@ -139,5 +149,41 @@ final class ClusterChecks {
         .ifPresent(
             region -> finding.remedy(Remedy.of("to join the machine again", "region add", region)));
     return finding;
+  }
+
+  private record Closed(RegionId source, RegionId target, String why) {}
+
+  /**
+   * A closed link is a problem only while a copy waits for it: a site behind NAT is always closed.
+   */
+  static void links(ClusterState state, RegionReader regions, Instant now, List<Finding> found) {
+    Map<Closed, Set<AccountId>> waiting = new LinkedHashMap<>();
+    for (TargetCopy copy : state.work().openTargets()) {
+      copy.fetchesFrom(state)
+          .flatMap(
+              source ->
+                  regions
+                      .agents()
+                      .links()
+                      .whyClosed(source, copy.region(), now)
+                      .map(why -> new Closed(source, copy.region(), why)))
+          // Blocks may arrive although the last probe has failed.
+          .filter(link -> regions.progress().of(state, copy, now).bytesPerSecond().isEmpty())
+          .ifPresent(
+              link -> waiting.computeIfAbsent(link, any -> new HashSet<>()).add(copy.account()));
+    }
+    waiting.forEach((link, owners) -> found.add(closedLink(link, owners)));
+  }
+
+  private static Finding closedLink(Closed link, Set<AccountId> owners) {
+    String message =
+        "Copies wait, because %s. Open that port, or cancel them and copy through a hub."
+            .formatted(link.why());
+    return new Finding(ProblemCode.LINK_CLOSED, link.source() + "/" + link.target(), message)
+        .in(link.target())
+        .remedy(
+            Remedy.of(
+                "to choose a hub for new copies", "region set", link.target(), "--via", "HUB"))
+        .shownTo(caller -> owners.contains(caller.account()) && caller.covers(link.target()));
   }
 }

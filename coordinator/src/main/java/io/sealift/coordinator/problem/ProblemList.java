@@ -73,7 +73,7 @@ public final class ProblemList implements AutoCloseable {
         state -> {
           List<RegionJson> all = regions.withoutTargets(state, now);
           all.forEach(region -> new RegionChecks(state, region, found).run(regions.agents(), now));
-          LinkChecks.run(state, regions, now, found);
+          ClusterChecks.links(state, regions, now, found);
           ImageChecks images = new ImageChecks(state, regions.agents(), policy, now);
           all.forEach(region -> images.checkRegion(region, found));
           images.faultySources(found);

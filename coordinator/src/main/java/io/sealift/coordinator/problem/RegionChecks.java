@@ -87,7 +87,7 @@ record RegionChecks(ClusterState state, RegionJson region, List<Finding> found) 
   private void noAgent(LiveAgents agents) {
     RegionId id = region.region();
     // The journal learns of the store from the region's first agent.
-    if (state.find(RegionStore.class, RegionStore.KIND + id).isEmpty()
+    if (RegionStore.of(state, id).isEmpty()
         && Region.of(state, id).filter(own -> own.status() == Region.Status.ADDED).isPresent()) {
       add(
               ProblemCode.NO_AGENT,

@@ -69,7 +69,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
   private final IdSource ids;
   private final Clock clock;
 
-  private KafkaNonceLog(
+  public KafkaNonceLog(
       KafkaSettings settings, NonceCache nonces, KafkaHealth health, IdSource ids, Clock clock) {
     this.nonces = nonces;
     this.ids = ids;
@@ -87,11 +87,6 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
             () -> List.of(Topics.NONCES),
             health,
             this::read);
-  }
-
-  public static KafkaNonceLog start(
-      KafkaSettings settings, NonceCache nonces, KafkaHealth health, IdSource ids, Clock clock) {
-    return new KafkaNonceLog(settings, nonces, health, ids, clock);
   }
 
   /** Waits until all nonces are known that other coordinators claimed before the start. */

@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The rules for accounts, access keys and resource groups. */
-public final class AccountRules {
+public record AccountRules(ClusterState state, AccountId caller) {
   /**
    * Together with the next limit, this keeps an account small enough for one record of the journal.
    */
@@ -40,10 +40,7 @@ public final class AccountRules {
   private static final int MAX_DESCRIPTION = 64;
   private static final Pattern GROUP = Pattern.compile("rg-[a-z0-9]{1,32}");
 
-  private AccountRules() {}
-
-  public static CatalogChange create(
-      ClusterState state, AccountId caller, CreateAccount request, Instant now) {
+  public CatalogChange create(CreateAccount request, Instant now) {
     new AccountResources(state, caller).requireAdministrator();
     AccountId id;
     try {
@@ -54,20 +51,20 @@ public final class AccountRules {
     if (state.find(Account.KIND + id).isPresent()) {
       throw RefusedException.conflict("accountId", "account " + id + " already exists");
     }
-    requireNewKey(state, request.key());
+    requireNewKey(request.key());
     return CatalogChange.of(
         id.value(), new Account(id, request.role(), List.of(stored(request.key())), now));
   }
 
-  public static CatalogChange addKey(ClusterState state, AccountId caller, AddAccessKey request) {
+  public CatalogChange addKey(AddAccessKey request) {
     new AccountResources(state, caller).requireAdministrator();
-    Account account = account(state, request.accountId());
+    Account account = account(request.accountId());
     if (account.accessKeys().size() >= MAX_KEYS) {
       throw RefusedException.conflict(
           "accountId", "has %d access keys already; delete one first".formatted(MAX_KEYS));
     }
-    requireNewKey(state, request.key());
-    request.scope().ifPresent(scope -> requireValid(state, account, scope));
+    requireNewKey(request.key());
+    request.scope().ifPresent(scope -> requireValid(account, scope));
     request.description().ifPresent(text -> FieldRules.requirePrintable("description", text));
     if (request.description().filter(text -> text.length() > MAX_DESCRIPTION).isPresent()) {
       throw RefusedException.invalid(
@@ -85,7 +82,7 @@ public final class AccountRules {
     return CatalogChange.of(request.key().id(), account.withAccessKeys(keys));
   }
 
-  private static void requireValid(ClusterState state, Account account, AccessScope scope) {
+  private void requireValid(Account account, AccessScope scope) {
     if (scope.allow() == KeyPermission.PUSH && account.role() == AccountRole.VIEWER) {
       throw RefusedException.invalid(
           "allow",
@@ -129,10 +126,9 @@ public final class AccountRules {
    * Enables, disables or deletes an access key. Refuses the change if no administrator could sign
    * requests any more.
    */
-  public static CatalogChange changeKey(
-      ClusterState state, AccountId caller, ChangeAccessKey request) {
+  public CatalogChange changeKey(ChangeAccessKey request) {
     new AccountResources(state, caller).requireAdministrator();
-    Account account = account(state, request.accountId());
+    Account account = account(request.accountId());
     List<StoredAccessKey> keys = new ArrayList<>();
     boolean found = false;
     for (StoredAccessKey key : account.accessKeys()) {
@@ -172,8 +168,7 @@ public final class AccountRules {
             : List.of(suspension));
   }
 
-  public static CatalogChange createGroup(
-      ClusterState state, AccountId caller, CreateGroup request, Instant now) {
+  public CatalogChange createGroup(CreateGroup request, Instant now) {
     if (!GROUP.matcher(request.groupId()).matches()) {
       throw RefusedException.invalid(
           "resourceGroupId", "must be 'rg-' and 1 to 32 lower-case letters or digits");
@@ -186,8 +181,7 @@ public final class AccountRules {
     return CatalogChange.of(request.groupId(), group);
   }
 
-  public static CatalogChange deleteGroup(
-      ClusterState state, AccountId caller, DeleteGroup request) {
+  public CatalogChange deleteGroup(DeleteGroup request) {
     String key = ResourceGroup.key(caller, request.groupId());
     if (state.find(key).isEmpty()) {
       throw RefusedException.notFound("resourceGroupId", "there is no such group");
@@ -208,13 +202,13 @@ public final class AccountRules {
     return new StoredAccessKey(key.id(), key.sealedSecret(), true);
   }
 
-  private static void requireNewKey(ClusterState state, NewKey key) {
+  private void requireNewKey(NewKey key) {
     if (state.accessKeys().ownerOf(key.id()).isPresent()) {
       throw RefusedException.conflict("accessKeyId", "is taken, try again");
     }
   }
 
-  private static Account account(ClusterState state, String id) {
+  private Account account(String id) {
     return state
         .account(id)
         .orElseThrow(

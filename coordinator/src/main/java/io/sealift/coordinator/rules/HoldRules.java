@@ -71,11 +71,7 @@ public final class HoldRules {
 
   /** Refuses to delete the stack of a running copy that linked disks need. */
   public static void requireCancellable(ClusterState state, TargetCopy target) {
-    target
-        .imageId()
-        .flatMap(state::image)
-        .filter(Image::isBeingMade)
-        .ifPresent(image -> requireNone(state, image));
+    target.image(state).filter(Image::isBeingMade).ifPresent(image -> requireNone(state, image));
   }
 
   /** Refuses to retry a failed copy that only its holds keep beside a later one. */

@@ -27,18 +27,15 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** The rules for importing images. */
-public final class ImportRules {
+public record ImportRules(ClusterState state, AccountId account) {
   private static final int MAX_READ_AS = 300;
   private static final Pattern CHECKSUM =
       Pattern.compile("sha256:[0-9a-f]{64}|sha512:[0-9a-f]{128}");
   private static final Pattern ADDRESS =
       Pattern.compile("(?=.{0,1000}$)https?://[!-~&&[^/@?#]]+(/[!-~&&[^?#]]*)?");
 
-  private ImportRules() {}
-
-  public static ImportPlan upload(
-      ClusterState state, CatalogPolicy policy, AccountId account, ImportRequest request) {
-    RegionId region = requireWellFormed(state, request);
+  public ImportPlan upload(CatalogPolicy policy, ImportRequest request) {
+    RegionId region = requireWellFormed(request);
     AccountResources own = new AccountResources(state, account);
     Image.Attributes attributes =
         new Image.Attributes(
@@ -58,10 +55,7 @@ public final class ImportRules {
             request
                 .transfer()
                 .map(FieldRules::transfer)
-                .or(
-                    () ->
-                        ruleTransfer(
-                            state, policy, new FamilyId(account, request.name()), region)));
+                .or(() -> ruleTransfer(policy, new FamilyId(account, request.name()), region)));
     request.baseId().ifPresent(id -> FieldRules.requireBaseAllowed("baseId", transfer));
     return new ImportPlan(
         FieldRules.token(request.requestToken()),
@@ -72,7 +66,7 @@ public final class ImportRules {
         disks(request.disks()),
         transfer,
         request.baseId().map(id -> own.requireDisks("baseId", region, id)).orElse(List.of()),
-        Optional.of(version(state, account, request)),
+        Optional.of(version(request)),
         request.label(),
         request.importedFrom());
   }
@@ -83,9 +77,8 @@ public final class ImportRules {
    * fields and a withdrawn build, as the import would. A request without disks equals no version,
    * so a client can check its fields before it reads the disks.
    */
-  public static Optional<VersionId> upToDate(
-      ClusterState state, AccountId account, ImportRequest request) {
-    var unused = requireWellFormed(state, request);
+  public Optional<VersionId> upToDate(ImportRequest request) {
+    var unused = requireWellFormed(request);
     FamilyVersions family = new FamilyVersions(state, new FamilyId(account, request.name()));
     Build wanted = request.build();
     requireNotWithdrawn(state, family.id(), "name", wanted);
@@ -120,8 +113,7 @@ public final class ImportRules {
    * Returns the transfer mode of the family's rule, unless the setting for imports forbids it. That
    * setting may be stricter than the one for the rule's links.
    */
-  private static Optional<Transfer> ruleTransfer(
-      ClusterState state, CatalogPolicy policy, FamilyId family, RegionId region) {
+  private Optional<Transfer> ruleTransfer(CatalogPolicy policy, FamilyId family, RegionId region) {
     Transfer setting = policy.transfer(family.account(), region, region);
     return new FamilyVersions(state, family)
         .rule()
@@ -144,7 +136,7 @@ public final class ImportRules {
    * Refuses the import if a newer version exists than the client has seen. Two clients may import
    * the same file at once, and the second must then compare it with the first.
    */
-  private static VersionId version(ClusterState state, AccountId account, ImportRequest request) {
+  private VersionId version(ImportRequest request) {
     FamilyId id = new FamilyId(account, request.name());
     int newest = state.families().numbers(id).findFirst().orElse(0);
     if (request.afterVersion().filter(seen -> seen < newest).isPresent()) {
@@ -154,7 +146,7 @@ public final class ImportRules {
   }
 
   /** Checks the fields that need no disks, and returns the region. */
-  private static RegionId requireWellFormed(ClusterState state, ImportRequest request) {
+  private RegionId requireWellFormed(ImportRequest request) {
     RegionId region = FieldRules.region("region", request.region(), state.regions());
     FieldRules.name("name", request.name());
     ImageReference.requireNewName("name", request.name());

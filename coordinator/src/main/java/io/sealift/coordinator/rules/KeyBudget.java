@@ -14,16 +14,13 @@ import java.util.Map;
  * Limits an account's part of a region's key ring. All accounts share the ring, and each agent
  * holds it in memory.
  */
-public final class KeyBudget {
+public record KeyBudget(ClusterState state, AccountId account, RegionId region) {
   private static final int MAX_KEYS = 500;
   private static final int MAX_CHARACTERS = 131_072;
 
-  private KeyBudget() {}
-
   /** Refuses a new key or a longer description that does not fit. Running changes count, too. */
-  public static void require(
-      ClusterState state, AccountId account, RegionId region, KeyId key, String description) {
-    Map<KeyId, Integer> lengths = descriptionLengths(state, account, region);
+  public void require(KeyId key, String description) {
+    Map<KeyId, Integer> lengths = descriptionLengths();
     if (!lengths.containsKey(key) && lengths.size() >= MAX_KEYS) {
       throw RefusedException.forbidden(
           "region",
@@ -40,8 +37,7 @@ public final class KeyBudget {
     }
   }
 
-  private static Map<KeyId, Integer> descriptionLengths(
-      ClusterState state, AccountId account, RegionId region) {
+  private Map<KeyId, Integer> descriptionLengths() {
     Map<KeyId, Integer> lengths = new HashMap<>();
     for (RegionKey key : state.references().keysIn(region)) {
       if (!key.isOfRegion() && key.isShownTo(account)) {

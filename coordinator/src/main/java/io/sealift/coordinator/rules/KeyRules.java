@@ -19,11 +19,10 @@ import io.sealift.protocol.KeyState;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /** The rules for aliases and deletion protection of keys, and for changes of one key. */
-public final class KeyRules {
+public record KeyRules(ClusterState state, AccountId account) {
   private static final Pattern FORM = Pattern.compile("alias/[A-Za-z0-9_/-]{1,249}");
   private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,63}");
   private static final String FIELD = "aliasName";
@@ -31,10 +30,8 @@ public final class KeyRules {
   /** A site gets all aliases of a key in one message. */
   private static final int MAX_ALIASES = 100;
 
-  private KeyRules() {}
-
   /** Creates an alias, or points an existing one to another key. */
-  public static CatalogChange put(ClusterState state, AccountId account, PutAlias request) {
+  public CatalogChange put(PutAlias request) {
     requireForm(request.alias());
     KeyDescription key =
         new AccountResources(state, account)
@@ -61,8 +58,7 @@ public final class KeyRules {
   }
 
   /** Returns the alias that gives a new key its name. */
-  public static KeyAlias named(
-      ClusterState state, AccountId account, RegionId region, String name, KeyId key) {
+  public KeyAlias named(RegionId region, String name, KeyId key) {
     if (!NAME.matcher(name).matches()
         || name.startsWith(KeyId.PREFIX)
         || name.startsWith("acs")
@@ -88,14 +84,13 @@ public final class KeyRules {
    * Returns the command that names an existing key, for example one that a rebuild has found. Empty
    * if the key has this name already.
    */
-  public static Optional<PutAlias> naming(
-      ClusterState state, AccountId account, KeyId id, String name) {
+  public Optional<PutAlias> naming(KeyId id, String name) {
     KeyDescription key =
         new AccountResources(state, account)
             .key(id.value())
             .orElseThrow(() -> RefusedException.notFound("keyId", "there is no key " + id));
     if (state.references().aliasesOf(id).isEmpty()) {
-      String alias = named(state, account, key.region(), name, id).name();
+      String alias = named(key.region(), name, id).name();
       return Optional.of(new PutAlias(key.region().value(), alias, id.value(), Existing.REFUSED));
     }
     String old = KeyAlias.nameOf(state, KeyReference.of(id));
@@ -105,10 +100,9 @@ public final class KeyRules {
     return Optional.empty();
   }
 
-  public static CatalogChange delete(
-      ClusterState state, Set<RegionId> regions, AccountId account, DeleteAlias request) {
+  public CatalogChange delete(DeleteAlias request) {
     requireForm(request.alias());
-    RegionId region = FieldRules.region("region", request.region(), regions);
+    RegionId region = FieldRules.region("region", request.region(), state.regions());
     String key = KeyAlias.key(region, account, request.alias());
     if (state.find(key).isEmpty()) {
       throw new RefusedException(Reason.NO_SUCH_ALIAS, FIELD, request.alias());
@@ -116,9 +110,9 @@ public final class KeyRules {
     return new CatalogChange(request.alias(), List.of(), List.of(key));
   }
 
-  public static CatalogChange protect(ClusterState state, AccountId account, ProtectKey request) {
+  public CatalogChange protect(ProtectKey request) {
     request.description().ifPresent(text -> FieldRules.requirePrintable("description", text));
-    KeyDescription key = owned(state, account, request.keyId());
+    KeyDescription key = owned(request.keyId());
     if (key.state() == KeyState.PENDING_DELETION) {
       throw new RefusedException(Reason.KEY_PENDING_DELETION, "keyId");
     }
@@ -130,14 +124,13 @@ public final class KeyRules {
   }
 
   /** Saves the text of a rotation interval. Refuses keys of other accounts. */
-  public static CatalogChange keepIntervalText(
-      ClusterState state, AccountId account, CatalogCommand.KeepIntervalText request) {
-    KeyId keyId = owned(state, account, request.keyId()).keyId();
+  public CatalogChange keepIntervalText(CatalogCommand.KeepIntervalText request) {
+    KeyId keyId = owned(request.keyId()).keyId();
     return CatalogChange.of(
         request.keyId(), KeyProfile.of(state, keyId).withIntervalText(Optional.of(request.text())));
   }
 
-  private static KeyDescription owned(ClusterState state, AccountId account, String keyId) {
+  private KeyDescription owned(String keyId) {
     return new AccountResources(state, account)
         .key(keyId)
         .orElseThrow(() -> AccountResources.noKey("keyId", keyId));

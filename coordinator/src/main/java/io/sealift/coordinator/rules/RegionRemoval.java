@@ -20,13 +20,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Decides what the removal of a region costs, and whether it is allowed. */
-public final class RegionRemoval {
+public record RegionRemoval(ClusterState state, RegionId region) {
   private static final int MAX_LINES = 1000;
 
-  private RegionRemoval() {}
-
   /** Visits all images of the region. */
-  public static RegionRemovalJson of(ClusterState state, RegionId region) {
+  public RegionRemovalJson of() {
     List<Image> images =
         state.images().in(region).stream()
             .filter(image -> image.isFinished() && image.status() != ImageStatus.LOST)
@@ -71,8 +69,8 @@ public final class RegionRemoval {
             .filter(key -> !key.isOfRegion() && !key.isDestroyed())
             .count(),
         state.counts().holds(region),
-        openTargets(state, region).size(),
-        rulesNaming(state, region).stream()
+        openTargets().size(),
+        rulesNaming().stream()
             .map(family -> family.id().account() + "/" + family.id().name())
             .toList(),
         Hubs.behind(state, region),
@@ -80,13 +78,13 @@ public final class RegionRemoval {
   }
 
   /** The unfinished targets that write to the region, or read from it. */
-  public static List<TargetCopy> openTargets(ClusterState state, RegionId region) {
+  public List<TargetCopy> openTargets() {
     return Stream.concat(state.references().targetsIn(region), state.references().copiesOf(region))
         .distinct()
         .toList();
   }
 
-  public static List<Family> rulesNaming(ClusterState state, RegionId region) {
+  public List<Family> rulesNaming() {
     return state.families().withRules().stream()
         .map(id -> Family.of(state, id))
         .filter(family -> !family.rule().map(rule -> rule.without(region)).equals(family.rule()))
@@ -94,8 +92,8 @@ public final class RegionRemoval {
   }
 
   /** Refuses a removal that breaks the cluster, or that loses data without {@code force}. */
-  public static void requireAllowed(ClusterState state, RegionId region, boolean force) {
-    RegionRemovalJson cost = of(state, region);
+  public void requireAllowed(boolean force) {
+    RegionRemovalJson cost = of();
     if (state.regions().equals(Set.of(region))) {
       throw RefusedException.conflict(
           "region", region + " is the last region; add another one first");

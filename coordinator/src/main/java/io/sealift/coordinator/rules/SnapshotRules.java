@@ -14,14 +14,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** The rules for creating another snapshot of an imported disk, and for changing snapshots. */
-public final class SnapshotRules {
+public record SnapshotRules(ClusterState state, AccountId account) {
   private static final int MAX_OF_DISK = 256;
 
-  private SnapshotRules() {}
-
   /** Returns the copy to make: within the region, with the key of the disk. */
-  public static CopyPlan create(
-      ClusterState state, AccountId account, CreateSnapshotRequest request) {
+  public CopyPlan create(CreateSnapshotRequest request) {
     requireWellFormed(request);
     AccountResources own = new AccountResources(state, account);
     Snapshot disk =
@@ -32,7 +29,7 @@ public final class SnapshotRules {
       throw new RefusedException(Reason.DISK_NOT_AVAILABLE, "diskId", request.diskId());
     }
     own.requireGroup("resourceGroup", request.resourceGroup());
-    requireRoom(state, disk, request.diskId());
+    requireRoom(disk, request.diskId());
     UsableImages.require(state, "diskId", disk);
     QuotaRules.requireCopyFits(state, account, "diskId", disk.region(), List.of(disk));
     return new CopyPlan(
@@ -59,7 +56,7 @@ public final class SnapshotRules {
         CopyRules.plainBytes(state, List.of(disk)));
   }
 
-  public static CatalogChange modify(ClusterState state, AccountId account, ModifySnapshot change) {
+  public CatalogChange modify(ModifySnapshot change) {
     Snapshot snapshot = new AccountResources(state, account).requireSnapshot(change.snapshotId());
     change.name().ifPresent(name -> FieldRules.name("name", name));
     FieldRules.description("description", change.description());
@@ -69,12 +66,8 @@ public final class SnapshotRules {
     return CatalogChange.of(
         change.snapshotId(),
         snapshot.withName(change.name().orElse(snapshot.name())),
-        new SnapshotProfile(
-            snapshot.snapshotId(),
-            change.description().or(old::description),
-            old.resourceGroup(),
-            old.tags(),
-            change.retentionDays().isPresent() ? days : old.retentionDays()));
+        old.withDescription(change.description().or(old::description))
+            .withRetentionDays(change.retentionDays().isPresent() ? days : old.retentionDays()));
   }
 
   private static void requireWellFormed(CreateSnapshotRequest request) {
@@ -89,7 +82,7 @@ public final class SnapshotRules {
     FieldRules.newTags("tags", request.tags());
   }
 
-  private static void requireRoom(ClusterState state, Snapshot disk, String diskId) {
+  private void requireRoom(Snapshot disk, String diskId) {
     List<Snapshot> others = state.snapshots().ofDisk(disk.snapshotId()).limit(MAX_OF_DISK).toList();
     if (others.stream().anyMatch(snapshot -> snapshot.status() == Snapshot.Status.CREATING)) {
       throw new RefusedException(Reason.SNAPSHOT_BEING_CREATED, "diskId", diskId);

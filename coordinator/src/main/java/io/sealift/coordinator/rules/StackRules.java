@@ -17,7 +17,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /** The rules for stacks, in addition to the rules for their copies. */
-public final class StackRules {
+public record StackRules(ClusterState state, AccountId account) {
   private static final Pattern NAME = Pattern.compile("[\\p{L}0-9][\\p{L}0-9_-]{0,254}");
 
   private static final int LEAST_TIMEOUT = 10;
@@ -26,9 +26,7 @@ public final class StackRules {
   /** For each account. A stack can take 100 KB in the memory of every coordinator. */
   private static final int MAX_STACKS = 200;
 
-  private StackRules() {}
-
-  public static void check(ClusterState state, AccountId account, StackRequest request) {
+  public void check(StackRequest request) {
     requireWellFormed(request);
     FieldRules.region("region", request.copy().region(), state.regions());
     if (state.references().hasStack(account, request.copy().region(), request.name())) {
@@ -86,8 +84,7 @@ public final class StackRules {
   }
 
   /** Returns one of the account's stacks, in this region if one is given. */
-  public static Stack stack(
-      ClusterState state, AccountId account, Optional<String> region, String stackId) {
+  public Stack stack(Optional<String> region, String stackId) {
     return state
         .find(Stack.class, Stack.KIND + stackId)
         .filter(stack -> stack.account().equals(account))

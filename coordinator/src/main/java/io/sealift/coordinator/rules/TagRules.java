@@ -23,11 +23,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The rules for tags, and for moving objects to a resource group. */
-public final class TagRules {
-  private TagRules() {}
+public record TagRules(ClusterState state, AccountId account) {
 
   /** Changes the tags of all named objects. If one of them is refused, none is changed. */
-  public static CatalogChange change(ClusterState state, AccountId account, ChangeTags request) {
+  public CatalogChange change(ChangeTags request) {
     FieldRules.addedTags("tags", request.tags());
     List<Entity> changed = new ArrayList<>();
     for (String id : request.ids()) {
@@ -55,7 +54,7 @@ public final class TagRules {
         yield old.withTags(tags(old.tags(), request));
       }
       case STACK -> {
-        Stack stack = StackRules.stack(own.state(), own.account(), Optional.empty(), id);
+        Stack stack = new StackRules(own.state(), own.account()).stack(Optional.empty(), id);
         yield stack.withTags(tags(stack.tags(), request));
       }
     };
@@ -90,7 +89,7 @@ public final class TagRules {
     return FieldRules.merged("tags", left, request.tags());
   }
 
-  public static CatalogChange join(ClusterState state, AccountId account, JoinGroup request) {
+  public CatalogChange join(JoinGroup request) {
     AccountResources own = new AccountResources(state, account);
     Optional<String> group = Optional.of(request.groupId());
     own.requireGroup("resourceGroup", group);

@@ -29,7 +29,7 @@ public record ArchivedWork(
     for (TargetCopy target : state.targets(job)) {
       entities.add(target);
       entities.add(TargetHistory.of(state, target.id()));
-      target.imageId().flatMap(state::image).ifPresent(images::add);
+      target.image(state).ifPresent(images::add);
     }
     return new ArchivedWork(entities, images, job.digest(state));
   }

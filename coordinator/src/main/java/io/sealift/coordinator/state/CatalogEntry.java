@@ -91,8 +91,8 @@ public record CatalogEntry(
     SnapshotId id = snapshot.snapshotId();
     Snapshot place = Repair.replacedBy(state, snapshot).orElse(snapshot);
     Optional<OfImage> image =
-        state.images().madeOf(place.snapshotId()).stream()
-            .flatMap(user -> state.image(user).stream())
+        state
+            .imagesOf(place.snapshotId())
             .min(Comparator.comparing(Image::createdAt))
             .map(
                 first ->

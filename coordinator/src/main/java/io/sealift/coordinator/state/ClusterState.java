@@ -2,6 +2,7 @@ package io.sealift.coordinator.state;
 
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
 import io.sealift.protocol.KeyState;
 import java.util.Collection;
 import java.util.Collections;
@@ -11,6 +12,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,6 +103,11 @@ public final class ClusterState {
 
   public Optional<Image> image(Object id) {
     return find(Image.class, Image.KIND + id);
+  }
+
+  /** Returns the images that have this snapshot as a disk. */
+  public Stream<Image> imagesOf(SnapshotId disk) {
+    return images.madeOf(disk).stream().flatMap(id -> image(id).stream());
   }
 
   public Optional<Snapshot> snapshot(Object id) {

@@ -65,4 +65,9 @@ public record CopyJob(
         .flatMap(target -> target.digest(state).stream())
         .findFirst();
   }
+
+  /** Returns the request with the job's token, while the journal keeps it. */
+  public Optional<AcceptedRequest> request(ClusterState cluster) {
+    return cluster.find(AcceptedRequest.class, AcceptedRequest.key(account, requestToken));
+  }
 }

@@ -50,9 +50,7 @@ public final class ExpiryIndex {
         keep(job.jobId());
       }
       if (isRunning(before) != isRunning(after)) {
-        state
-            .find(AcceptedRequest.class, AcceptedRequest.key(job.account(), job.requestToken()))
-            .ifPresent(this::place);
+        job.request(state).ifPresent(this::place);
       }
     }
   }

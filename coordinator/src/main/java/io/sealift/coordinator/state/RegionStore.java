@@ -45,6 +45,10 @@ public record RegionStore(
   }
 
   public static Optional<Missing> missing(ClusterState state, RegionId region) {
-    return state.find(RegionStore.class, KIND + region).flatMap(store -> store.missing);
+    return of(state, region).flatMap(store -> store.missing);
+  }
+
+  public static Optional<RegionStore> of(ClusterState state, RegionId region) {
+    return state.find(RegionStore.class, KIND + region);
   }
 }

@@ -102,8 +102,7 @@ public final class StackIndex {
   private Instant acceptedAt(Stack stack) {
     return state
         .job(stack.jobId())
-        .map(job -> AcceptedRequest.key(job.account(), job.requestToken()))
-        .flatMap(key -> state.find(AcceptedRequest.class, key))
+        .flatMap(job -> job.request(state))
         .map(AcceptedRequest::at)
         .orElse(Instant.EPOCH);
   }

@@ -80,7 +80,7 @@ public record TargetCopy(
 
   /** Returns the digest of the target's image, unless that has failed or was deleted. */
   public Optional<ImageDigest> digest(ClusterState cluster) {
-    return imageId.flatMap(cluster::image).flatMap(image -> image.digest(cluster));
+    return image(cluster).flatMap(image -> image.digest(cluster));
   }
 
   /** Returns the name under which the target reports wrong bytes. */
@@ -114,5 +114,10 @@ public record TargetCopy(
   /** Returns the target for another round, which starts from the beginning with new snapshots. */
   public TargetCopy nextRound(List<SnapshotId> others, TargetState changed) {
     return with().snapshots(others).state(changed).round(round + 1).build();
+  }
+
+  /** Empty for the copy of a snapshot, and after the image was deleted. */
+  public Optional<Image> image(ClusterState cluster) {
+    return imageId.flatMap(cluster::image);
   }
 }

@@ -84,15 +84,7 @@ public record Version(
         .find(Version.class, key(id))
         .orElseGet(
             () ->
-                new Version(
-                    id,
-                    Status.RELEASED,
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    false,
-                    Optional.empty(),
-                    List.of()));
+                VersionBuilder.builder().id(id).status(Status.RELEASED).copies(List.of()).build());
   }
 
   public static String key(VersionId id) {

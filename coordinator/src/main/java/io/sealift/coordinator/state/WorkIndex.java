@@ -72,7 +72,7 @@ public final class WorkIndex {
 
   private void forgetPending(SnapshotId snapshotId) {
     Optional.ofNullable(owners.get(snapshotId))
-        .flatMap(id -> Optional.ofNullable(open.get(id)))
+        .map(open::get)
         .ifPresent(entry -> entry.pending = null);
   }
 
@@ -164,9 +164,7 @@ public final class WorkIndex {
   }
 
   private Optional<NavigableSet<SegmentRef>> pendingOf(SnapshotId snapshotId) {
-    return Optional.ofNullable(owners.get(snapshotId))
-        .flatMap(id -> Optional.ofNullable(open.get(id)))
-        .flatMap(entry -> Optional.ofNullable(entry.pending));
+    return Optional.ofNullable(owners.get(snapshotId)).map(open::get).map(entry -> entry.pending);
   }
 
   /** Returns the targets that have not ended, ordered by id. */
@@ -175,9 +173,7 @@ public final class WorkIndex {
   }
 
   public Optional<TargetCopy> openTargetOf(SnapshotId snapshotId) {
-    return Optional.ofNullable(owners.get(snapshotId))
-        .flatMap(id -> Optional.ofNullable(open.get(id)))
-        .map(entry -> entry.target);
+    return Optional.ofNullable(owners.get(snapshotId)).map(open::get).map(entry -> entry.target);
   }
 
   /** Returns the segments of a copy that have no task yet; always empty for an import. */

@@ -5,7 +5,6 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.copy.RegionId;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterView {
   private final ClusterState state = new ClusterState();
-  private final ReentrantLock lock = new ReentrantLock();
 
   private volatile boolean isOutdated;
 
@@ -33,36 +31,21 @@ public final class ClusterView {
         : Optional.empty();
   }
 
-  public void apply(String key, @Nullable Entity entity) {
-    lock.lock();
-    try {
-      state.apply(key, entity);
-    } finally {
-      lock.unlock();
-    }
+  public synchronized void apply(String key, @Nullable Entity entity) {
+    state.apply(key, entity);
   }
 
   /**
    * Computes a result from the state. The function must be fast, and its result must not refer to
    * the state.
    */
-  public <T> T read(Function<ClusterState, T> question) {
-    lock.lock();
-    try {
-      return question.apply(state);
-    } finally {
-      lock.unlock();
-    }
+  public synchronized <T> T read(Function<ClusterState, T> question) {
+    return question.apply(state);
   }
 
   /** Passes the state to a visitor. The rules of {@link #read} apply. */
-  public void visit(Consumer<ClusterState> visitor) {
-    lock.lock();
-    try {
-      visitor.accept(state);
-    } finally {
-      lock.unlock();
-    }
+  public synchronized void visit(Consumer<ClusterState> visitor) {
+    visitor.accept(state);
   }
 
   /** The cluster's regions now, in order. */

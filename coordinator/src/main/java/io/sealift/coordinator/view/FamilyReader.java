@@ -8,6 +8,7 @@ import io.sealift.api.Remedy;
 import io.sealift.api.VersionJson;
 import io.sealift.api.VersionJson.VersionCopy;
 import io.sealift.api.VersionJson.VersionState;
+import io.sealift.api.VersionJsonVersionCopyBuilder;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.KeptVersions;
@@ -230,19 +231,13 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
   }
 
   private static VersionCopy missing(Version version, RegionId region, Optional<Blocked> reason) {
-    return new VersionCopy(
-        region,
-        Open.of(ImageStatus.MISSING),
-        Optional.empty(),
-        version.copyTo(region).map(Version.Copy::jobId),
-        0,
-        Optional.empty(),
-        reason.map(Blocked::reason),
-        reason.flatMap(Blocked::remedy),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+    return VersionJsonVersionCopyBuilder.builder()
+        .region(region)
+        .state(Open.of(ImageStatus.MISSING))
+        .jobId(version.copyTo(region).map(Version.Copy::jobId))
+        .reason(reason.map(Blocked::reason))
+        .remedy(reason.flatMap(Blocked::remedy))
+        .build();
   }
 
   private static long sizeBytes(ClusterState state, List<Image> images) {

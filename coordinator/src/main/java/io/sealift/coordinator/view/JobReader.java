@@ -209,7 +209,7 @@ public final class JobReader {
                     .map(snapshot -> bytesTotal(state, snapshot))
                     .ifPresent(
                         total -> disks.add(new TargetDisk(id, total, Math.min(total, done)))));
-    return disks;
+    return List.copyOf(disks);
   }
 
   private static long bytesTotal(ClusterState state, Snapshot snapshot) {

@@ -23,11 +23,7 @@ public record ListPage(Optional<Integer> offset, Optional<Integer> limit) {
   }
 
   /** A part of a list, and the length of the complete list. */
-  public record Part<T>(List<T> shown, int total) {
-    public Part {
-      shown = List.copyOf(shown);
-    }
-  }
+  public record Part<T>(List<T> shown, int total) {}
 
   /** Returns this page of a list. Converts only the items on the page. */
   <S, T> Part<T> of(List<S> all, Function<S, T> made) {

@@ -74,7 +74,7 @@ public final class PastCopies {
   }
 
   private static Optional<FamilyId> familyOf(ClusterState state, TargetCopy target) {
-    return target.imageId().flatMap(state::image).map(image -> image.version().family());
+    return target.image(state).map(image -> image.version().family());
   }
 
   private static boolean usedOlderVersion(ClusterState state, TargetCopy target) {

@@ -31,10 +31,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Finds the steps that remain after the restore of a backup. */
-public final class RestoreReader {
-  private RestoreReader() {}
+public record RestoreReader(ClusterState state) {
 
-  public static RestoreJson read(ClusterState state) {
+  public RestoreJson read() {
     Optional<Restore> restore = Restore.of(state);
     Optional<Instant> waitingSince = HeldFamily.waitingSince(state);
     List<SuspendedAccessKey> accessKeys = new ArrayList<>();
@@ -77,11 +76,8 @@ public final class RestoreReader {
         waitingSince.isEmpty(),
         restore
             .map(
-                found ->
-                    state.regions().stream()
-                        .map(region -> comparison(state, found, region))
-                        .toList())
-            .orElseGet(() -> finished(state)),
+                found -> state.regions().stream().map(region -> comparison(found, region)).toList())
+            .orElseGet(() -> finished()),
         accessKeys,
         shares,
         regions,
@@ -93,7 +89,7 @@ public final class RestoreReader {
             : List.of(),
         restore
             .filter(found -> waitingSince.isPresent())
-            .map(found -> dropped(state, found))
+            .map(found -> dropped(found))
             .orElse(List.of()));
   }
 
@@ -141,7 +137,7 @@ public final class RestoreReader {
         key.flatMap(Account.StoredAccessKey::description));
   }
 
-  private static List<OperationJson> dropped(ClusterState state, Restore restore) {
+  private List<OperationJson> dropped(Restore restore) {
     return state.all(Operation.class, Operation.KIND).stream()
         .filter(operation -> operation.kind() instanceof Operation.KeyChange)
         .filter(operation -> operation.endedAt().equals(Optional.of(restore.at())))
@@ -150,18 +146,16 @@ public final class RestoreReader {
         .toList();
   }
 
-  private static List<RegionComparison> finished(ClusterState state) {
+  private List<RegionComparison> finished() {
     return state.find(FinishedRestore.class, FinishedRestore.KEY).stream()
         .flatMap(
             last ->
-                last.regions().stream()
-                    .sorted()
-                    .map(region -> comparison(state, last.restore(), region)))
+                last.regions().stream().sorted().map(region -> comparison(last.restore(), region)))
         .filter(comparison -> comparison.operation().isPresent())
         .toList();
   }
 
-  private static RegionComparison comparison(ClusterState state, Restore restore, RegionId region) {
+  private RegionComparison comparison(Restore restore, RegionId region) {
     return new RegionComparison(
         region,
         restore.compared().contains(region),

@@ -46,20 +46,7 @@ public record ScopedFamilies(AccessScope scope) {
 
   // Lists every component on purpose: a new one must not reach a key with a scope unnoticed.
   private VersionJson part(VersionJson whole) {
-    return new VersionJson(
-        whole.version(),
-        whole.digest(),
-        whole.label(),
-        whole.importedFrom(),
-        whole.state(),
-        whole.latest(),
-        whole.pinned(),
-        whole.createdAt(),
-        whole.sizeBytes(),
-        whole.deleteAt(),
-        whole.waitsFor(),
-        whole.needsUser(),
-        whole.rollbackObstacles(),
+    return whole.withRegions(
         whole.regions().stream().filter(copy -> shows(copy.region())).map(this::part).toList());
   }
 

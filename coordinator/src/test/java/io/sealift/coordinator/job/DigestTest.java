@@ -57,7 +57,7 @@ class DigestTest {
   }
 
   private Optional<Integer> upToDate(ImportRequest request) {
-    return ImportRules.upToDate(state, ACME, request).map(VersionId::number);
+    return new ImportRules(state, ACME).upToDate(request).map(VersionId::number);
   }
 
   private void assertWithdrawnAs(String version, Command command) {

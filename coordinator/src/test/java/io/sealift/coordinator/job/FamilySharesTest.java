@@ -190,7 +190,7 @@ class FamilySharesTest {
     web.stores.backUp();
     web.stores.restore();
     assertThat(seenIn(NORTH)).isEmpty();
-    assertThat(RestoreReader.read(cluster.state).shares()).hasSize(3);
+    assertThat(new RestoreReader(cluster.state).read().shares()).hasSize(3);
 
     cluster.done(ACME, unshare("web:1"));
     for (int repetition = 0; repetition < 2; repetition++) {

@@ -148,11 +148,11 @@ class FaultySourceTest {
                     .map(each -> new ImportRequest.Disk(each.geometry().sizeBytes(), each.digest()))
                     .toList())
             .build();
-    assertThat(ImportRules.upToDate(cluster.state, ACME, again)).contains(image.version());
+    assertThat(new ImportRules(cluster.state, ACME).upToDate(again)).contains(image.version());
 
     readerReports("ak-host");
 
-    assertThat(ImportRules.upToDate(cluster.state, ACME, again)).isEmpty();
+    assertThat(new ImportRules(cluster.state, ACME).upToDate(again)).isEmpty();
   }
 
   @Test

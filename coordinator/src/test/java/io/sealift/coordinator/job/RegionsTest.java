@@ -127,7 +127,7 @@ class RegionsTest {
     web.down.add(EAST);
     web.stores.backUp();
     web.stores.restore();
-    assertThat(RestoreReader.read(cluster.state).suspendedRegions()).containsExactly(EAST);
+    assertThat(new RestoreReader(cluster.state).read().suspendedRegions()).containsExactly(EAST);
 
     assertThat(web.administer(new Command.ConfirmRestore(List.of("region:east")))).isEmpty();
 
@@ -172,7 +172,7 @@ class RegionsTest {
         ACME,
         new CatalogCommand.DeleteImage(
             Optional.empty(), image.imageId().value(), CatalogCommand.Retention.KEEP));
-    assertThat(RegionRemoval.of(cluster.state, NORTH).onlyCopies()).isEmpty();
+    assertThat(new RegionRemoval(cluster.state, NORTH).of().onlyCopies()).isEmpty();
 
     cluster.done(ACME, new Command.ChangeKey(key, KeyAction.SCHEDULE_DELETION, Optional.of(7)));
     cluster.work();

@@ -82,7 +82,7 @@ class SuspendedRightsTest {
     assertThat(enabledKeys()).containsExactly("ak-acme", "ak-new", "ak-bold");
     assertThat(cluster.state.images().relation(BOLD, image)).isPresent();
     assertThat(Restore.of(cluster.state)).isEmpty();
-    assertThat(RestoreReader.read(cluster.state).regions()).as("the reports stay").hasSize(3);
+    assertThat(new RestoreReader(cluster.state).read().regions()).as("the reports stay").hasSize(3);
   }
 
   @Test
@@ -93,11 +93,11 @@ class SuspendedRightsTest {
 
     stores.restore();
 
-    assertThat(RestoreReader.read(cluster.state).keyChanges())
+    assertThat(new RestoreReader(cluster.state).read().keyChanges())
         .extracting(OperationJson::kind)
         .containsExactly(Open.of(OperationJson.Kind.KEY_DISABLE));
     cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
-    assertThat(RestoreReader.read(cluster.state).keyChanges()).isEmpty();
+    assertThat(new RestoreReader(cluster.state).read().keyChanges()).isEmpty();
   }
 
   @Test

@@ -212,13 +212,13 @@ class VersionRestoreTest {
     assertThat(Restore.isUnconfirmed(cluster.state)).as("keys are destroyed on time").isFalse();
     assertThat(web.availableIn(SOUTH)).containsExactly(1, 2);
     assertThat(web.latest()).isEqualTo(1);
-    RestoreJson shown = RestoreReader.read(cluster.state);
+    RestoreJson shown = new RestoreReader(cluster.state).read();
     assertThat(shown.confirmed()).isFalse();
     assertThat(shown.restoredAt()).isPresent();
     assertThat(shown.rules()).extracting(RestoreJson.HeldRule::name).containsExactly("web");
 
     confirm();
     assertThat(web.latest()).isEqualTo(2);
-    assertThat(RestoreReader.read(cluster.state).confirmed()).isTrue();
+    assertThat(new RestoreReader(cluster.state).read().confirmed()).isTrue();
   }
 }

@@ -34,7 +34,7 @@ public record EcsServices(
   public void addTo(RpcActions all) {
     ProductActions actions = new ProductActions(all, Product.ECS);
     new RegionActions(this).addTo(actions);
-    new CopyImageActions(this).addTo(actions);
+
     new DescribeImageActions(this).addTo(actions);
     new CreateImageAction(this).addTo(actions);
     new ImageActions(this).addTo(actions);

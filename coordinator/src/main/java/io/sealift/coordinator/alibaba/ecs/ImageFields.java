@@ -1,5 +1,7 @@
 package io.sealift.coordinator.alibaba.ecs;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.sealift.api.Build;
 import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.alibaba.rpc.Fields;
@@ -18,11 +20,13 @@ import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Shows an image in the format of the interface. */
 record ImageFields(ClusterState state, ProgressAggregator progress, AccountId viewer, Instant now) {
+  private static final long SIXTEEN_DIGITS = 10_000_000_000_000_000L;
   private static final long GIB = 1L << 30;
   static final Set<ImageStatus> USABLE = EnumSet.of(ImageStatus.AVAILABLE, ImageStatus.DEPRECATED);
 
@@ -56,7 +60,7 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
         .put("ImageFamily", traits.family().orElse(""))
         .put("ImageVersion", traits.version().orElse(""))
         .put("ImageOwnerAlias", own ? "self" : "others")
-        .put("ImageOwnerId", AccountNumber.of(image.account()))
+        .put("ImageOwnerId", accountNumber(image.account()))
         .put("ResourceGroupId", image.attributes().resourceGroup().orElse(""))
         .put("Platform", platform)
         .put("OSName", platform)
@@ -131,5 +135,15 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
         .put("Progress", percent + "%")
         .put("RemainTime", remaining)
         .put("Encrypted", snapshot.map(SnapshotActions::isEncrypted).orElse(false));
+  }
+
+  /**
+   * Converts an account to a number, because the interface requires a number and clients cannot
+   * read a name. An account always gets the same number.
+   */
+  static long accountNumber(AccountId account) {
+    UUID hash = UUID.nameUUIDFromBytes(account.value().getBytes(UTF_8));
+
+    return Math.floorMod(hash.getMostSignificantBits(), SIXTEEN_DIGITS);
   }
 }

@@ -130,7 +130,7 @@ final class ImageFilter {
     tests.add(
         ownerId,
         (state, image, number) ->
-            Long.toString(AccountNumber.of(image.account())).equals(number)
+            Long.toString(ImageFields.accountNumber(image.account())).equals(number)
                 || image.account().value().equals(number));
   }
 

@@ -17,10 +17,6 @@ record TagFilter(String key, List<String> values) {
   private static final int MOST = 5;
   private static final String ANY = "*";
 
-  TagFilter {
-    values = List.copyOf(values);
-  }
-
   static List<TagFilter> of(RpcParameters given) {
     List<TagFilter> filters = new ArrayList<>();
     for (RpcParameters each : given.objects("TagFilter")) {

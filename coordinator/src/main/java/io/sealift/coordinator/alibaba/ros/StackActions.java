@@ -137,7 +137,8 @@ public record StackActions(EcsServices services) {
   private Map<String, String> tags(RpcCall call, String stackId) {
     return services.read(
         state ->
-            StackRules.stack(state, call.account(), call.parameters().text("RegionId"), stackId)
+            new StackRules(state, call.account())
+                .stack(call.parameters().text("RegionId"), stackId)
                 .tags());
   }
 
@@ -152,8 +153,8 @@ public record StackActions(EcsServices services) {
   }
 
   private static Stack stack(ClusterState state, RpcCall call) {
-    return StackRules.stack(
-        state, call.account(), Optional.of(call.required("RegionId")), call.required("StackId"));
+    return new StackRules(state, call.account())
+        .stack(Optional.of(call.required("RegionId")), call.required("StackId"));
   }
 
   private Fields get(RpcCall call) {

@@ -53,7 +53,7 @@ record StackFields(ClusterState state) {
   }
 
   private boolean hasImage(TargetCopy target) {
-    return target.imageId().flatMap(state::image).isPresent();
+    return target.image(state).isPresent();
   }
 
   private String reason(Stack stack) {

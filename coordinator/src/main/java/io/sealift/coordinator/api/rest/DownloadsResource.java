@@ -88,9 +88,7 @@ public record DownloadsResource(TransferOffers offers) {
   }
 
   private static boolean mayHaveRead(ClusterState state, Call call, Image image, SnapshotId disk) {
-    return state.images().madeOf(disk).stream()
-            .flatMap(id -> state.image(id).stream())
-            .anyMatch(other -> other.isFinished() && mayRead(state, call, other))
+    return state.imagesOf(disk).anyMatch(other -> other.isFinished() && mayRead(state, call, other))
         || source(state, call, image).snapshots().contains(disk);
   }
 

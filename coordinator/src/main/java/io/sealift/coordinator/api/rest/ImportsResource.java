@@ -87,7 +87,7 @@ public record ImportsResource(TransferOffers offers, AgentUploads uploads) {
         .view()
         .visit(state -> Permissions.requireImport(state, call.identity(), request));
     Optional<VersionId> equal =
-        call.read(state -> ImportRules.upToDate(state, call.account(), request));
+        call.read(state -> new ImportRules(state, call.account()).upToDate(request));
     return completedFuture(Response.ok(new ImportCheck(equal.map(VersionId::number))));
   }
 

@@ -112,7 +112,7 @@ public record JobsResource(
   }
 
   private static AcceptedTarget accepted(ClusterState state, TargetCopy target) {
-    Optional<Image> image = target.imageId().flatMap(state::image);
+    Optional<Image> image = target.image(state);
     return new AcceptedTarget(
         target.region(),
         target.imageId(),

@@ -75,9 +75,7 @@ public record JoinResource(
                     new JoinStatusJson(
                         region,
                         certificates.kafka(),
-                        state
-                            .find(RegionStore.class, RegionStore.KIND + region)
-                            .map(RegionStore::storeId),
+                        RegionStore.of(state, region).map(RegionStore::storeId),
                         KeyRingRecord.of(state, region).ringId(),
                         RegionViews.store(alive, true),
                         RegionViews.keyProtection(state, alive, account -> false),

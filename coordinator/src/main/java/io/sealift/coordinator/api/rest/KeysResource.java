@@ -83,7 +83,7 @@ public record KeysResource(CatalogReader catalog) {
     String name = call.body(KeyName.class).name();
     KeyId id = call.id(ID, KeyId::new);
     Optional<CatalogCommand.PutAlias> command =
-        call.read(state -> KeyRules.naming(state, call.account(), id, name));
+        call.read(state -> new KeyRules(state, call.account()).naming(id, name));
     if (command.isEmpty()) {
       return CompletableFuture.completedFuture(key(call, id));
     }

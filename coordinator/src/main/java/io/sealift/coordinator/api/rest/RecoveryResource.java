@@ -77,7 +77,7 @@ public final class RecoveryResource {
   /** Shows which regions are compared, and which access keys and shares are suspended. */
   private Response getRestore(Call call) {
     call.requireAdministrator();
-    return Response.ok(call.read(state -> RestoreReader.read(state)));
+    return Response.ok(call.read(state -> new RestoreReader(state).read()));
   }
 
   /** Lets the suspended access keys and shares work again. */

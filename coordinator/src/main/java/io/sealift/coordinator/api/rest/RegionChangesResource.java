@@ -63,7 +63,7 @@ public record RegionChangesResource(RegionTopics topics) {
   private Response getRegionRemoval(Call call) {
     RegionId region = known(call).region();
     call.requireSightOf(Optional.empty());
-    return Response.ok(call.read(state -> RegionRemoval.of(state, region)));
+    return Response.ok(call.read(state -> new RegionRemoval(state, region).of()));
   }
 
   /** Removes a region, and ends its access to Kafka and to other agents. Can be repeated. */

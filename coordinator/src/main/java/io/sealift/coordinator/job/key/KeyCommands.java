@@ -48,7 +48,7 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
     requireInterval(create.rotationSeconds());
     requireRing(region);
     KeyId keyId = new KeyId(KeyId.PREFIX + ids.next());
-    KeyBudget.require(state, account, region, keyId, description);
+    new KeyBudget(state, account, region).require(keyId, description);
     return new Wanted(
         region,
         new KeyChange(
@@ -107,7 +107,7 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
   public Wanted describe(AccountId account, Command.DescribeKey describe) {
     requireDescription(describe.description());
     KeyDescription key = changeable(account, describe.keyId(), KeyAction.DESCRIBE);
-    KeyBudget.require(state, account, key.region(), key.keyId(), describe.description());
+    new KeyBudget(state, account, key.region()).require(key.keyId(), describe.description());
     return new Wanted(
         key.region(),
         new KeyChange(

@@ -140,7 +140,7 @@ public record JobControl(DecisionContext context) implements Decider {
             "image %s in region %s was deleted, or replaced by a later copy"
                 .formatted(deleted.get(), target.region()));
       }
-      Optional<Image> found = target.imageId().flatMap(state()::image).filter(Image::isFinished);
+      Optional<Image> found = target.image(state()).filter(Image::isFinished);
       if (found.isPresent()) {
         throw RefusedException.conflict(
             "region",
@@ -181,10 +181,7 @@ public record JobControl(DecisionContext context) implements Decider {
    * of the failed round is not reused.
    */
   private void retry(CopyJob job, TargetCopy target) {
-    target
-        .imageId()
-        .flatMap(state()::image)
-        .ifPresent(image -> HoldRules.requireNotReplaced(state(), image));
+    target.image(state()).ifPresent(image -> HoldRules.requireNotReplaced(state(), image));
     List<Snapshot> sources = sources(job);
     if (job.kind() != JobKind.REPAIR) {
       QuotaRules.requireCopyFits(state(), job.account(), "region", target.region(), sources);
@@ -196,8 +193,7 @@ public record JobControl(DecisionContext context) implements Decider {
           .put(state().snapshot(snapshots.get(0)).orElseThrow().withBase(Optional.of(broken(job))));
     }
     target
-        .imageId()
-        .flatMap(state()::image)
+        .image(state())
         .ifPresent(
             image -> changes().put(image.withStatus(ImageStatus.WAITING).withSnapshots(snapshots)));
     TargetState waiting = new TargetState.Waiting(now());

@@ -123,8 +123,8 @@ public record JobFactory(DecisionContext context) implements Decider {
             now(),
             Optional.empty(),
             changes().cause(),
-            state().images().madeOf(broken.snapshotId()).stream()
-                .flatMap(image -> state().image(image).stream())
+            state()
+                .imagesOf(broken.snapshotId())
                 .filter(image -> !image.attributes().name().isEmpty())
                 .map(Image::version)
                 .findFirst());

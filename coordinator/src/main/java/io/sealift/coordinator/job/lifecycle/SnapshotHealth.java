@@ -97,10 +97,7 @@ public record SnapshotHealth(DecisionContext context) implements Decider {
    */
   private List<Image> imagesOf(SnapshotId id) {
     ClusterState state = state();
-    return state.images().madeOf(id).stream()
-        .flatMap(image -> state.image(image).stream())
-        .filter(Image::isFinished)
-        .toList();
+    return state.imagesOf(id).filter(Image::isFinished).toList();
   }
 
   /** Journals a finished image with the status of its worst disk. */

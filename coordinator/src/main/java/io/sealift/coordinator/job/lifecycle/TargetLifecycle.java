@@ -4,7 +4,6 @@ import io.sealift.api.ImageStatus;
 import io.sealift.api.JobState;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.job.batch.DecisionContext;
-import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Garbage;
@@ -144,7 +143,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
         target,
         new TargetState.Available(now(), state().segments().transferredBytes(target.snapshots())));
     imageStatus(target, ImageStatus.AVAILABLE);
-    target.imageId().flatMap(state()::image).ifPresent(ledger()::finished);
+    target.image(state()).ifPresent(ledger()::finished);
     new Rebuilding(context).finished(target);
     for (SnapshotId id : target.snapshots()) {
       Snapshot made = state().snapshot(id).orElseThrow();
@@ -178,8 +177,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   public void giveUp(TargetCopy target, FailureCode code, String reason) {
     end(target, new TargetState.CreateFailed(now(), code, reason, bytesDone(target)));
     target
-        .imageId()
-        .flatMap(state()::image)
+        .image(state())
         .ifPresent(image -> changes().put(image.withStatus(ImageStatus.CREATE_FAILED)));
     evaluateJob(target.jobId());
   }
@@ -194,7 +192,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
               .formatted(target.region()));
     }
     end(target, new TargetState.Cancelled(now(), bytesDone(target)));
-    target.imageId().flatMap(state()::image).ifPresent(new HoldDecider(context)::cancelled);
+    target.image(state()).ifPresent(new HoldDecider(context)::cancelled);
     evaluateJob(target.jobId());
   }
 
@@ -313,8 +311,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
 
   private void imageStatus(TargetCopy target, ImageStatus status) {
     target
-        .imageId()
-        .flatMap(state()::image)
+        .image(state())
         .filter(image -> image.status() != status)
         .ifPresent(image -> changes().put(image.withStatus(status)));
   }
@@ -344,10 +341,8 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
       CopyJob ended = job.withState(outcome).withFinishedAt(Optional.of(now()));
       changes().put(ended);
       changes().tell(events().ended(ended, ended.digest(state())));
-      String requestKey = AcceptedRequest.key(job.account(), job.requestToken());
-      state()
-          .find(AcceptedRequest.class, requestKey)
-          .ifPresent(request -> changes().put(request.withAt(engineTime())));
+
+      job.request(state()).ifPresent(request -> changes().put(request.withAt(engineTime())));
     }
   }
 

@@ -37,7 +37,7 @@ record InterruptedTargets(DecisionContext context) implements Decider {
     if (!finished.isEmpty()) {
       disks.forEach(
           disk -> changes().put(finished.contains(disk) ? disk.available() : disk.lost()));
-      target.imageId().flatMap(state::image).ifPresent(health()::follow);
+      target.image(state).ifPresent(health()::follow);
     }
   }
 }

@@ -86,7 +86,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
     }
     if (command instanceof RegionCommand.RemoveRegion remove) {
       RegionId region = FieldRules.region("region", remove.region(), state().regions());
-      RegionRemoval.requireAllowed(state(), region, remove.force());
+      new RegionRemoval(state(), region).requireAllowed(remove.force());
       remove(Region.active(state(), region).orElseThrow());
       return region.value();
     }
@@ -145,7 +145,8 @@ public record RegionDecider(DecisionContext context) implements Decider {
       changes().remove(KeyProfile.KIND + key.description().keyId());
       changes().remove(key.key());
     }
-    RegionRemoval.rulesNaming(state(), region)
+    new RegionRemoval(state(), region)
+        .rulesNaming()
         .forEach(
             family -> changes().put(family.with(family.rule().map(rule -> rule.without(region)))));
     Hubs.behind(state(), region)
@@ -158,7 +159,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
 
   private void endWork(RegionId region) {
     String reason = "region %s was removed".formatted(region);
-    for (TargetCopy target : RegionRemoval.openTargets(state(), region)) {
+    for (TargetCopy target : new RegionRemoval(state(), region).openTargets()) {
       if (target.region().equals(region)) {
         lifecycle().giveUp(target, FailureCode.REGION_REMOVED, reason);
       } else {

@@ -208,8 +208,8 @@ final class StoreComparison implements Decider {
   }
 
   private void holdFamiliesOf(SnapshotId id) {
-    state().images().madeOf(id).stream()
-        .flatMap(image -> state().image(image).stream())
+    state()
+        .imagesOf(id)
         .map(image -> new HeldFamily(image.version().family(), operation.createdAt()))
         .filter(held -> state().find(held.key()).isEmpty())
         .toList()
@@ -363,8 +363,8 @@ final class StoreComparison implements Decider {
   }
 
   private String words(Snapshot snapshot) {
-    return state().images().madeOf(snapshot.snapshotId()).stream()
-        .flatMap(id -> state().image(id).stream())
+    return state()
+        .imagesOf(snapshot.snapshotId())
         .findFirst()
         .map(Image::words)
         .orElse("snapshot %s of account %s".formatted(snapshot.snapshotId(), snapshot.account()));

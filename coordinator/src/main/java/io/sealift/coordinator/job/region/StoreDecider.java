@@ -1,9 +1,14 @@
 package io.sealift.coordinator.job.region;
 
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.lifecycle.Decider;
+import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionStore;
+import io.sealift.copy.AccountId;
 import io.sealift.copy.ClusterId;
+import io.sealift.copy.FailureCode;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.StoreId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
@@ -19,7 +24,7 @@ import java.util.Optional;
  */
 public record StoreDecider(DecisionContext context) implements Decider {
   public boolean accepts(AgentRegistered agent) {
-    Optional<RegionStore> known = known(agent.region());
+    Optional<RegionStore> known = RegionStore.of(state(), agent.region());
     if (known.isEmpty()) {
       // The journal was lost while the agents kept running.
       return accept(agent.region(), agent.store());
@@ -34,7 +39,7 @@ public record StoreDecider(DecisionContext context) implements Decider {
   /** Handles a starting agent, which offers its store or reports that it found none. */
   public void offered(StoreOffered offer) {
     roster().left(offer.name());
-    Optional<RegionStore> known = known(offer.region());
+    Optional<RegionStore> known = RegionStore.of(state(), offer.region());
     Optional<StoreId> found = offer.store().map(StoreIdentity::storeId);
     if (known.isEmpty()) {
       offer.store().ifPresent(store -> accept(offer.region(), store));
@@ -45,10 +50,6 @@ public record StoreDecider(DecisionContext context) implements Decider {
         && known.get().missing().filter(missing -> missing.found().equals(found)).isEmpty()) {
       changes().put(known.get().missing(found, now()));
     }
-  }
-
-  private Optional<RegionStore> known(RegionId region) {
-    return state().find(RegionStore.class, RegionStore.KIND + region);
   }
 
   /**
@@ -74,5 +75,43 @@ public record StoreDecider(DecisionContext context) implements Decider {
     }
     changes().put(new RegionStore(region, store.storeId(), own, Optional.empty()));
     return true;
+  }
+
+  /**
+   * Gives a region another store after its own was lost. The images and snapshots of the lost store
+   * get their final state. A rebuild makes them available again if that store is found. Returns the
+   * id of the operation that lists the lost images.
+   */
+  public String replace(AccountId account, RegionId region) {
+    new AccountResources(state(), account).requireAdministrator();
+    StoreId found = found(region);
+    RegionLoss loss = new RegionLoss(context);
+    RegionLoss.Losses losses =
+        loss.lose(region, snapshot -> true, FailureCode.STORE_FAILED, "the store");
+    RegionStore lost = RegionStore.of(state(), region).orElseThrow();
+    changes().put(new RegionStore(region, found, lost.clusterId(), Optional.empty()));
+    return loss.report(
+        account,
+        region,
+        new Operation.StoreReplacement(losses.lines("is").toList()),
+        "region %s now uses another store; %s".formatted(region, losses.words("are")));
+  }
+
+  private StoreId found(RegionId region) {
+    Optional<RegionStore.Missing> missing =
+        RegionStore.of(state(), region).flatMap(RegionStore::missing);
+    if (missing.isEmpty()) {
+      throw RefusedException.conflict(
+          "region", "the store of region %s is not missing".formatted(region));
+    }
+    return missing
+        .get()
+        .found()
+        .orElseThrow(
+            () ->
+                RefusedException.conflict(
+                    "region",
+                    "the agents of region %s have found no store: mount or create an empty one, and start them again (in a trial, restart 'up')"
+                        .formatted(region)));
   }
 }

@@ -62,8 +62,8 @@ public record FaultySources(DecisionContext context) implements Decider {
 
   /** Names only an image that the target's account may see. */
   private String name(TargetCopy target, Snapshot source) {
-    return state().images().madeOf(source.snapshotId()).stream()
-        .flatMap(id -> state().image(id).stream())
+    return state()
+        .imagesOf(source.snapshotId())
         .filter(image -> state().images().relation(target.account(), image).isPresent())
         .findFirst()
         .map(image -> "%s (%s)".formatted(image.version(), image.imageId()))
