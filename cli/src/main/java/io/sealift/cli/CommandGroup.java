@@ -14,16 +14,22 @@ import picocli.CommandLine;
 public final class CommandGroup {
   private final String name;
   private final String description;
-  private final Map<String, Supplier<?>> commands = new LinkedHashMap<>();
+  private final Map<String, Entry> commands = new LinkedHashMap<>();
+
+  private record Entry(Supplier<?> create, List<String> description) {}
 
   public CommandGroup(String name, String description) {
     this.name = name;
     this.description = description;
   }
 
-  /** Adds a subcommand: a group, or an object that picocli takes as a command. */
-  public void add(String command, Supplier<?> create) {
-    commands.put(command, create);
+  /**
+   * Adds a subcommand: a group, or an object that picocli takes as a command.
+   *
+   * @param description only for a class that serves several commands, and so has none itself
+   */
+  public void add(String command, Supplier<?> create, String... description) {
+    commands.put(command, new Entry(create, List.of(description)));
   }
 
   /**
@@ -36,11 +42,12 @@ public final class CommandGroup {
     boolean isNamed = !words.isEmpty() && commands.containsKey(words.get(0));
     List<String> further = isNamed ? words.subList(1, words.size()) : List.of();
     commands.forEach(
-        (command, create) -> {
+        (command, entry) -> {
           if (!isNamed || command.equals(words.get(0))) {
-            Object created = create.get();
-            group.addSubcommand(
-                command, created instanceof CommandGroup inner ? inner.build(further) : created);
+            Object created = entry.create().get();
+            CommandLine line = created instanceof CommandGroup inner ? inner.build(further) : created instanceof CommandLine ready ? ready : new CommandLine(created);
+ if (!entry.description().isEmpty()) { line.getCommandSpec().usageMessage().description(entry.description().toArray(String[]::new)); }
+ group.addSubcommand(command, line);
           }
         });
     return group;

@@ -1,5 +1,6 @@
 package io.sealift.cli;
 
+import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.command.TerminalCommand;
 import io.sealift.cli.command.account.AccessKeyAction;
@@ -88,7 +89,7 @@ public final class CommandTree {
     this.siteCommands = siteCommands;
     this.environment = Map.copyOf(environment);
     this.input = input;
-    this.objects = new ObjectCommands(input, geometry);
+    this.objects = new ObjectCommands( geometry);
   }
 
   private static CommandHelp.Group heading(String heading, String... commands) {
@@ -107,7 +108,7 @@ public final class CommandTree {
 
   private CommandLine build(List<String> words) {
     CommandLine root = program().build(words);
-    TerminalCommand.setEnvironment(root, environment);
+    Subcommand.connect(root, environment, input);
     CommandHelp.complete(root, GROUPS, environment.getOrDefault(SOURCE_COMMANDS, ""));
     CommandFailures failures = new CommandFailures();
     // Otherwise a file named @x, found by a wildcard, could add options.
@@ -134,7 +135,7 @@ public final class CommandTree {
     program.add("key", objects::key);
     program.add("status", StatusCommand::new);
     program.add("console", ConsoleCommand::new);
-    program.add("login", () -> new LoginCommand(environment, input));
+    program.add("login", LoginCommand::new);
     program.add("context", this::context);
     program.add("region", this::region);
     program.add(
@@ -154,22 +155,17 @@ public final class CommandTree {
 
   private CommandGroup context() {
     CommandGroup context = new CommandGroup("context", "List, choose and delete saved clusters.");
-    context.add("list", () -> new ContextList(environment));
+    context.add("list", ContextList::new);
     context.add(
         "use",
         () ->
-            ObjectCommands.described(
-                new ContextAction(environment, ContextAction.Action.USE),
-                "Use a saved cluster from now on."));
-    context.add("delete", this::deleteContext);
+            new ContextAction( ContextAction.Action.USE), "Use a saved cluster from now on.");
+    context.add("delete", CommandTree::deleteContext, "Delete a saved cluster and its access key from this machine.");
     return context;
   }
 
-  private CommandLine deleteContext() {
-    CommandLine delete =
-        ObjectCommands.described(
-            new ContextAction(environment, ContextAction.Action.DELETE),
-            "Delete a saved cluster and its access key from this machine.");
+  private static CommandLine deleteContext() {
+    CommandLine delete = new CommandLine(new ContextAction(ContextAction.Action.DELETE));
     delete.getCommandSpec().aliases("rm");
     return delete;
   }
@@ -187,7 +183,7 @@ public final class CommandTree {
 
   private CommandGroup request() {
     CommandGroup request = new CommandGroup("request", "Sign copy requests for Kafka.");
-    request.add("sign", () -> new RequestSign(environment, input, InstantSource.system()));
+    request.add("sign", () -> new RequestSign( InstantSource.system()));
     return request;
   }
 
@@ -195,7 +191,7 @@ public final class CommandTree {
     CommandGroup account = new CommandGroup("account", "Manage accounts and their access keys.");
     account.add("create", AccountCreate::new);
     account.add("list", AccountList::new);
-    account.add("usage", objects::usage);
+    account.add("usage", ObjectCommands::usage, "Show stored bytes and quotas. Administrators see all accounts.");
     account.add("quota", AccountQuota::new);
     account.add("key-create", AccessKeyCreate::new);
     account.add("key-rotate", AccessKeyRotate::new);
@@ -210,7 +206,7 @@ public final class CommandTree {
         new CommandGroup("resource-group", "Group images, snapshots and keys.");
     resourceGroup.add("create", ResourceGroupCreate::new);
     resourceGroup.add(
-        "list", () -> objects.list(Listing.resourceGroups(), "List resource groups."));
+        "list", () -> ObjectCommands.list(Listing.resourceGroups()), "List resource groups.");
     resourceGroup.add("delete", ResourceGroupDelete::new);
     return resourceGroup;
   }
@@ -218,7 +214,7 @@ public final class CommandTree {
   private CommandGroup listGroup(
       String name, String description, Listing<?, ?> listing, String listDescription) {
     CommandGroup group = new CommandGroup(name, description);
-    group.add("list", () -> objects.list(listing, listDescription));
+    group.add("list", () -> ObjectCommands.list(listing), listDescription);
     return group;
   }
 

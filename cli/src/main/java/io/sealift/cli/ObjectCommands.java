@@ -48,47 +48,38 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** The commands about images, disks, jobs, snapshots and keys, and all lists. */
-record ObjectCommands(InputStream input, LongFunction<SnapshotGeometry> geometry) {
+record ObjectCommands( LongFunction<SnapshotGeometry> geometry) {
 
   CommandGroup image() {
     CommandGroup image = new CommandGroup("image", "Import, replicate, export and delete images.");
-    image.add("import", () -> new ImageImport(input, geometry));
+    image.add("import", () -> new ImageImport(geometry));
     image.add("list", ImageList::new);
-    image.add("show", () -> show(Kind.IMAGE, "Show an image."));
-    image.add("copy", () -> copy(Kind.IMAGE, "Copy an image to one or several regions."));
+    image.add("show", () -> new ShowCommand(Kind.IMAGE), "Show an image.");
+    image.add("copy", () -> new CopyCommand(Kind.IMAGE), "Copy an image to one or several regions.");
     image.add("replicate", ImageReplicate::new);
     image.add(
         "rollback",
         () ->
-            forcible(
-                versionAction(
-                    VersionApi.ROLLBACK_VERSION,
-                    "withdrawn",
-                    "Withdraw the latest version, so that the one before it is the latest.",
+            forcible(new VersionAction(VersionApi.ROLLBACK_VERSION,
+                    "withdrawn")), "Withdraw the latest version, so that the one before it is the latest.",
                     "web withdraws the latest each time. Scripts name it: web:8 can be"
-                        + " repeated.")));
-    image.add("withdraw", () -> forcible(new CommandLine(new VersionWithdraw())));
+                        + " repeated.");
+    image.add("withdraw", () -> forcible(new VersionWithdraw()));
     image.add(
         "release",
-        () ->
-            versionAction(
-                VersionApi.RELEASE_VERSION,
-                "released",
-                "Release a version that is ready or was withdrawn."));
+        () -> new VersionAction(VersionApi.RELEASE_VERSION,
+                "released"), "Release a version that is ready or was withdrawn.");
     image.add(
         "pin",
-        () ->
-            versionAction(VersionApi.PIN_VERSION, "pinned", "Keep a version, however old it is."));
+        () -> new VersionAction(VersionApi.PIN_VERSION, "pinned"), "Keep a version, however old it is.");
     image.add(
         "unpin",
-        () ->
-            versionAction(
-                VersionApi.UNPIN_VERSION, "not pinned", "Let retention delete a version again."));
+        () -> new VersionAction(VersionApi.UNPIN_VERSION, "not pinned"), "Let retention delete a version again.");
     image.add("share", ImageShare::new);
     image.add("unshare", ImageUnshare::new);
     image.add("export", ImageExport::new);
     image.add("serve", ImageServe::new);
-    image.add("digest", () -> new DigestCommand(input, geometry));
+    image.add("digest", () -> new DigestCommand(geometry));
     image.add("verify", ImageVerify::new);
     image.add("repair", ImageRepair::new);
     image.add("delete", ImageDelete::new);
@@ -107,13 +98,13 @@ record ObjectCommands(InputStream input, LongFunction<SnapshotGeometry> geometry
 
   CommandGroup job() {
     CommandGroup job = new CommandGroup("job", "Follow, pause, limit and cancel copies.");
-    job.add("list", () -> listOfAccounts(Listing.jobs(), "jobs", "List jobs, newest first."));
+    job.add("list", () -> listOfAccounts(Listing.jobs(), "jobs"), "List jobs, newest first.");
     job.add("show", JobShow::new);
     job.add("watch", JobWatch::new);
-    job.add("cancel", () -> jobAction(JobApi.CANCEL_JOB, "Cancel a job or one target."));
-    job.add("pause", () -> jobAction(JobApi.PAUSE_JOB, "Pause a job or one target."));
-    job.add("resume", () -> jobAction(JobApi.RESUME_JOB, "Resume a paused job or target."));
-    job.add("retry", () -> jobAction(JobApi.RETRY_JOB, "Retry failed targets."));
+    job.add("cancel", () -> new JobAction(JobApi.CANCEL_JOB), "Cancel a job or one target.");
+    job.add("pause", () -> new JobAction(JobApi.PAUSE_JOB), "Pause a job or one target.");
+    job.add("resume", () -> new JobAction(JobApi.RESUME_JOB), "Resume a paused job or target.");
+    job.add("retry", () -> new JobAction(JobApi.RETRY_JOB), "Retry failed targets.");
     job.add("limit", JobLimit::new);
     return job;
   }
@@ -124,10 +115,8 @@ record ObjectCommands(InputStream input, LongFunction<SnapshotGeometry> geometry
     operation.add(
         "list",
         () ->
-            listOfAccounts(
-                Listing.operations(),
-                "operations",
-                "List unfinished key changes, verifications and rebuilds."));
+            listOfAccounts(Listing.operations(),
+                "operations"), "List unfinished key changes, verifications and rebuilds.");
     operation.add("cancel", OperationCancel::new);
     return operation;
   }
@@ -135,9 +124,9 @@ record ObjectCommands(InputStream input, LongFunction<SnapshotGeometry> geometry
   CommandGroup snapshot() {
     CommandGroup snapshot =
         new CommandGroup("snapshot", "List, copy and delete the disks of images.");
-    snapshot.add("list", () -> list(Listing.snapshots(), "List snapshots."));
-    snapshot.add("show", () -> show(Kind.SNAPSHOT, "Show a snapshot."));
-    snapshot.add("copy", () -> copy(Kind.SNAPSHOT, "Copy a snapshot to one or several regions."));
+    snapshot.add("list", () -> list(Listing.snapshots()), "List snapshots.");
+    snapshot.add("show", () -> new ShowCommand(Kind.SNAPSHOT), "Show a snapshot.");
+    snapshot.add("copy", () -> new CopyCommand(Kind.SNAPSHOT), "Copy a snapshot to one or several regions.");
     snapshot.add("delete", SnapshotDelete::new);
     return snapshot;
   }
@@ -145,66 +134,49 @@ record ObjectCommands(InputStream input, LongFunction<SnapshotGeometry> geometry
   CommandGroup key() {
     CommandGroup key = new CommandGroup("key", "Create and manage your own encryption keys.");
     key.add("create", KeyCreate::new);
-    key.add("list", () -> list(Listing.keys(), "List keys."));
-    key.add("show", () -> show(Kind.KEY, "Show a key."));
+    key.add("list", () -> list(Listing.keys()), "List keys.");
+    key.add("show", () -> new ShowCommand(Kind.KEY), "Show a key.");
     key.add("name", KeyName::new);
-    key.add("enable", () -> keyAction(KeyApi.ENABLE_KEY, "Enable a key."));
+    key.add("enable", () -> new KeyAction(KeyApi.ENABLE_KEY), "Enable a key.");
     key.add(
         "disable",
-        () ->
-            keyAction(
-                KeyApi.DISABLE_KEY,
-                "Disable a key. Its images and VM disks do not open until you enable it."));
+        () -> new KeyAction(KeyApi.DISABLE_KEY), "Disable a key. Its images and VM disks do not open until you enable it.");
     key.add(
         "rotate",
-        () ->
-            keyAction(
-                KeyApi.ROTATE_KEY,
-                "Create a new version of a key. Existing images stay readable."));
-    key.add("schedule-deletion", this::scheduleDeletion);
+        () -> new KeyAction(KeyApi.ROTATE_KEY), "Create a new version of a key. Existing images stay readable.");
+    key.add("schedule-deletion", this::scheduleDeletion, "Delete a key after a waiting period.");
     key.add(
         "cancel-deletion",
-        () -> keyAction(KeyApi.CANCEL_KEY_DELETION, "Cancel a scheduled deletion."));
+        () -> new KeyAction(KeyApi.CANCEL_KEY_DELETION), "Cancel a scheduled deletion.");
     return key;
   }
 
-  private CommandLine versionAction(
-      ApiRoute<VersionChange, FamilyJson> route, String outcome, String... description) {
-    return described(new VersionAction(route, outcome), description);
+
+
+  private static CommandLine forcible(VersionAction action) {
+    return withFlag(new CommandLine(action), "Also if no earlier version is complete.", "--force");
   }
 
-  private static CommandLine forcible(CommandLine command) {
-    command
-        .getCommandSpec()
-        .addOption(
-            OptionSpec.builder("--force")
-                .description("Also if no earlier version is complete.")
-                .arity("0")
-                .build());
+  private static CommandLine withFlag(CommandLine command, String description, String... names) {
+    command.getCommandSpec().addOption(OptionSpec.builder(names).description(description).arity("0").build());
     return command;
   }
 
-  CommandLine usage() {
+  static CommandLine usage() {
     CommandLine usage =
-        list(Listing.usage(), "Show stored bytes and quotas. Administrators see all accounts.");
+        list(Listing.usage());
     usage.getCommandSpec().name("usage").aliases(new String[0]);
     return usage;
   }
 
-  private CommandLine listOfAccounts(Listing<?, ?> listing, String noun, String description) {
-    CommandLine list = list(listing, description);
-    list.getCommandSpec()
-        .addOption(
-            OptionSpec.builder("-A", "--all-accounts")
-                .description("The %s of all accounts. Administrators only.".formatted(noun))
-                .arity("0")
-                .build());
-    return list;
+  private static CommandLine listOfAccounts(Listing<?, ?> listing, String noun) {
+    String description = "The %s of all accounts. Administrators only.".formatted(noun);
+    return withFlag(list(listing), description, "-A", "--all-accounts");
   }
 
   private CommandLine scheduleDeletion() {
     CommandLine deletion =
-        keyAction(KeyApi.SCHEDULE_KEY_DELETION, "Delete a key after a waiting period.");
+        new CommandLine(new KeyAction(KeyApi.SCHEDULE_KEY_DELETION));
     deletion
         .getCommandSpec()
         .addOption(
@@ -217,8 +189,8 @@ record ObjectCommands(InputStream input, LongFunction<SnapshotGeometry> geometry
     return deletion;
   }
 
-  CommandLine list(Listing<?, ?> listing, String description) {
-    CommandLine command = described(new ListCommand(listing), description);
+  static CommandLine list(Listing<?, ?> listing) {
+    CommandLine command = new CommandLine(new ListCommand(listing));
     for (Listing.Filter filter : listing.filters()) {
       command
           .getCommandSpec()
@@ -232,25 +204,13 @@ record ObjectCommands(InputStream input, LongFunction<SnapshotGeometry> geometry
     return command;
   }
 
-  private CommandLine show(Kind kind, String description) {
-    return described(new ShowCommand(kind), description);
-  }
 
-  private CommandLine copy(Kind kind, String description) {
-    return described(new CopyCommand(kind), description);
-  }
 
-  private CommandLine jobAction(ApiRoute<JobControl, JobJson> route, String description) {
-    return described(new JobAction(route), description);
-  }
 
-  private CommandLine keyAction(ApiRoute<?, OperationAccepted> route, String description) {
-    return described(new KeyAction(route), description);
-  }
 
-  static CommandLine described(Object command, String... description) {
-    CommandLine line = new CommandLine(command);
-    line.getCommandSpec().usageMessage().description(description);
-    return line;
-  }
+
+
+
+
+
 }

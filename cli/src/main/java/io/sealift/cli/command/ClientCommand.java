@@ -23,13 +23,12 @@ public abstract class ClientCommand extends TerminalCommand {
   private Optional<ApiClient> api = Optional.empty();
 
   @Mixin private ClientOptions options = new ClientOptions();
-  @Mixin private Printout printout = new Printout();
 
-  protected abstract ExitCode run(ApiClient client, Printout printout)
+  protected abstract void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure;
 
   @Override
-  protected final ExitCode run() throws IOException, InterruptedException, CommandFailure {
+  protected final void run() throws IOException, InterruptedException, CommandFailure {
     ClusterFinder.Cluster cluster = options.cluster(environment(), this::note);
     clusterSource = cluster.source();
     console = cluster.console().resolve("console/");
@@ -38,7 +37,7 @@ public abstract class ClientCommand extends TerminalCommand {
             .withProxyOf(environment())
             .unless(cluster.isStopped());
     api = Optional.of(client);
-    return run(client, printout);
+    run(client);
   }
 
   /** A command that changes what sites serve, or to whom, must use this before it ends. */
@@ -46,10 +45,7 @@ public abstract class ClientCommand extends TerminalCommand {
     return new SiteBarrier(new SavedSites(api.orElseThrow(), environment()), this::note);
   }
 
-  @Override
-  protected final Printout printout() {
-    return printout;
-  }
+
 
   /** The sites that this host has saved for the client's access key. */
   protected final Sites hostSites(ApiClient client) {

@@ -56,12 +56,12 @@ public abstract class FollowingCommand extends ClientCommand {
    * Follows the jobs of a copy, and prints their ends. Returns the first job that did not succeed,
    * if there is one.
    */
-  protected final JobJson follow(ApiClient client, StartedCopy copy, Printout printout)
+  protected final JobJson follow(ApiClient client, StartedCopy copy)
       throws IOException, InterruptedException {
     List<JobJson> ended = new ArrayList<>();
     for (Map.Entry<String, Set<String>> each : copy.jobs().entrySet()) {
       JobJson job = follow(client, each.getKey(), each.getValue()::contains);
-      ended.add(printEnd(job, each.getKey(), printout) == ExitCode.DONE ? ended.size() : 0, job);
+      ended.add(printEnd(job, each.getKey()) == ExitCode.DONE ? ended.size() : 0, job);
     }
     return ended.get(0);
   }
@@ -94,7 +94,7 @@ public abstract class FollowingCommand extends ClientCommand {
         : "";
   }
 
-  protected final ExitCode printEnd(JobJson job, String jobId, Printout printout) {
+  protected final ExitCode printEnd(JobJson job, String jobId) {
     String name = job.name().isPresent() ? ImageNames.version(job) : jobId;
     printout.line("%s: %s%s".formatted(name, Wording.constant(job.state().text()), sent(job)));
     JobWatcher.failure(job).ifPresent(this::note);

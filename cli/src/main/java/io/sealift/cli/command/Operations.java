@@ -25,9 +25,9 @@ public final class Operations {
 
   /** Returns the operation when it has succeeded. A failure ends the command. */
   public static OperationJson await(
-      ClientCommand command, ApiClient client, OperationAccepted accepted, Printout printout)
+      ClientCommand command, ApiClient client, OperationAccepted accepted)
       throws IOException, InterruptedException, CommandFailure {
-    OperationJson operation = ended(command, client, accepted, printout);
+    OperationJson operation = ended(command, client, accepted);
     if (!succeeded(operation)) {
       throw failure(operation);
     }
@@ -77,7 +77,7 @@ public final class Operations {
 
   /** Returns the operation once it has ended. Prints the reasons for its waits. */
   public static OperationJson ended(
-      ClientCommand command, ApiClient client, OperationAccepted accepted, Printout printout)
+      ClientCommand command, ApiClient client, OperationAccepted accepted)
       throws IOException, InterruptedException {
     Retries retries = new Retries(Backoff.POLL);
     Set<String> reasons = new HashSet<>();
@@ -89,7 +89,7 @@ public final class Operations {
       }
       String reason = operation.waitingReason().orElse("");
       if (!reason.isEmpty() && reasons.add(reason)) {
-        printout.line("waits: " + reason);
+        command.printout.line("waits: " + reason);
       }
       retries.pause();
     }

@@ -35,47 +35,35 @@ import picocli.CommandLine.Spec;
  * A command that shows progress and can be interrupted. Its failures end in one line, by {@link
  * CommandFailures}.
  */
-public abstract class TerminalCommand implements Callable<Integer> {
+public abstract class TerminalCommand extends Subcommand {
 
   private static final String PROGRESS = "SEALIFT_PROGRESS";
   private static final String TERMINAL = "SEALIFT_TERMINAL";
 
   private final Waits waits = new Waits(this::note);
-  private Map<String, String> environment = Map.of();
   private String advice = "";
   private ProgressDisplay display = ProgressDisplay.SILENT;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** Gives the environment variables to all commands of a tree, before one of them runs. */
-  public static void setEnvironment(CommandLine tree, Map<String, String> environment) {
-    if (tree.getCommand() instanceof TerminalCommand command) {
-      command.environment = environment;
-    }
-    tree.getSubcommands().values().forEach(each -> setEnvironment(each, environment));
-  }
 
-  protected abstract ExitCode run() throws IOException, InterruptedException, CommandFailure;
 
-  /** The subclass declares this mixin, because that decides the place of its option in the help. */
-  protected abstract Printout printout();
 
   @Override
   public final Integer call() throws IOException, InterruptedException, CommandFailure {
     if (printsResultOnTerminal()) {
-      printout().fitTo(new TerminalWidth());
+      printout.fitTo(new TerminalWidth());
     }
     TimeLimit limit = new TimeLimit(timeout());
     try (GracefulStop stop = GracefulStop.ofThisThread()) {
       try (limit) {
-        return run().value();
+        return super.call();
       } catch (IOException | InterruptedException | CommandFailure e) {
         // Reported here, because after a signal the process ends as soon as the stop is closed.
         Exception problem =
             stop.isRequested()
                 ? new InterruptedException()
                 : limit.isOver() ? waits.timedOut(timeout().orElseThrow()) : e;
-        int exitCode = CommandFailures.report(problem, spec.commandLine());
+        int exitCode = CommandFailures.report(problem, spec().commandLine());
         if (!advice.isEmpty()) {
           CommandFailures.print(err(), advice);
         }
@@ -91,8 +79,8 @@ public abstract class TerminalCommand implements Callable<Integer> {
   protected final void resumable(String... furtherOptions) {
     advice =
         Stream.of(
-                Stream.of(spec.root().name()),
-                spec.commandLine().getParseResult().originalArgs().stream(),
+                Stream.of(spec().root().name()),
+                spec().commandLine().getParseResult().originalArgs().stream(),
                 Stream.of(furtherOptions))
             .flatMap(words -> words)
             .map(Address::withoutSecrets)
@@ -118,26 +106,19 @@ public abstract class TerminalCommand implements Callable<Integer> {
     advice = "";
   }
 
-  protected final Map<String, String> environment() {
-    return environment;
-  }
 
-  /** Writes command lines that the user can paste. */
-  protected final ProgramName program() {
-    return printout().program();
-  }
 
-  protected final CommandSpec spec() {
-    return spec;
-  }
+
+
+
 
   /** Shows progress as bars on a terminal, as lines elsewhere, and not at all with --json. */
   protected final ProgressDisplay progress() {
-    if (printout().asJson() && !environment.getOrDefault(PROGRESS, "").equals("always")) {
+    if (printout.asJson() && !environment().getOrDefault(PROGRESS, "").equals("always")) {
       return ProgressDisplay.SILENT;
     }
     display =
-        isTerminal(environment)
+        isTerminal(environment())
             ? new ProgressBars(err())
             : new ProgressLines(err(), new SteadyClock());
     return display;
@@ -145,7 +126,7 @@ public abstract class TerminalCommand implements Callable<Integer> {
 
   /** Prints a line for people on standard error; with --json, only a warning. */
   protected final void note(String line) {
-    if (!printout().asJson() || line.startsWith("warning: ")) {
+    if (!printout.asJson() || line.startsWith("warning: ")) {
       display.note(
           () -> {
             err().println(ForeignText.printable(line));
@@ -163,7 +144,7 @@ public abstract class TerminalCommand implements Callable<Integer> {
 
   /** Whether a person reads the output at a terminal. */
   protected final boolean isInteractive() {
-    return isTerminal(environment) && !printout().asJson();
+    return isTerminal(environment()) && !printout.asJson();
   }
 
   /** Whether standard output, too, goes to a person's terminal, and not to a script. */
@@ -180,9 +161,7 @@ public abstract class TerminalCommand implements Callable<Integer> {
     return environment.getOrDefault(TERMINAL, "").equals("1");
   }
 
-  private PrintWriter err() {
-    return spec.commandLine().getErr();
-  }
+
 
   /** Prints the notice about an image's version, if there is one. */
   protected final void noteVersion(ImageFound found) {

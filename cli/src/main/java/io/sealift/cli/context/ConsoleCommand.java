@@ -29,7 +29,7 @@ public final class ConsoleCommand extends ClientCommand {
   private record Link(AccountId accountId, Instant expiresAt, String url) {}
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException {
     SignInLinkJson answer = client.call(AccountApi.CREATE_SIGN_IN_LINK);
     // Browsers do not send the part after #, so no proxy logs it.
@@ -47,7 +47,6 @@ public final class ConsoleCommand extends ClientCommand {
         .ifPresent(file -> note("Your browser warns until it trusts %s.".formatted(file)));
     printout.line(link.toString());
     printout.result(new Link(answer.accountId(), answer.expiresAt(), link.toString()));
-    return ExitCode.DONE;
   }
 
   private boolean open(URI link) {

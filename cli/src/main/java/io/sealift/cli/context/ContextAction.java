@@ -1,5 +1,7 @@
 package io.sealift.cli.context;
 
+import io.sealift.cli.command.Subcommand;
+
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.SavedContexts;
@@ -15,7 +17,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code context use} and {@code context delete}. */
 @Command
-public final class ContextAction implements Callable<Integer> {
+public final class ContextAction extends Subcommand {
   /** What to do with a saved cluster. */
   public enum Action {
     USE("now using %s"),
@@ -28,37 +30,33 @@ public final class ContextAction implements Callable<Integer> {
     }
   }
 
-  private final Map<String, String> environment;
   private final Action action;
 
   @Parameters(paramLabel = "NAME", description = "Name of the saved cluster.")
   private String name = "";
 
-  @Mixin private Printout printout = new Printout();
 
-  public ContextAction(Map<String, String> environment, Action action) {
-    this.environment = Map.copyOf(environment);
+  public ContextAction(Action action) {
     this.action = action;
   }
 
   @Override
-  public Integer call() throws IOException, CommandFailure {
-    SavedContexts contexts = SavedContexts.of(environment);
+  protected void run() throws IOException, CommandFailure {
+    SavedContexts contexts = SavedContexts.of(environment());
     switch (action) {
       case USE -> contexts.use(name);
       case DELETE -> {
         Map<String, String> variables = contexts.variables(name);
         contexts.delete(name);
         if (!contexts.all().containsValue(variables)) {
-          SavedSites.delete(environment, variables);
+          SavedSites.delete(environment(), variables);
         }
       }
     }
     printout.result(Map.of("context", name));
     printout.line(action.done.formatted(name));
     if (action == Action.USE) {
-      new ClusterFinder(environment).overriding(name).ifPresent(printout::line);
+      new ClusterFinder(environment()).overriding(name).ifPresent(printout::line);
     }
-    return ExitCode.DONE.value();
   }
 }

@@ -1,5 +1,7 @@
 package io.sealift.cli.context;
 
+import io.sealift.cli.command.Subcommand;
+
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.SavedContexts;
@@ -17,20 +19,15 @@ import picocli.CommandLine.Mixin;
     name = "list",
     aliases = "ls",
     description = "List the saved clusters; * marks the current one.")
-public final class ContextList implements Callable<Integer> {
-  private final Map<String, String> environment;
+public final class ContextList extends Subcommand {
 
-  @Mixin private Printout printout = new Printout();
 
   private record Entry(String name, boolean current, String endpoint, String accessKeyId) {}
 
-  public ContextList(Map<String, String> environment) {
-    this.environment = Map.copyOf(environment);
-  }
 
   @Override
-  public Integer call() throws CommandFailure {
-    SavedContexts contexts = SavedContexts.of(environment);
+  protected void run() throws CommandFailure {
+    SavedContexts contexts = SavedContexts.of(environment());
     List<Entry> entries = new ArrayList<>();
     List<List<String>> rows = new ArrayList<>();
     contexts
@@ -46,10 +43,9 @@ public final class ContextList implements Callable<Integer> {
     printout.result(Map.of("contexts", entries));
     if (rows.isEmpty()) {
       printout.line(
-          "No saved clusters. To save one: " + printout.program().command("login", "URL"));
+          "No saved clusters. To save one: " + program().command("login", "URL"));
     } else {
       printout.table(List.of("  CONTEXT", "ADDRESS", "ACCESS KEY"), rows);
     }
-    return ExitCode.DONE.value();
   }
 }

@@ -1,5 +1,7 @@
 package io.sealift.cli.context;
 
+import io.sealift.cli.command.Subcommand;
+
 import io.sealift.api.AccountApi.SessionJson;
 import io.sealift.api.SiteApi;
 import io.sealift.cli.terminal.Printout;
@@ -44,12 +46,10 @@ import picocli.CommandLine.Parameters;
       "Save the address and access key of a cluster.",
       "Commands use this cluster from now on."
     })
-public final class LoginCommand implements Callable<Integer> {
+public final class LoginCommand extends Subcommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final int MAX_INPUT_BYTES = 64 << 10;
 
-  private final Map<String, String> environment;
-  private final InputStream input;
 
   @Parameters(paramLabel = "URL", description = "A coordinator's address, as https://host:8080.")
   private String url = "";
@@ -74,29 +74,24 @@ public final class LoginCommand implements Callable<Integer> {
           "Name to save the cluster under; by default its host name, with the port if needed.")
   private @Nullable String context;
 
-  @Mixin private Printout printout = new Printout();
 
   private record Saved(String context, String endpoint, AccountId accountId, String role) {}
 
-  public LoginCommand(Map<String, String> environment, InputStream input) {
-    this.environment = Map.copyOf(environment);
-    this.input = input;
-  }
 
   @Override
-  public Integer call() throws IOException, InterruptedException, CommandFailure {
+  protected void run() throws IOException, InterruptedException, CommandFailure {
     URI endpoint = ClientSettings.endpoint("URL", url);
-    SavedContexts contexts = SavedContexts.of(environment);
+    SavedContexts contexts = SavedContexts.of(environment());
     String ca =
         authorities.isBlank()
-            ? environment.getOrDefault(ClientSettings.AUTHORITIES, "")
+            ? environment().getOrDefault(ClientSettings.AUTHORITIES, "")
             : authorities;
     Optional<Path> trusted = ClientSettings.authorities("--ca", ca);
     requireServer(endpoint, trusted);
     ClientSettings settings = new ClientSettings(endpoint, accessKey(), trusted);
     SavedSites sites =
         new SavedSites(
-            new ApiClient(settings, TIMEOUT, note -> {}).withProxyOf(environment), environment);
+            new ApiClient(settings, TIMEOUT, note -> {}).withProxyOf(environment()), environment());
     SessionJson session = sites.refresh().session();
     String name = context == null ? contexts.nameFor(settings) : context;
     Optional<String> replaced =
@@ -109,7 +104,7 @@ public final class LoginCommand implements Callable<Integer> {
     printout.result(new Saved(name, endpoint.toString(), account, session.role().text()));
     printout.line(
         "Logged in to %s as %s. Saved as context '%s'.".formatted(endpoint, account, name));
-    new ClusterFinder(environment).overriding(name).ifPresent(printout::line);
+    new ClusterFinder(environment()).overriding(name).ifPresent(printout::line);
     session
         .scope()
         .ifPresent(
@@ -119,7 +114,6 @@ public final class LoginCommand implements Callable<Integer> {
             printout.line(
                 "It replaces access key %s. With --context, you can save several keys."
                     .formatted(id)));
-    return ExitCode.DONE.value();
   }
 
   /** Checks the address before the user types a secret. */
@@ -132,7 +126,7 @@ public final class LoginCommand implements Callable<Integer> {
     try {
       SiteApi.StatusJson unused =
           ApiClient.anonymous(endpoint, trust, Duration.ZERO)
-              .withProxyOf(environment)
+              .withProxyOf(environment())
               .call(SiteApi.LIVE);
     } catch (RestFailure e) {
       // A server answers. The next request shows whether it accepts the access key.
@@ -157,7 +151,7 @@ public final class LoginCommand implements Callable<Integer> {
     // Without the buffer, Java would seek in a pipe.
     String text =
         new String(
-            new BufferedInputStream(input).readNBytes(MAX_INPUT_BYTES), StandardCharsets.UTF_8);
+            new BufferedInputStream(input()).readNBytes(MAX_INPUT_BYTES), StandardCharsets.UTF_8);
     Map<String, String> variables = new HashMap<>(ClusterFinder.read(text));
     if (variables.containsKey(ClientSettings.ACCESS_KEY_SECRET)) {
       if (accessKeyId != null) {

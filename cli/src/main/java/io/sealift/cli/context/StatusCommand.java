@@ -40,7 +40,7 @@ public final class StatusCommand extends ClientCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException {
     printout.line("Address   %s  (%s)".formatted(client.endpoint(), clusterSource()));
     ApiClient hurried = client.withTimeout(TIMEOUT);
@@ -53,7 +53,7 @@ public final class StatusCommand extends ClientCommand {
     result.put("problems", problems);
     result.put("regions", regions);
     printout.line("Console   " + consoleAddress());
-    printAccount(session, printout);
+    printAccount(session);
     List<LinkJson> links = List.of();
     if (session.scope().isEmpty()) {
       links = hurried.call(RegionApi.LIST_LINKS).links();
@@ -63,7 +63,7 @@ public final class StatusCommand extends ClientCommand {
       result.put("links", links);
       result.put("runningJobs", jobs);
       result.put("runningOperations", operations);
-      printWork(jobs, operations, printout);
+      printWork(jobs, operations);
     }
     if (printout.asJson() && session.role().is(AccountRole.ADMINISTRATOR)) {
       result.put("restore", hurried.call(RecoveryApi.GET_RESTORE));
@@ -75,11 +75,11 @@ public final class StatusCommand extends ClientCommand {
         List.of("REGION", "AGENTS", "COPIES", "STORAGE", "KEYS", "FREE"),
         regions.stream().map(StatusCommand::row).toList());
     LinkTable.print(links, printout);
-    problems.forEach(problem -> print(problem, printout));
-    return problems.stream().anyMatch(Problem::needsPerson) ? ExitCode.FAILED : ExitCode.DONE;
+    problems.forEach(problem -> print(problem));
+    exitWith(problems.stream().anyMatch(Problem::needsPerson) ? ExitCode.FAILED : ExitCode.DONE);
   }
 
-  private static void printAccount(SessionJson session, Printout printout) {
+  private void printAccount(SessionJson session) {
     String rights =
         session
             .scope()
@@ -91,7 +91,7 @@ public final class StatusCommand extends ClientCommand {
         .ifPresent(end -> printout.line("Expires   " + Wording.expiry(end, Instant.now())));
   }
 
-  private void printWork(int jobs, int operations, Printout printout) {
+  private void printWork(int jobs, int operations) {
     printout.line(
         jobs == 0
             ? "Jobs      0 running"
@@ -114,7 +114,7 @@ public final class StatusCommand extends ClientCommand {
         StoreAndKeys.space(region, region.storeFreeBytes()));
   }
 
-  private void print(Problem problem, Printout printout) {
+  private void print(Problem problem) {
     printout.line("");
     printout.line((problem.needsPerson() ? "Problem: " : "Warning: ") + problem.message());
     String began = "  began " + Amounts.age(problem.since(), Instant.now());

@@ -1,5 +1,7 @@
 package io.sealift.cli.help;
 
+import io.sealift.cli.command.Subcommand;
+
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.report.ExitCode;
 import java.util.Map;
@@ -9,8 +11,7 @@ import picocli.CommandLine.Mixin;
 
 /** {@code version}: the versions of the program and of its Java. */
 @Command(name = "version", description = "Show the versions of Sealift and Java.")
-public final class VersionCommand implements Callable<Integer> {
-  @Mixin private Printout printout = new Printout();
+public final class VersionCommand extends Subcommand {
 
   /** The program's version, as {@code 0.1.0}. */
   public static String version() {
@@ -19,10 +20,9 @@ public final class VersionCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  protected void run() {
     String java = Runtime.version().toString();
     printout.result(Map.of("version", version()), Map.of("java", java));
     printout.line("sealift %s (Java %s)".formatted(version(), java));
-    return ExitCode.DONE.value();
   }
 }

@@ -14,7 +14,8 @@ import picocli.CommandLine.Spec;
  * a mixin, it gives the command the option that chooses.
  */
 public final class Printout {
-  @Option(names = "--json", description = "Print one JSON object and nothing else.")
+  // The order puts it after the options of the command in the help.
+  @Option(names = "--json", order = 1, description = "Print one JSON object and nothing else.")
   private boolean asJson;
 
   @Spec(Spec.Target.MIXEE)

@@ -1,5 +1,20 @@
 package io.sealift.site;
 
+import io.sealift.cli.CommandGroup;
+import io.sealift.site.backup.BackupCommand;
+import io.sealift.site.backup.RestoreCommand;
+import io.sealift.site.run.CoordinatorCommand;
+import io.sealift.site.run.KafkaCommand;
+import io.sealift.site.run.RegionAgentCommand;
+import io.sealift.site.setup.InitCertificates;
+import io.sealift.site.setup.InitKafka;
+import io.sealift.site.setup.JoinCommand;
+import io.sealift.site.setup.ServerInit;
+import io.sealift.site.trial.DemoCommand;
+import io.sealift.site.trial.UpCommand;
+import java.io.InputStream;
+import java.time.InstantSource;
+import java.util.Map;
 import io.sealift.cli.CommandTree;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -34,6 +49,33 @@ public final class Sealift {
   }
 
   private static CommandTree commands(Map<String, String> environment, InputStream input) {
-    return new CommandTree(environment, input, new SiteCommands(environment, input)::addTo);
+    return new CommandTree(environment, input, program -> addSiteCommands(program, input));
+  }
+
+  /** Adds the commands that set up, run and back up sites. */
+  private static void addSiteCommands(CommandGroup program, InputStream input) {
+    program.add("up", UpCommand::new);
+    program.add("demo", () -> new DemoCommand(given -> program(given, input)));
+    program.add("server", Sealift::server);
+    program.add("join", JoinCommand::new);
+    program.add("init", Sealift::init);
+    program.add("coordinator", CoordinatorCommand::new);
+    program.add("region-agent", RegionAgentCommand::new);
+    program.add("kafka", KafkaCommand::new);
+    program.add("backup", BackupCommand::new);
+    program.add("restore", RestoreCommand::new);
+  }
+
+  private static CommandGroup server() {
+    CommandGroup server = new CommandGroup("server", "Set up the first site of a cluster.");
+    server.add("init", ServerInit::new);
+    return server;
+  }
+
+  private static CommandGroup init() {
+    CommandGroup init = new CommandGroup("init", "Create certificates and Kafka topics.");
+    init.add("certificates", () -> new InitCertificates(InstantSource.system()));
+    init.add("kafka", InitKafka::new);
+    return init;
   }
 }

@@ -36,11 +36,11 @@ public abstract class AccessKeyAction extends ClientCommand {
   @Command(description = "Enable an access key.")
   public static final class Enable extends AccessKeyAction {
     @Override
-    protected ExitCode run(ApiClient client, Printout printout)
+    protected void run(ApiClient client)
         throws IOException, InterruptedException, CommandFailure {
       client.call(AccountApi.ENABLE_ACCESS_KEY.of(account(), key()));
       sites().await();
-      return done(Map.of("accessKeyId", key()), Map.of());
+      done(Map.of("accessKeyId", key()), Map.of());
     }
   }
 
@@ -48,12 +48,12 @@ public abstract class AccessKeyAction extends ClientCommand {
   @Command(description = "Delete an access key.")
   public static final class Delete extends AccessKeyAction {
     @Override
-    protected ExitCode run(ApiClient client, Printout printout)
+    protected void run(ApiClient client)
         throws IOException, InterruptedException, CommandFailure {
       var deletion = AccountApi.DELETE_ACCESS_KEY.of(account(), key());
       List<RegionId> scope = scope(client);
       client.call(deletion);
-      return done(Map.of("accessKeyId", key()), sitesBehind(scope));
+      done(Map.of("accessKeyId", key()), sitesBehind(scope));
     }
   }
 
@@ -64,13 +64,13 @@ public abstract class AccessKeyAction extends ClientCommand {
               + " imported.")
   public static final class Disable extends AccessKeyAction {
     @Override
-    protected ExitCode run(ApiClient client, Printout printout)
+    protected void run(ApiClient client)
         throws IOException, InterruptedException, CommandFailure {
       var disabling = AccountApi.DISABLE_ACCESS_KEY.of(account(), key());
       List<RegionId> scope = scope(client);
       DisabledAccessKey disabled = client.call(disabling, new DisableRequest(Optional.empty()));
       describe(disabled.imported());
-      return done(disabled, sitesBehind(scope));
+      done(disabled, sitesBehind(scope));
     }
 
     private void describe(List<ImportedVersion> imported) throws CommandFailure {
@@ -109,10 +109,9 @@ public abstract class AccessKeyAction extends ClientCommand {
     return PathSteps.require("KEY", accessKeyId);
   }
 
-  final ExitCode done(Object result, Map<String, Object> behind) {
-    printout().result(result, behind);
-    printout().line(accessKeyId);
-    return ExitCode.DONE;
+  final void done(Object result, Map<String, Object> behind) {
+    printout.result(result, behind);
+    printout.line(accessKeyId);
   }
 
   final AccessKeyJson listed(ApiClient client)

@@ -62,7 +62,7 @@ public final class AccessKeyCreate extends ClientCommand {
   private @Nullable String description;
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     String account = PathSteps.require("ACCOUNT", accountId);
     if (allow == null && !(regions.isEmpty() && images.isEmpty())) {
@@ -81,7 +81,6 @@ public final class AccessKeyCreate extends ClientCommand {
             Optional.ofNullable(description));
     AccountCreate.show(client.call(AccountApi.CREATE_ACCESS_KEY.of(account), request), printout);
     sites().await();
-    return ExitCode.DONE;
   }
 
   /** The API refuses an empty list, because a missing one means no limit. */

@@ -34,7 +34,7 @@ public final class AccessKeyRotate extends AccessKeyAction {
   @Mixin private ExpiryOption expiry = new ExpiryOption();
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     var disabling = AccountApi.DISABLE_ACCESS_KEY.of(account(), key());
     AccessKeyRequest successor = successor(client);
@@ -48,7 +48,6 @@ public final class AccessKeyRotate extends AccessKeyAction {
       // The secret is shown only once, so no failure may hide it.
       printout.result(made, behind);
     }
-    return ExitCode.DONE;
   }
 
   /** The request for a key with the same scope and description. */

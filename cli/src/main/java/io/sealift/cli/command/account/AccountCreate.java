@@ -33,13 +33,12 @@ public final class AccountCreate extends ClientCommand {
   private AccountRole role = AccountRole.OPERATOR;
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException {
     show(
         client.call(AccountApi.CREATE_ACCOUNT, new NewAccount(accountId, Optional.of(role))),
         printout);
     sites().await();
-    return ExitCode.DONE;
   }
 
   /** Prints a new access key as environment variables. */

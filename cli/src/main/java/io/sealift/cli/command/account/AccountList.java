@@ -34,7 +34,7 @@ public final class AccountList extends ClientCommand {
   private @Nullable String accountId;
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     List<AccountJson> accounts = accounts(client, Optional.ofNullable(accountId));
     Instant now = Instant.now();
@@ -51,7 +51,6 @@ public final class AccountList extends ClientCommand {
     printout.line("");
     printout.table(
         List.of("ACCOUNT", "ACCESS KEY", "SCOPE", "EXPIRES", "LAST USE", "DESCRIPTION"), keyRows);
-    return ExitCode.DONE;
   }
 
   private static List<String> row(String account, AccessKeyJson key, Instant now) {

@@ -43,7 +43,7 @@ public final class AccountQuota extends ClientCommand {
   private String region = "";
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     PathSteps.require("ACCOUNT", accountId);
     PathSteps.require("--region", region);
@@ -51,7 +51,7 @@ public final class AccountQuota extends ClientCommand {
       client.call(AccountApi.REMOVE_QUOTA.of(accountId, region));
       printout.result(Map.of("accountId", accountId), Map.of("region", region));
       printout.line("account %s has no quota in region %s".formatted(accountId, region));
-      return ExitCode.DONE;
+      return;
     }
     long bytes = bytes();
     StorageUsage usage =
@@ -66,7 +66,6 @@ public final class AccountQuota extends ClientCommand {
                 Amounts.bytes(bytes),
                 region,
                 stored < bytes ? "" : "; its images stay, but it can store nothing more"));
-    return ExitCode.DONE;
   }
 
   private long bytes() throws CommandFailure {

@@ -19,12 +19,11 @@ public final class ResourceGroupCreate extends ClientCommand {
   private String name = "";
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException {
     ResourceGroupCreated made =
         client.call(AccountApi.CREATE_RESOURCE_GROUP, new NewResourceGroup(name, Optional.empty()));
     printout.result(made);
     printout.line(made.resourceGroupId());
-    return ExitCode.DONE;
   }
 }

@@ -18,11 +18,10 @@ public final class ResourceGroupDelete extends ClientCommand {
   private String groupId = "";
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     String id = PathSteps.require("GROUP", groupId);
     printout.result(client.call(AccountApi.DELETE_RESOURCE_GROUP.of(id)));
     printout.line("deleted " + groupId);
-    return ExitCode.DONE;
   }
 }

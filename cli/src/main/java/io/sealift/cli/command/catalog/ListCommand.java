@@ -37,7 +37,7 @@ public final class ListCommand extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     Map<String, String> query = new TreeMap<>();
     for (Listing.Filter filter : listing.filters()) {
@@ -47,12 +47,11 @@ public final class ListCommand extends ClientCommand {
         query.put(filter.name(), filter.name().equals(STATE) ? constant(value) : value);
       }
     }
-    print(listing, client, new ListFilter(query), printout);
-    return ExitCode.DONE;
+    print(listing, client, new ListFilter(query));
   }
 
   private <A, T> void print(
-      Listing<A, T> shown, ApiClient client, ListFilter selected, Printout printout)
+      Listing<A, T> shown, ApiClient client, ListFilter selected)
       throws IOException, InterruptedException, CommandFailure {
     boolean allAccounts = spec().commandLine().getParseResult().hasMatchedOption(ALL_ACCOUNTS);
     ListFilter filter = allAccounts ? selected.allAccounts() : selected;

@@ -30,7 +30,7 @@ public final class ShowCommand extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     Sites.AtOffice<Record, CommandFailure> atOffice = () -> object.find(client, kind).answer();
     Record found =
@@ -47,6 +47,5 @@ public final class ShowCommand extends ClientCommand {
       details = found instanceof KeyJson key ? Details.of(key) : Details.of((SnapshotJson) found);
     }
     details.lines(Instant.now()).forEach(printout::line);
-    return ExitCode.DONE;
   }
 }

@@ -19,11 +19,10 @@ public final class SnapshotDelete extends ClientCommand {
   @Mixin private ObjectArgument object = new ObjectArgument();
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     String id = new ObjectFinder(client).idOfSnapshotToDelete(object.name(), object.region());
     printout.result(client.call(ImageApi.DELETE_SNAPSHOT.of(id)));
     printout.line("deleted " + id);
-    return ExitCode.DONE;
   }
 }

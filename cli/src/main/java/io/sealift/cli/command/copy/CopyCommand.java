@@ -58,14 +58,15 @@ public final class CopyCommand extends FollowingCommand {
   }
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     ApiClient starting = wait ? client.withTimeout(JobWatcher.START_TIMEOUT) : client;
     FoundObject original = source.find(starting, kind);
     original.notice().ifPresent(this::note);
     CopyRequest request = copy.request(starting, kind, original);
     if (copy.dryRun()) {
-      return printPlan(starting.call(JobApi.PLAN_JOB, request), request.region(), printout);
+      exitWith(printPlan(starting.call(JobApi.PLAN_JOB, request), request.region()));
+return;
     }
     String name = copy.nameFor(original);
     StartedCopy started =
@@ -75,7 +76,7 @@ public final class CopyCommand extends FollowingCommand {
     List<Object> targets = new ArrayList<>();
     for (AcceptedTarget target : started.targets()) {
       Optional<CopyJobId> joined = Optional.ofNullable(started.joined().get(target));
-      print(name, target, joined, printout);
+      print(name, target, joined);
       targets.add(ApiJson.merged(target, Map.of("jobId", joined)));
     }
     Optional<Integer> version =
@@ -93,21 +94,21 @@ public final class CopyCommand extends FollowingCommand {
         new Result(targets, version, original.notice().isPresent() ? original.notice() : ofCopy);
     if (started.changesNothing()) {
       printout.result(started.accepted(), result, Map.of("state", JobState.SUCCEEDED));
-      return ExitCode.DONE;
+      return;
     }
     started.jobs().keySet().forEach(jobId -> printout.line("job: " + jobId));
     if (!wait) {
       printout.result(started.accepted(), result);
       suggest("follow it", "job watch", started.accepted().jobId());
-      return ExitCode.DONE;
+      return;
     }
-    JobJson job = follow(client, started, printout);
+    JobJson job = follow(client, started);
     printout.result(started.accepted(), result, Map.of("state", job.state()));
-    return JobWatcher.exitCode(job);
+    exitWith(JobWatcher.exitCode(job));
   }
 
   private void print(
-      String name, AcceptedTarget target, Optional<CopyJobId> joined, Printout printout) {
+      String name, AcceptedTarget target, Optional<CopyJobId> joined) {
     printout.line(
         "%s%s in %s: %s%s"
             .formatted(
@@ -128,7 +129,7 @@ public final class CopyCommand extends FollowingCommand {
     }
   }
 
-  private ExitCode printPlan(PlannedJob plan, String source, Printout printout) {
+  private ExitCode printPlan(PlannedJob plan, String source) {
     printout.result(plan);
     boolean refused = false;
     for (PlannedTarget target : plan.targets()) {

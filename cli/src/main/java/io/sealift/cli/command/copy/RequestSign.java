@@ -1,5 +1,7 @@
 package io.sealift.cli.command.copy;
 
+import io.sealift.cli.command.Subcommand;
+
 import io.sealift.cli.command.ClientOptions;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.report.CommandFailure;
@@ -40,14 +42,12 @@ import picocli.CommandLine.Spec;
     description =
         "Sign a copy request for Kafka: prints 'headers TAB value' for kafka-console-producer's"
             + " parse.headers=true.")
-public final class RequestSign implements Callable<Integer> {
+public final class RequestSign extends Subcommand {
   /** The fields of {@code --json}. */
   private record Result(String topic, String key, Map<String, String> headers, String value) {}
 
   private static final int MAX_BYTES = 1 << 20;
 
-  private final Map<String, String> environment;
-  private final InputStream input;
   private final InstantSource clock;
 
   @Parameters(
@@ -73,18 +73,13 @@ public final class RequestSign implements Callable<Integer> {
   private String topic = Topics.COPY_REQUESTS;
 
   @Mixin private ClientOptions options = new ClientOptions();
-  @Mixin private Printout printout = new Printout();
-  @Spec private CommandSpec spec = CommandSpec.create();
-
-  public RequestSign(Map<String, String> environment, InputStream input, InstantSource clock) {
-    this.environment = Map.copyOf(environment);
-    this.input = input;
+  public RequestSign(InstantSource clock) {
     this.clock = clock;
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException, CommandFailure {
-    AccessKey key = options.accessKey(environment);
+  protected void run() throws IOException, InterruptedException, CommandFailure {
+    AccessKey key = options.accessKey(environment());
     byte[] given = read();
     CopyRequest request = check(given);
     byte[] value = headersOnly ? given : oneLine(given);
@@ -103,17 +98,16 @@ public final class RequestSign implements Callable<Integer> {
     if (!printout.asJson()) {
       String line =
           withKey ? headers + "\t" + request.requestToken() + "\t" + text : headers + "\t" + text;
-      spec.commandLine().getOut().println(headersOnly ? headers : line);
-      spec.commandLine().getOut().flush();
+      spec().commandLine().getOut().println(headersOnly ? headers : line);
+      spec().commandLine().getOut().flush();
     }
-    return ExitCode.DONE.value();
   }
 
   private byte[] read() throws IOException, CommandFailure {
     byte[] given;
     if (file == null) {
       // Without the buffer, Java would seek in a pipe.
-      given = new BufferedInputStream(input).readNBytes(MAX_BYTES + 1);
+      given = new BufferedInputStream(input()).readNBytes(MAX_BYTES + 1);
     } else {
       try (InputStream stream = Files.newInputStream(file)) {
         given = stream.readNBytes(MAX_BYTES + 1);

@@ -32,22 +32,19 @@ public final class DigestCommand extends TerminalCommand {
       description = "The system disk or an OVA, as for 'image import'.")
   private String argument = "";
 
-  @Mixin private Printout printout = new Printout();
   @Mixin private FileOptions files;
   @Mixin private SourceOptions sourceOptions = new SourceOptions();
 
-  private final InputStream input;
 
   private record Result(ImageDigest digest, List<ImportRequest.Disk> disks) {}
 
-  /** Creates a command that reads {@code -} from the input. */
-  public DigestCommand(InputStream input, LongFunction<SnapshotGeometry> geometry) {
-    this.input = input;
+  /** The geometry divides a disk of a given size into blocks and segments. */
+  public DigestCommand(LongFunction<SnapshotGeometry> geometry) {
     this.files = new FileOptions(geometry);
   }
 
   @Override
-  protected ExitCode run() throws IOException, InterruptedException, CommandFailure {
+  protected void run() throws IOException, InterruptedException, CommandFailure {
     FileArgument given = FileArgument.parse(argument, "FILE");
     files.check(given);
     List<HashedDisk> disks;
@@ -56,7 +53,7 @@ public final class DigestCommand extends TerminalCommand {
                 given, environment(), () -> files.downloads(environment()), this::note);
         ProgressDisplay display = progress()) {
       origin.fetch(display);
-      try (InspectedFiles source = files.open(origin, input, display, this::note)) {
+      try (InspectedFiles source = files.open(origin, input(), display, this::note)) {
         origin.requireUnchanged();
         disks = files.hash(source, display, this::note);
       }
@@ -65,11 +62,7 @@ public final class DigestCommand extends TerminalCommand {
     ImageDigest digest = HashedDisk.digest(disks);
     printout.result(new Result(digest, disks.stream().map(HashedDisk::description).toList()));
     printout.line(digest + "  " + given.fileName().orElse("-"));
-    return ExitCode.DONE;
   }
 
-  @Override
-  protected Printout printout() {
-    return printout;
-  }
+
 }

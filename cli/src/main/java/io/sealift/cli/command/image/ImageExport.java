@@ -72,20 +72,19 @@ public final class ImageExport extends ClientCommand {
   @Mixin private Connections connections = new Connections();
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     if (disk != null && disk < 0) {
       throw CommandFailure.usage("--disk: must be 0 or more");
     }
     try {
-      export(client, printout, output.check());
-      return ExitCode.DONE;
+      export(client, output.check());
     } catch (LocalFileException.InUse e) {
       throw CommandFailure.refused("--output: " + e.getMessage(), e);
     }
   }
 
-  private void export(ApiClient client, Printout printout, ExportOutput.Kind kind)
+  private void export(ApiClient client, ExportOutput.Kind kind)
       throws IOException, InterruptedException, CommandFailure {
     boolean isStream = kind == ExportOutput.Kind.STREAM;
     if (isStream && printout.asJson()) {

@@ -85,27 +85,25 @@ public final class ImageImport extends FollowingCommand {
 
   @Mixin private Connections connections = new Connections();
 
-  private final InputStream input;
 
-  /** Creates a command that reads {@code -} from the input. */
-  public ImageImport(InputStream input, LongFunction<SnapshotGeometry> geometry) {
-    this.input = input;
+  /** The geometry divides a disk of a given size into blocks and segments. */
+  public ImageImport(LongFunction<SnapshotGeometry> geometry) {
     this.files = new FileOptions(geometry);
   }
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     FileArgument given = FileArgument.parse(argument, "FILE");
     files.check(given);
     try (ImportInput origin =
         sourceOptions.resolve(
             given, environment(), () -> files.downloads(environment()), this::note)) {
-      return run(client, printout, given, origin);
+      run(client, given, origin);
     }
   }
 
-  private ExitCode run(ApiClient client, Printout printout, FileArgument given, ImportInput origin)
+  private void run(ApiClient client, FileArgument given, ImportInput origin)
       throws IOException, InterruptedException, CommandFailure {
     file = origin.path();
     ImportRequest typed =
@@ -117,7 +115,8 @@ public final class ImageImport extends FollowingCommand {
       Optional<NewestVersion.IsSame> same = NewestVersion.withSameFile(client, request, origin);
       if (same.isPresent()) {
         // Not remembered: the match may rest on another importer's claim, which can be voided.
-        return finish(client, printout, upToDate(client, printout, request, same.get()));
+        finish(client, upToDate(client, request, same.get()));
+return;
       }
     } else if (!ImportState.exists(file, typed)) {
       checked(client, typed);
@@ -132,14 +131,14 @@ public final class ImageImport extends FollowingCommand {
     }
     InspectedFiles source;
     try (ProgressDisplay display = progress()) {
-      source = files.open(origin, input, display, this::note);
+      source = files.open(origin, input(), display, this::note);
     }
     try (source) {
       origin.requireUnchanged();
-      ImportResult result = importDisks(client, printout, source, typed);
+      ImportResult result = importDisks(client, source, typed);
       origin.imported();
       origin.rememberEqual(typed, result);
-      return finish(client, printout, result);
+      finish(client, result);
     }
   }
 
@@ -151,7 +150,7 @@ public final class ImageImport extends FollowingCommand {
     return request;
   }
 
-  private ExitCode finish(ApiClient client, Printout printout, ImportResult result)
+  private void finish(ApiClient client, ImportResult result)
       throws IOException, InterruptedException, CommandFailure {
     Map<String, Object> release = Map.of();
     try {
@@ -163,11 +162,10 @@ public final class ImageImport extends FollowingCommand {
     } finally {
       printout.result(result, release);
     }
-    return ExitCode.DONE;
   }
 
   private ImportResult importDisks(
-      ApiClient client, Printout printout, InspectedFiles source, ImportRequest typed)
+      ApiClient client, InspectedFiles source, ImportRequest typed)
       throws IOException, InterruptedException, CommandFailure {
     List<HashedDisk> disks;
     try (ProgressDisplay display = progress()) {
@@ -181,19 +179,18 @@ public final class ImageImport extends FollowingCommand {
     Optional<ImportRequest> earlier = state.request();
     if (earlier.isPresent()) {
       return send(
-          client, printout, disks, start(client, earlier.get(), state, Optional.empty()), state);
+          client, disks, start(client, earlier.get(), state, Optional.empty()), state);
     }
     ImportRequest request = options.resolved(client, typed, requestToken != null, this::note);
     if (source.bootMode().isPresent()) {
       request = MachineOptions.withBootMode(request, source.bootMode().get(), this::note);
     }
     request = request.withDisks(disks.stream().map(HashedDisk::description).toList());
-    return importIfNew(client, printout, disks, request, state);
+    return importIfNew(client, disks, request, state);
   }
 
   private ImportResult importIfNew(
       ApiClient client,
-      Printout printout,
       List<HashedDisk> disks,
       ImportRequest request,
       ImportState state)
@@ -202,12 +199,12 @@ public final class ImageImport extends FollowingCommand {
         new NewestVersion(client, request, this::note).compare(requestToken == null);
     if (verdict instanceof NewestVersion.IsSame same) {
       state.delete();
-      return upToDate(client, printout, request, same);
+      return upToDate(client, request, same);
     }
     if (verdict instanceof NewestVersion.Continues unfinished) {
       note("continuing " + ImageNames.version(unfinished.image()));
       resumable();
-      return send(client, printout, disks, unfinished.accepted(), state);
+      return send(client, disks, unfinished.accepted(), state);
     }
     ImportAccepted accepted;
     try {
@@ -218,22 +215,22 @@ public final class ImageImport extends FollowingCommand {
         throw e;
       }
       // Another client was faster, perhaps with the same file.
-      return importIfNew(client, printout, disks, request, state);
+      return importIfNew(client, disks, request, state);
     }
-    return send(client, printout, disks, accepted, state);
+    return send(client, disks, accepted, state);
   }
 
   private ImportResult upToDate(
-      ApiClient client, Printout printout, ImportRequest request, NewestVersion.IsSame same)
+      ApiClient client, ImportRequest request, NewestVersion.IsSame same)
       throws IOException, InterruptedException, CommandFailure {
     UnchangedImport.Follower follower =
         started -> {
-          JobJson job = follow(client, started, printout);
+          JobJson job = follow(client, started);
           notResumable();
           return job;
         };
     UsedCluster cluster = UsedCluster.announce(client, clusterSource(), this::note);
-    return new UnchangedImport(client, cluster, id -> printId(printout, id), follower, this::note)
+    return new UnchangedImport(client, cluster, id -> printId(id), follower, this::note)
         .finish(request, same);
   }
 
@@ -265,7 +262,6 @@ public final class ImageImport extends FollowingCommand {
   /** Uploads the disks of an accepted import, and returns the command's result. */
   private ImportResult send(
       ApiClient client,
-      Printout printout,
       List<HashedDisk> disks,
       ImportAccepted accepted,
       ImportState state)
@@ -302,7 +298,7 @@ public final class ImageImport extends FollowingCommand {
             cluster.endpoint(),
             cluster.accountId());
     requireNotWithdrawn(client, result.imageId());
-    printId(printout, result.imageId());
+    printId(result.imageId());
     long sizeBytes = disks.stream().mapToLong(disk -> disk.description().sizeBytes()).sum();
     note(
         "Imported as %s: %ssent %s"
@@ -330,7 +326,7 @@ public final class ImageImport extends FollowingCommand {
   }
 
   /** A script gets the bare id. */
-  private void printId(Printout printout, ImageId image) {
+  private void printId(ImageId image) {
     printout.line((printsResultOnTerminal() ? "Image id: " : "") + image);
   }
 

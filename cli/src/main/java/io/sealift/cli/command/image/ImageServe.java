@@ -86,7 +86,7 @@ public final class ImageServe extends ClientCommand {
 
   @Override
   @SuppressWarnings("try") // The NBD server only has to run.
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     urls.check();
     if (socketGroup != null && socket == null) {
@@ -131,10 +131,9 @@ public final class ImageServe extends ClientCommand {
             socket);
       }
       note("serving %s; Ctrl-C stops".formatted(served));
-      print(printout, lines);
+      print(lines);
       Systemd.ready("serving " + served);
       awaitStop();
-      return ExitCode.DONE;
     }
   }
 
@@ -221,7 +220,7 @@ public final class ImageServe extends ClientCommand {
         .toList();
   }
 
-  private void print(Printout printout, List<String> lines) throws IOException {
+  private void print(List<String> lines) throws IOException {
     if (urlFile != null) {
       AtomicFile.writePrivate(urlFile, String.join("\n", lines) + "\n");
       note("the URLs are in " + urlFile);

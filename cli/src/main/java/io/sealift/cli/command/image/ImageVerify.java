@@ -27,7 +27,7 @@ public final class ImageVerify extends ClientCommand {
   @Mixin private ObjectArgument image = new ObjectArgument();
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     ImageFound named = image.image(client);
     noteVersion(named);
@@ -37,7 +37,7 @@ public final class ImageVerify extends ClientCommand {
     }
     OperationJson operation =
         Operations.ended(
-            this, client, client.call(ImageApi.VERIFY_IMAGE.of(found.imageId())), printout);
+            this, client, client.call(ImageApi.VERIFY_IMAGE.of(found.imageId())));
     boolean verified = Operations.succeeded(operation);
     printout.result(new Result(found.imageId(), verified, operation.result(), operation.failure()));
     if (!verified) {
@@ -46,7 +46,6 @@ public final class ImageVerify extends ClientCommand {
     printout.line(
         "OK: all blocks of %s verified (%s in %s)"
             .formatted(found.imageId(), ImageNames.version(found), found.region()));
-    return ExitCode.DONE;
   }
 
   private record Result(

@@ -42,7 +42,7 @@ public final class JobAction extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     JobJson before = job.find(client);
     Optional<RegionId> target =
@@ -55,7 +55,7 @@ public final class JobAction extends ClientCommand {
       printout.line(
           "The rule copies it in a new job as soon as it can; see: "
               + program().command("image list"));
-      return ExitCode.DONE;
+      return;
     } else if (route.equals(JobApi.CANCEL_JOB) && JobWatcher.hasEnded(before)) {
       printout.line(
           "This job had already ended. For running ones, see: " + program().command("job list"));
@@ -68,6 +68,5 @@ public final class JobAction extends ClientCommand {
           "Unfinished segments are sent again after a resume. The progress includes them, so it"
               + " stands still at first.");
     }
-    return ExitCode.DONE;
   }
 }

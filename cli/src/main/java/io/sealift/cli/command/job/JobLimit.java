@@ -34,7 +34,7 @@ public final class JobLimit extends ClientCommand {
   private @Nullable Integer priority;
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     if (maxRate == null && priority == null) {
       throw CommandFailure.usage("give --max-rate, --priority or both");
@@ -44,6 +44,5 @@ public final class JobLimit extends ClientCommand {
         new JobApi.JobLimit(Optional.ofNullable(maxRate), Optional.ofNullable(priority));
     printout.result(client.call(JobApi.LIMIT_JOB.of(jobId), limit));
     printout.line("changed " + jobId);
-    return ExitCode.DONE;
   }
 }

@@ -19,12 +19,11 @@ public final class JobShow extends ClientCommand {
   @Mixin private JobArgument job = new JobArgument();
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     JobJson found = job.find(client);
     printout.result(found);
     Details.of(found).lines(Instant.now()).forEach(printout::line);
     JobWatcher.remedies(found).forEach(remedy -> printout.line(program().hint(remedy)));
-    return ExitCode.DONE;
   }
 }

@@ -16,11 +16,11 @@ public final class JobWatch extends FollowingCommand {
   @Mixin private JobArgument job = new JobArgument();
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     String jobId = job.find(client).jobId().value();
     JobJson ended = follow(client, jobId);
     printout.result(ended);
-    return printEnd(ended, jobId, printout);
+    exitWith(printEnd(ended, jobId));
   }
 }

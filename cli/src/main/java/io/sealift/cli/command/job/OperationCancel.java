@@ -21,11 +21,10 @@ public final class OperationCancel extends ClientCommand {
   private String given = "";
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     String id = new ObjectFinder(client).id(ObjectFinder.Kind.OPERATION, given, Optional.empty());
     printout.result(client.call(JobApi.CANCEL_OPERATION.of(id)));
     printout.line("cancelled " + id);
-    return ExitCode.DONE;
   }
 }

@@ -35,7 +35,7 @@ public final class KeyAction extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     String keyId = key.id(client, ObjectFinder.Kind.KEY);
     boolean deletes = route.equals(KeyApi.SCHEDULE_KEY_DELETION);
@@ -50,7 +50,7 @@ public final class KeyAction extends ClientCommand {
     OperationJson operation =
         withdraws
             ? Operations.awaitOrLeave(this, client, accepted)
-            : Operations.await(this, client, accepted, printout);
+            : Operations.await(this, client, accepted);
     boolean isPending = !Operations.succeeded(operation);
     Map<String, Object> behind = Map.of();
     if (isPending) {
@@ -71,6 +71,5 @@ public final class KeyAction extends ClientCommand {
           "warning: after the deletion, no disk that 'disk create' made under this key opens"
               + " again");
     }
-    return ExitCode.DONE;
   }
 }

@@ -48,16 +48,15 @@ public final class KeyCreate extends ClientCommand {
   private String description = "";
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     String chosen = Regions.choose(client, Optional.ofNullable(region));
     Optional<KeyId> known = known(client, chosen);
-    KeyId keyId = known.isPresent() ? known.get() : create(client, chosen, printout);
+    KeyId keyId = known.isPresent() ? known.get() : create(client, chosen);
     known.ifPresent(id -> note("region %s has your key %s already".formatted(chosen, name)));
     printout.result(
         new Result(keyId, name == null ? keyId.value() : name, chosen, known.isEmpty()));
     printout.line(keyId.value());
-    return ExitCode.DONE;
   }
 
   /** The user's key of this name. A disabled key does not count, because it cannot be used. */
@@ -72,12 +71,12 @@ public final class KeyCreate extends ClientCommand {
         .findFirst();
   }
 
-  private KeyId create(ApiClient client, String chosen, Printout printout)
+  private KeyId create(ApiClient client, String chosen)
       throws IOException, InterruptedException, CommandFailure {
     Optional<String> text = description.isEmpty() ? Optional.empty() : Optional.of(description);
     NewKey key = new NewKey(chosen, Optional.ofNullable(name), text, Optional.empty());
     OperationAccepted accepted = client.call(KeyApi.CREATE_KEY, key);
-    Operations.await(this, client, accepted, printout);
+    Operations.await(this, client, accepted);
     sites().await();
     return accepted.keyId().orElseThrow();
   }

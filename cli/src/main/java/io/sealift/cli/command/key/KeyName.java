@@ -29,12 +29,11 @@ public final class KeyName extends ClientCommand {
   private String name = "";
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     String keyId = new ObjectFinder(client).id(ObjectFinder.Kind.KEY, key, Optional.empty());
     KeyJson named = client.call(KeyApi.NAME_KEY.of(keyId), new KeyApi.KeyName(name));
     printout.result(named);
     printout.line("key %s is %s in region %s".formatted(keyId, name, named.region()));
-    return ExitCode.DONE;
   }
 }

@@ -33,17 +33,16 @@ public final class AcceptKeyRingCommand extends ClientCommand {
   private boolean yes;
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     OperationAccepted begun =
         client.call(
             RecoveryApi.ACCEPT_KEY_RING.of(PathSteps.require("REGION", region)),
             new AcceptKeyRing(!yes));
-    AcceptStoreCommand.print(Operations.ended(this, client, begun, printout), printout);
+    AcceptStoreCommand.print(Operations.ended(this, client, begun), printout);
     if (!yes) {
       throw CommandFailure.refused("nothing was given up: if no backup has these keys, add --yes");
     }
     printout.line("Start the region's agents again if they have stopped.");
-    return ExitCode.DONE;
   }
 }

@@ -28,15 +28,14 @@ public final class AcceptStoreCommand extends ClientCommand {
   private String region = "";
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     OperationAccepted begun =
         client.call(RecoveryApi.ACCEPT_STORE.of(PathSteps.require("REGION", region)));
-    print(Operations.ended(this, client, begun, printout), printout);
+    print(Operations.ended(this, client, begun), printout);
     printout.line(
         "Start the region's agents again (in a trial, restart 'up'). Then: "
             + program().command("image repair", "NAME", "--region", region));
-    return ExitCode.DONE;
   }
 
   /** Prints the losses that an operation lists, and its result. */

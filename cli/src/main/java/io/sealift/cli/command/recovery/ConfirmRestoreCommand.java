@@ -57,7 +57,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   private boolean yes;
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     RestoreJson restore = compared(client);
     if (restore.restoredAt().isEmpty() && !restore.regions().isEmpty()) {
@@ -65,7 +65,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
           "The report of the last restore; %s shows the present state:"
               .formatted(program().command("status")));
     }
-    restore.regions().forEach(region -> print(region, printout));
+    restore.regions().forEach(region -> print(region));
     for (OperationJson change : restore.keyChanges()) {
       printout.line(
           "%s: \"%s %s\" of account %s was unfinished; check the key, and repeat the change"
@@ -83,7 +83,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
       }
       printout.line("No restore waits for a confirmation.");
       printout.result(restore);
-      return ExitCode.DONE;
+      return;
     }
     List<List<String>> rights = rights(restore);
     if (!rights.isEmpty()) {
@@ -91,7 +91,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
       printout.table(List.of("SUSPENDED", "NAME", "ACCOUNT", "GIVES"), rights);
       printout.line("");
     }
-    printRules(restore.rules(), printout);
+    printRules(restore.rules());
     if (!yes) {
       printout.result(restore);
       throw CommandFailure.refused(
@@ -109,7 +109,6 @@ public final class ConfirmRestoreCommand extends ClientCommand {
         Map.of("confirmed", true),
         confirmation,
         sites().behind(region -> withdrawn > 0, "may still honour the withdrawn rights"));
-    return ExitCode.DONE;
   }
 
   /** Waits a while for running comparisons, so that their results are listed. */
@@ -128,7 +127,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     }
   }
 
-  private static void print(RegionComparison region, Printout printout) {
+  private void print(RegionComparison region) {
     String name = region.region() + ": ";
     Optional<OperationJson> operation = region.operation();
     operation
@@ -147,7 +146,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
                 : operation.flatMap(OperationJson::failure).orElse(unfinished)));
   }
 
-  private static void printRules(List<HeldRule> rules, Printout printout) {
+  private void printRules(List<HeldRule> rules) {
     printout.line(
         "If the journal was lost, so are recent pins, rollbacks and changes of rules: repeat them"
             + " first.");

@@ -46,7 +46,7 @@ public final class ImageRepair extends FollowingCommand {
   private @Nullable String from;
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     ImageJson found = broken(image.image(client));
     ImageId imageId = found.imageId();
@@ -56,7 +56,7 @@ public final class ImageRepair extends FollowingCommand {
       printout.line(
           "%s has no known damage, or is already repaired; image verify checks it"
               .formatted(imageId));
-      return ExitCode.DONE;
+      return;
     }
     RepairAccepted accepted =
         client.call(
@@ -66,14 +66,14 @@ public final class ImageRepair extends FollowingCommand {
     for (CopyJobId jobId : accepted.jobIds()) {
       JobJson ended = follow(client, jobId.value());
       jobs.add(ended);
-      ExitCode own = printEnd(ended, jobId.value(), printout);
+      ExitCode own = printEnd(ended, jobId.value());
       code = own == ExitCode.DONE ? code : own;
     }
     printout.result(new Result(imageId, jobs, code == ExitCode.DONE));
     if (code == ExitCode.DONE) {
       printout.line("OK: %s is repaired".formatted(imageId));
     }
-    return code;
+    exitWith(code);
   }
 
   /** A name without a region means the version's only broken image. */

@@ -69,7 +69,7 @@ public final class RebuildCommand extends ClientCommand {
   private List<String> adopt = new ArrayList<>();
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     boolean adoptsAllOfNamed = adopt.equals(List.of(Rebuild.ALL)) && !regions.isEmpty();
     if (!adopt.isEmpty() && regions.size() != 1 && !adoptsAllOfNamed) {
@@ -95,9 +95,9 @@ public final class RebuildCommand extends ClientCommand {
     List<OperationJson> reports = new ArrayList<>();
     for (String region : waitingLast(client, begun)) {
       OperationJson operation =
-          Operations.ended(this, client, Objects.requireNonNull(begun.get(region)), printout);
+          Operations.ended(this, client, Objects.requireNonNull(begun.get(region)));
       reports.add(operation);
-      print(operation, printout);
+      print(operation);
       if (!Operations.succeeded(operation)) {
         failed.put(region, Operations.failure(operation));
       }
@@ -115,7 +115,6 @@ public final class RebuildCommand extends ClientCommand {
     if (!failed.isEmpty()) {
       throw together(failed);
     }
-    return ExitCode.DONE;
   }
 
   /** A region without an agent must not hide the reports of the others. */
@@ -149,7 +148,7 @@ public final class RebuildCommand extends ClientCommand {
     return Regions.all(client);
   }
 
-  private void print(OperationJson operation, Printout printout) {
+  private void print(OperationJson operation) {
     for (String line : operation.lines().orElse(List.of())) {
       printout.line(operation.region() + (dryRun ? " (dry run): " : ": ") + line);
     }

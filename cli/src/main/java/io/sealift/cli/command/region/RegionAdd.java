@@ -32,7 +32,7 @@ public final class RegionAdd extends ClientCommand {
   private String region = "";
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     RegionId id = RegionOption.parse("REGION", region);
     boolean exists = Regions.all(client).contains(id.value());
@@ -49,7 +49,7 @@ public final class RegionAdd extends ClientCommand {
             "If Kafka has access rules, first run 'sealift init kafka' with --regions %s --user %s. That also ends the access of the region's earlier users."
                 .formatted(id, user));
       }
-      return ExitCode.DONE;
+      return;
     }
     JoinTokenJson token = client.call(SiteApi.CREATE_JOIN_TOKEN.of(id));
     note(done + " Run this as root on its machine. It works once, within an hour:");
@@ -60,6 +60,5 @@ public final class RegionAdd extends ClientCommand {
           "No other machine can reach this address. With 'sealift up', restart it with all regions"
               + " in --regions.");
     }
-    return ExitCode.DONE;
   }
 }

@@ -40,11 +40,11 @@ public final class RegionRemove extends ClientCommand {
   private boolean dryRun;
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     RegionId id = RegionOption.parse("REGION", region);
     RegionRemovalJson losses = client.call(RegionApi.GET_REGION_REMOVAL.of(id));
-    print(losses, printout);
+    print(losses);
     if (dryRun) {
       if (!losses.hubOf().isEmpty()) {
         printout.line("A hub cannot be removed while regions fetch from it.");
@@ -52,7 +52,7 @@ public final class RegionRemove extends ClientCommand {
         printout.line("The removal needs --force.");
       }
       printout.result(losses);
-      return ExitCode.DONE;
+      return;
     }
     RemovedRegion removed =
         client.call(RegionApi.REMOVE_REGION.of(id), new RemovalQuery(Optional.of(force)));
@@ -63,10 +63,9 @@ public final class RegionRemove extends ClientCommand {
     if (removed.remaining().isPresent()) {
       note("warning: the site can use Kafka until you run: " + removed.remaining().get());
     }
-    return ExitCode.DONE;
   }
 
-  private void print(RegionRemovalJson losses, Printout printout) {
+  private void print(RegionRemovalJson losses) {
     printout.table(
         List.of("REGION", "IMAGES", "KEYS", "LINKED DISKS", "RUNNING COPIES"),
         List.of(

@@ -127,7 +127,7 @@ public final class RegionSet extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     RegionChange change = change();
     boolean onlyShows = ApiJson.texts(change).isEmpty();
@@ -142,7 +142,7 @@ public final class RegionSet extends ClientCommand {
         client.call(RegionApi.LIST_REGIONS).regions().stream()
             .filter(each -> regions.contains(each.region().value()))
             .toList();
-    changed.forEach(region -> print(region, onlyShows, printout));
+    changed.forEach(region -> print(region, onlyShows));
     if (via != null && !via.equals(NONE)) {
       note(
           "Replication rules that name these regions must also name %s, or their releases wait."
@@ -160,7 +160,6 @@ public final class RegionSet extends ClientCommand {
             : sites()
                 .behind(
                     region -> regions.contains(region.value()), "keeps its earlier offline limit"));
-    return ExitCode.DONE;
   }
 
   private RegionChange change() throws CommandFailure {
@@ -204,7 +203,7 @@ public final class RegionSet extends ClientCommand {
     }
   }
 
-  private void print(RegionJson region, boolean all, Printout printout) {
+  private void print(RegionJson region, boolean all) {
     RegionId name = region.region();
     if (all || via != null) {
       printout.line(

@@ -47,7 +47,7 @@ public final class ImageDelete extends ClientCommand {
   private boolean force;
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     if (!allVersions && ObjectFinder.Kind.IMAGE.mayBeginId(image.name())) {
       String id = image.id(client, ObjectFinder.Kind.IMAGE);
@@ -55,7 +55,7 @@ public final class ImageDelete extends ClientCommand {
         ImageDeletion deletion = new ImageDeletion(flag(keepSnapshots), flag(force));
         printout.result(client.call(ImageApi.DELETE_IMAGE.of(id), deletion), sitesBehind());
         printout.line("deleted " + id);
-        return ExitCode.DONE;
+        return;
       }
     }
     String shown =
@@ -78,7 +78,6 @@ public final class ImageDelete extends ClientCommand {
                 shown,
                 image.region().map(region -> " in " + region).orElse(""),
                 Counted.of(deleted.deletedImages(), "image")));
-    return ExitCode.DONE;
   }
 
   private Map<String, Object> sitesBehind() throws InterruptedException {

@@ -74,7 +74,7 @@ public final class ImageList extends ClientCommand {
   private boolean shared;
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     List<Part> parts =
         hostSites(client)
@@ -104,7 +104,6 @@ public final class ImageList extends ClientCommand {
         note("this access key sees no images; each account has its own");
       }
     }
-    return ExitCode.DONE;
   }
 
   private List<Part> read(ApiClient client, boolean withImages)

@@ -121,7 +121,7 @@ public final class ImageReplicate extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     boolean changes =
         noOptional
@@ -137,7 +137,7 @@ public final class ImageReplicate extends ClientCommand {
       sites().await();
       printout.result(family);
       printout.line("%s has no rule now; %s".formatted(family.name(), FamilyTable.latest(family)));
-      return ExitCode.DONE;
+      return;
     }
     // Without an option, the command only shows the rule.
     RuleChange change = change(client, dryRun || !changes);
@@ -150,7 +150,7 @@ public final class ImageReplicate extends ClientCommand {
       sites().await();
     }
     printout.result(plan);
-    print(plan, printout);
+    print(plan);
     List<RegionId> after = ruleRegions(plan.family());
     before.stream()
         .filter(region -> !after.contains(region))
@@ -172,7 +172,6 @@ public final class ImageReplicate extends ClientCommand {
     } else if (!plan.copies().isEmpty()) {
       suggest("follow it", "image list", plan.family().name());
     }
-    return ExitCode.DONE;
   }
 
   private static List<RegionId> ruleRegions(FamilyJson family) {
@@ -223,7 +222,7 @@ public final class ImageReplicate extends ClientCommand {
     return named;
   }
 
-  private void print(ReplicationPlan plan, Printout printout) {
+  private void print(ReplicationPlan plan) {
     String family = plan.family().name();
     FamilyTable.rule(plan.family()).ifPresent(printout::line);
     String will = dryRun ? "would" : "will";

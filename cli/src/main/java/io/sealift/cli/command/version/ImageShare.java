@@ -27,7 +27,7 @@ public final class ImageShare extends ClientCommand {
   @Mixin private ShareArguments share = new ShareArguments();
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     if (share.accounts().isEmpty()) {
       throw CommandFailure.usage(
@@ -46,6 +46,5 @@ public final class ImageShare extends ClientCommand {
         "%s is shared with %s (%s)"
             .formatted(
                 image, String.join(", ", share.accounts()), isSingle ? "only this image" : extent));
-    return ExitCode.DONE;
   }
 }

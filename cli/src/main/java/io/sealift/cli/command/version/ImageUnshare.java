@@ -27,7 +27,7 @@ public final class ImageUnshare extends ClientCommand {
   @Mixin private ShareArguments share = new ShareArguments();
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     if (share.accounts().isEmpty()) {
       String image = share.reference(client);
@@ -42,7 +42,6 @@ public final class ImageUnshare extends ClientCommand {
           "%s is not shared with %s"
               .formatted(answer.image(), String.join(", ", share.accounts())));
     }
-    return ExitCode.DONE;
   }
 
   private Map<String, Object> sitesBehind() throws InterruptedException {

@@ -48,13 +48,12 @@ public class VersionAction extends ClientCommand {
   }
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
-    change(client, printout, given);
-    return ExitCode.DONE;
+    change(client, given);
   }
 
-  final void change(ApiClient client, Printout printout, String version)
+  final void change(ApiClient client, String version)
       throws IOException, InterruptedException, CommandFailure {
     ImageJson image;
     try {
@@ -64,7 +63,7 @@ public class VersionAction extends ClientCommand {
           e instanceof RestFailure rest
               ? rest.status() == NOT_FOUND
               : ((CommandFailure) e).exitCode() == ExitCode.NOT_FOUND;
-      if (isMissing && changeDeleted(client, printout, version)) {
+      if (isMissing && changeDeleted(client, version)) {
         return;
       }
       throw e;
@@ -114,7 +113,7 @@ public class VersionAction extends ClientCommand {
   }
 
   /** Begins or ends the withdrawal of a build that no version has. Returns false if it cannot. */
-  private boolean changeDeleted(ApiClient client, Printout printout, String version)
+  private boolean changeDeleted(ApiClient client, String version)
       throws IOException, InterruptedException {
     boolean isRelease = route.equals(VersionApi.RELEASE_VERSION);
     if (!isRelease && !route.equals(VersionApi.WITHDRAW_VERSION)) {

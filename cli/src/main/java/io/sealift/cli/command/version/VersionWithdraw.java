@@ -22,15 +22,15 @@ public final class VersionWithdraw extends VersionAction {
   }
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     if (printout.asJson() && !more.isEmpty()) {
       throw CommandFailure.usage("with --json, withdraw one version at a time");
     }
-    ExitCode first = super.run(client, printout);
+    super.run(client);
     for (String version : more) {
-      change(client, printout, version);
+      change(client, version);
     }
-    return first;
+    
   }
 }

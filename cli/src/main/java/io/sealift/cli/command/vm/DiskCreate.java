@@ -79,7 +79,7 @@ public final class DiskCreate extends ClientCommand {
   private boolean plain;
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     checkOptions();
     Sites sites = hostSites(client);
@@ -115,7 +115,6 @@ public final class DiskCreate extends ClientCommand {
     new DiskReport(spec(), printout)
         .print(
             disks, disk -> "created %s from %s".formatted(disk.path(), ImageNames.version(image)));
-    return ExitCode.DONE;
   }
 
   private void checkOptions() throws CommandFailure {

@@ -44,23 +44,22 @@ public final class DiskDetach extends ClientCommand {
   private @Nullable String holdId;
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     DiskHolds holds = new DiskHolds(client);
     if (file != null && imageId == null && holdId == null) {
-      detach(holds, VmDiskFile.read(file), printout);
+      detach(holds, VmDiskFile.read(file));
     } else if (file == null && imageId != null && holdId != null) {
       if (!imageId.matches("m-[a-z0-9]+") || !holdId.matches("h-[a-z0-9]+")) {
         throw CommandFailure.usage("--image and --hold need the ids from 'image show'");
       }
-      remove(holds, imageId, holdId, printout);
+      remove(holds, imageId, holdId);
     } else {
       throw CommandFailure.usage("give either FILE, or --image and --hold");
     }
-    return ExitCode.DONE;
   }
 
-  private void detach(DiskHolds holds, VmDiskFile disk, Printout printout)
+  private void detach(DiskHolds holds, VmDiskFile disk)
       throws IOException, InterruptedException, CommandFailure {
     if (!force) {
       requireIndependent(disk);
@@ -76,7 +75,7 @@ public final class DiskDetach extends ClientCommand {
                             .formatted(image)));
     for (ImageHold hold : all) {
       if (DiskHolds.isOf(disk, hold)) {
-        remove(holds, image, hold.holdId(), printout);
+        remove(holds, image, hold.holdId());
         return;
       }
     }
@@ -108,7 +107,7 @@ public final class DiskDetach extends ClientCommand {
     }
   }
 
-  private static void remove(DiskHolds holds, String image, String hold, Printout printout)
+  private void remove(DiskHolds holds, String image, String hold)
       throws IOException, InterruptedException {
     holds.remove(image, hold);
     printout.result(Map.of("imageId", image, "holdId", hold));

@@ -37,7 +37,7 @@ public final class DiskHold extends ClientCommand {
   private @Nullable Path socket;
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     VmDiskFile disk = VmDiskFile.read(file);
     if (!disk.isLinked()) {
@@ -48,7 +48,6 @@ public final class DiskHold extends ClientCommand {
     }
     printout.result(new DiskHolds(client).add(disk));
     printout.line("%s holds image %s".formatted(file, disk.content().imageId()));
-    return ExitCode.DONE;
   }
 
   /** Can be repeated after an interruption. */

@@ -21,7 +21,7 @@ public final class DiskKeyCommand extends ClientCommand {
   private Path file = Path.of("");
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout)
+  protected void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     String passphrase =
         VmDiskFile.read(file)
@@ -35,6 +35,5 @@ public final class DiskKeyCommand extends ClientCommand {
       // A line feed would become a part of the passphrase.
       spec().commandLine().getOut().append(ForeignText.printable(passphrase)).flush();
     }
-    return ExitCode.DONE;
   }
 }

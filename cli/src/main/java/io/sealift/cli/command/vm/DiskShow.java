@@ -25,7 +25,7 @@ public final class DiskShow extends ClientCommand {
   private Path file = Path.of("");
 
   @Override
-  protected ExitCode run(ApiClient client, Printout printout) throws IOException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, CommandFailure {
     List<VmDiskFile> disks = new ArrayList<>(List.of(VmDiskFile.read(file)));
     while (Files.exists(VmDiskFile.keyFileOf(VmDiskFile.pathOf(file, disks.size())))) {
       disks.add(VmDiskFile.read(VmDiskFile.pathOf(file, disks.size())));
@@ -38,6 +38,5 @@ public final class DiskShow extends ClientCommand {
             disk ->
                 "%s from %s in region %s"
                     .formatted(disk.path(), disk.content().image(), disk.content().region()));
-    return ExitCode.DONE;
   }
 }

@@ -1,5 +1,6 @@
 package io.sealift.site.backup;
 
+import io.sealift.cli.command.Subcommand;
 import io.sealift.cipher.Passphrase;
 import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.cli.terminal.Printout;
@@ -31,9 +32,7 @@ import picocli.CommandLine.Spec;
       "Save the cluster state, key rings and secrets of this machine.",
       "The backup is encrypted, and the cluster keeps working. It does not contain the images."
     })
-public final class BackupCommand implements Callable<Integer> {
-  private final Map<String, String> environment;
-  private final InputStream input;
+public final class BackupCommand extends Subcommand {
 
   @Mixin private BackupOptions options = new BackupOptions();
 
@@ -44,22 +43,15 @@ public final class BackupCommand implements Callable<Integer> {
       description = "Keep one backup for each of N days, besides the newest 24; by default 30.")
   private int days;
 
-  @Mixin private Printout printout = new Printout();
-  @Spec private CommandSpec spec = CommandSpec.create();
-
-  public BackupCommand(Map<String, String> environment, InputStream input) {
-    this.environment = Map.copyOf(environment);
-    this.input = input;
-  }
 
   @Override
   @SuppressWarnings("try") // The stop only has to be open.
-  public Integer call() throws IOException, InterruptedException, CommandFailure {
+  protected void run() throws IOException, InterruptedException, CommandFailure {
     if (days < 0) {
       throw CommandFailure.usage("--keep-days: must not be negative");
     }
-    Passphrase passphrase = options.passphrase(input);
-    Report report = new Report(printout, spec.commandLine().getErr());
+    Passphrase passphrase = options.passphrase(input());
+    Report report = new Report(printout, err());
     // One time for all parts, so that --at finds them together.
     Instant now = Instant.now();
     try (GracefulStop stop = GracefulStop.ofThisThread()) {
@@ -67,11 +59,11 @@ public final class BackupCommand implements Callable<Integer> {
         report.attempt(part.name(), () -> backUp(part, passphrase, now, report));
       }
     }
-    return report.end(List.of());
+    exitWith(report.end(List.of()));
   }
 
   private List<Part> parts() throws IOException, CommandFailure {
-    Installation installation = options.installation(environment, false);
+    Installation installation = options.installation(environment(), false);
     List<Part> parts = new ArrayList<>(installation.parts());
     parts.addAll(installation.sites());
     if (parts.isEmpty() && installation.trial().isPresent()) {

@@ -1,5 +1,6 @@
 package io.sealift.site.backup;
 
+import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.cli.terminal.Printout;
@@ -43,9 +44,7 @@ import picocli.CommandLine.Spec;
       "Bring back what this machine has lost, from 'sealift backup'.",
       "It keeps an intact journal and every key of a newer key ring. It can be repeated."
     })
-public final class RestoreCommand implements Callable<Integer> {
-  private final Map<String, String> environment;
-  private final InputStream input;
+public final class RestoreCommand extends Subcommand {
 
   @Mixin private BackupOptions options = new BackupOptions();
 
@@ -64,39 +63,33 @@ public final class RestoreCommand implements Callable<Integer> {
       description = "Replace the journal even if it is intact. Changes after the backup are lost.")
   private boolean replaceJournal;
 
-  @Mixin private Printout printout = new Printout();
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   private record Listed(String part, Instant at, long bytes, boolean kept) {}
 
-  public RestoreCommand(Map<String, String> environment, InputStream input) {
-    this.environment = Map.copyOf(environment);
-    this.input = input;
-  }
 
   @Override
   @SuppressWarnings("try") // The stop only has to be open.
-  public Integer call() throws IOException, InterruptedException, CommandFailure {
+  protected void run() throws IOException, InterruptedException, CommandFailure {
     List<BackupSeries> all = BackupSeries.in(options.backups());
     if (all.isEmpty()) {
       throw CommandFailure.notFound("no backups in " + options.backups());
     }
     if (list) {
-      return list(all);
+      list(all);
+return;
     }
-    Report report = new Report(printout, spec.commandLine().getErr());
+    Report report = new Report(printout, err());
     RestoreRun run =
-        new RestoreRun(options.passphrase(input), time(), replaceJournal, Instant.now(), report);
+        new RestoreRun(options.passphrase(input()), time(), replaceJournal, Instant.now(), report);
     try (GracefulStop stop = GracefulStop.ofThisThread()) {
       Installation installation = installation(all, run);
       for (Part part : installation.parts()) {
         report.attempt(part.name(), () -> restore(part, run));
       }
       boolean hasSteps = report.needsConfirmation() || (!report.hasFailed() && report.hasChanged());
-      return report.end(
+      exitWith(report.end(
           hasSteps
-              ? installation.nextSteps(spec.root().name(), report.needsConfirmation())
-              : List.of());
+              ? installation.nextSteps(spec().root().name(), report.needsConfirmation())
+              : List.of()));
     }
   }
 
@@ -111,7 +104,7 @@ public final class RestoreCommand implements Callable<Integer> {
             .toList();
     Installation installation =
         options.installation(
-            environment,
+            environment(),
             machines.stream().anyMatch(name -> !name.startsWith(SettingsPart.OF_TRIAL)));
     if (installation.trial().isPresent()) {
       installation = withSavedSites(installation.trial().get(), installation.options(), run);
@@ -158,8 +151,8 @@ public final class RestoreCommand implements Callable<Integer> {
       access.makePrivate();
       Owners.createDirectory(trial.sites());
       access
-          .mark(environment)
-          .ifPresent(line -> CommandFailures.print(spec.commandLine().getErr(), line));
+          .mark(environment())
+          .ifPresent(line -> CommandFailures.print(err(), line));
     }
     return Installation.ofTrial(trial, regions, kafka);
   }
@@ -205,7 +198,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private int list(List<BackupSeries> all) throws IOException {
+  private void list(List<BackupSeries> all) throws IOException {
     List<Listed> listed = new ArrayList<>();
     List<List<String>> rows = new ArrayList<>();
     for (BackupSeries series : all) {
@@ -222,6 +215,5 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     printout.table(List.of("PART", "TIME", "SIZE", "NOTE"), rows);
     printout.result(Map.of("backups", listed));
-    return ExitCode.DONE.value();
   }
 }

@@ -19,8 +19,8 @@ import picocli.CommandLine.Command;
     description = {"Run a coordinator.", "Its settings come from a file and the environment."})
 public final class CoordinatorCommand extends RoleCommand {
 
-  public CoordinatorCommand(Map<String, String> environment) {
-    super(Role.COORDINATOR, environment);
+  public CoordinatorCommand() {
+    super(Role.COORDINATOR);
   }
 
   @Override

@@ -21,8 +21,8 @@ import picocli.CommandLine.Command;
     })
 public final class KafkaCommand extends RoleCommand {
 
-  public KafkaCommand(Map<String, String> environment) {
-    super(Role.KAFKA, environment);
+  public KafkaCommand() {
+    super(Role.KAFKA);
   }
 
   @Override

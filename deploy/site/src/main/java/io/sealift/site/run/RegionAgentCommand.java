@@ -23,8 +23,8 @@ import picocli.CommandLine.Command;
     })
 public final class RegionAgentCommand extends RoleCommand {
 
-  public RegionAgentCommand(Map<String, String> environment) {
-    super(Role.AGENT, environment);
+  public RegionAgentCommand() {
+    super(Role.AGENT);
   }
 
   @Override

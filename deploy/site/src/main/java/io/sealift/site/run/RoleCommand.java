@@ -1,5 +1,6 @@
 package io.sealift.site.run;
 
+import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -22,9 +23,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** One role in the foreground, configured by a file and the environment. */
-abstract class RoleCommand implements Callable<Integer> {
+abstract class RoleCommand extends Subcommand {
   private final Role role;
-  private final Map<String, String> environment;
 
   @Option(
       names = "--config",
@@ -32,13 +32,9 @@ abstract class RoleCommand implements Callable<Integer> {
       description = "File with key=value lines; environment variables win.")
   private @Nullable Path config;
 
-  @Mixin private Printout printout = new Printout();
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
-  RoleCommand(Role role, Map<String, String> environment) {
+  RoleCommand(Role role) {
     this.role = role;
-    this.environment = Map.copyOf(environment);
   }
 
   /**
@@ -54,10 +50,10 @@ abstract class RoleCommand implements Callable<Integer> {
       throws IOException, InterruptedException, CommandFailure;
 
   @Override
-  public final Integer call() throws IOException, InterruptedException, CommandFailure {
+  protected final void run() throws IOException, InterruptedException, CommandFailure {
     ConfigValues values;
     try {
-      values = role.settings(Optional.ofNullable(config), environment);
+      values = role.settings(Optional.ofNullable(config), environment());
     } catch (ConfigException e) {
       throw CommandFailure.usage(String.join("\n", e.problems()), e);
     }
@@ -68,8 +64,7 @@ abstract class RoleCommand implements Callable<Integer> {
     printout.result(Map.of("ready", true), new TreeMap<>(started.result()));
     printout.line(started.line());
 
-    Foreground.run(started.role(), started.failure(), spec.commandLine().getErr());
-    return ExitCode.DONE.value();
+    Foreground.run(started.role(), started.failure(), err());
   }
 
   static CommandFailure cannotStart(Exception problem) {

@@ -1,5 +1,6 @@
 package io.sealift.site.setup;
 
+import io.sealift.cli.command.Subcommand;
 import io.sealift.api.Remedy;
 import io.sealift.authority.CertificateDirectory;
 import io.sealift.authority.RoleCertificate;
@@ -34,7 +35,7 @@ import picocli.CommandLine.Option;
     description =
         "Create the cluster's certificate authority and a certificate for each role. Existing"
             + " certificates are kept.")
-public final class InitCertificates implements Callable<Integer> {
+public final class InitCertificates extends Subcommand {
   private static final int MAX_BROKERS = 9;
   private static final int MAX_DAYS = 825;
 
@@ -86,7 +87,6 @@ public final class InitCertificates implements Callable<Integer> {
           "Trust only the newest authority. Refused while a role has a certificate of an old one.")
   private boolean forget;
 
-  @Mixin private Printout printout = new Printout();
 
   /** Creates a command that reads the time from this clock. */
   public InitCertificates(InstantSource clock) {
@@ -94,7 +94,7 @@ public final class InitCertificates implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException, CommandFailure {
+  protected void run() throws IOException, CommandFailure {
     Counts.requireUpTo(MAX_BROKERS, "--brokers", brokers);
     Counts.requireUpTo(MAX_DAYS, "--days", days);
     if (Files.isDirectory(directory.resolve("agent"))
@@ -117,7 +117,6 @@ public final class InitCertificates implements Callable<Integer> {
     requireValid(certificates, names, given, now);
     create(certificates, names, given);
     print(certificates, names);
-    return ExitCode.DONE.value();
   }
 
   private List<String> names() throws CommandFailure {

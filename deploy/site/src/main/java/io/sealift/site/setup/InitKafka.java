@@ -1,5 +1,6 @@
 package io.sealift.site.setup;
 
+import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.report.CommandFailure;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "kafka",
     description = "Create the topics and the access rules of all roles. Existing ones are kept.")
-public final class InitKafka implements Callable<Integer> {
+public final class InitKafka extends Subcommand {
   private static final int MAX_REPLICAS = 9;
 
   @Mixin private KafkaOptions options = new KafkaOptions();
@@ -58,10 +59,9 @@ public final class InitKafka implements Callable<Integer> {
           "Regions that no longer exist: delete their topics with all records, and their rules.")
   private List<String> removed = List.of();
 
-  @Mixin private Printout printout = new Printout();
 
   @Override
-  public Integer call() throws IOException, InterruptedException, CommandFailure {
+  protected void run() throws IOException, InterruptedException, CommandFailure {
     Counts.requireUpTo(MAX_REPLICAS, "--replication-factor", replicas);
     List<RegionId> kept = RegionOption.parse("--regions", regions);
     List<RegionId> deletedRegions = RegionOption.parse("--remove", removed);
@@ -107,7 +107,6 @@ public final class InitKafka implements Callable<Integer> {
     report("warnings", "warning: ", outcome.warnings(), result, lines);
     printout.result(result);
     lines.forEach(printout::line);
-    return ExitCode.DONE.value();
   }
 
   private static void report(

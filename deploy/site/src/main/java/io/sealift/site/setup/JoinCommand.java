@@ -1,5 +1,6 @@
 package io.sealift.site.setup;
 
+import io.sealift.cli.command.Subcommand;
 import io.sealift.api.LinkJson;
 import io.sealift.api.SiteApi.JoinStatusJson;
 import io.sealift.authority.JoinToken;
@@ -48,13 +49,11 @@ import picocli.CommandLine.Spec;
       "'sealift region add' prints the whole command. It can be repeated. The machine's private key"
           + " stays here."
     })
-public final class JoinCommand implements Callable<Integer> {
+public final class JoinCommand extends Subcommand {
   private static final int MAX_TOKEN_BYTES = 1024;
   private static final int ID_CHARACTERS = 6;
   private static final Duration LINK_TIMEOUT = Duration.ofSeconds(20);
 
-  private final Map<String, String> environment;
-  private final InputStream input;
 
   @Parameters(paramLabel = "URL", description = "A coordinator's address, as https://host:8080.")
   private String url = "";
@@ -89,9 +88,6 @@ public final class JoinCommand implements Callable<Integer> {
   private @Nullable Path certificateOnly;
 
   @Mixin private SetupOptions options = new SetupOptions();
-  @Mixin private Printout printout = new Printout();
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   private record Joined(
       String region,
       String agentId,
@@ -100,14 +96,9 @@ public final class JoinCommand implements Callable<Integer> {
       Optional<List<LinkJson>> links,
       Optional<List<String>> start) {}
 
-  /** Creates a command that uses the proxy of this environment. */
-  public JoinCommand(Map<String, String> environment, InputStream input) {
-    this.environment = Map.copyOf(environment);
-    this.input = input;
-  }
 
   @Override
-  public Integer call() throws IOException, InterruptedException, CommandFailure {
+  protected void run() throws IOException, InterruptedException, CommandFailure {
     URI server = ClientSettings.endpoint("URL", url.contains("://") ? url : "https://" + url);
     if (!server.getScheme().equals("https")) {
       throw CommandFailure.usage("URL: must start with https://");
@@ -118,7 +109,6 @@ public final class JoinCommand implements Callable<Integer> {
     } else {
       fetchCertificate(server, token, certificateOnly);
     }
-    return ExitCode.DONE.value();
   }
 
   private JoinToken token() throws IOException, CommandFailure {
@@ -126,7 +116,7 @@ public final class JoinCommand implements Callable<Integer> {
     String text =
         tokenText.equals("-")
             ? new String(
-                new BufferedInputStream(input).readNBytes(MAX_TOKEN_BYTES), StandardCharsets.UTF_8)
+                new BufferedInputStream(input()).readNBytes(MAX_TOKEN_BYTES), StandardCharsets.UTF_8)
             : tokenText;
     return JoinToken.parse(text)
         .orElseThrow(
@@ -142,7 +132,7 @@ public final class JoinCommand implements Callable<Integer> {
       throw CommandFailure.usage("--certificate-only: writes no settings, so it takes none");
     }
     SiteKey key = SiteKey.of(new RoleCertificate(directory), token);
-    JoinClient client = JoinClient.connect(server, token, key.key(), environment);
+    JoinClient client = JoinClient.connect(server, token, key.key(), environment());
     JoinStatusJson status = client.status();
     key.certify(client);
     printout.result(Map.of("region", status.region()), Map.of("kafka", status.kafka()));
@@ -158,9 +148,9 @@ public final class JoinCommand implements Callable<Integer> {
     if (host != null) {
       agent.set(SettingsFile.HOST, HostOptions.host(host, "this machine"));
     }
-    StoreSetup store = StoreSetup.of(layout, agent, options.given(), environment);
+    StoreSetup store = StoreSetup.of(layout, agent, options.given(), environment());
     SiteKey key = SiteKey.of(layout.agentCertificate(), token);
-    JoinClient client = JoinClient.connect(server, token, key.key(), environment);
+    JoinClient client = JoinClient.connect(server, token, key.key(), environment());
     JoinStatusJson status = client.status();
     requireSameCluster(layout, agent, status.region().value(), client.authorities());
     configure(agent, status, token);
@@ -227,14 +217,14 @@ public final class JoinCommand implements Callable<Integer> {
     if (runs) {
       links = Optional.of(printLinks(client, region));
     } else if (!services.canStart()) {
-      start = Optional.of(services.printCommands(spec.root().name(), List.of(agent), printout));
+      start = Optional.of(services.printCommands(spec().root().name(), List.of(agent), printout));
     }
     for (String part : lost) {
       printout.line(
           "The agent stops until the %s is back, or an administrator gives it up: %s"
               .formatted(
                   part.replace('-', ' '),
-                  printout.program().command("region accept-" + part, region)));
+                  program().command("region accept-" + part, region)));
     }
     printout.result(new Joined(region, agentId, agent.get(SettingsFile.HOST), runs, links, start));
   }

@@ -1,5 +1,6 @@
 package io.sealift.site.setup;
 
+import io.sealift.cli.command.Subcommand;
 import io.sealift.api.AgentJson;
 import io.sealift.api.RegionApi;
 import io.sealift.cli.argument.RegionOption;
@@ -43,9 +44,8 @@ import picocli.CommandLine.Spec;
       "Set up the first site: Kafka, a coordinator and an agent.",
       "It creates the cluster's authority, starts the services and logs you in. It can be repeated."
     })
-public final class ServerInit implements Callable<Integer> {
+public final class ServerInit extends Subcommand {
 
-  private final Map<String, String> environment;
 
   @Option(
       names = "--host",
@@ -69,29 +69,22 @@ public final class ServerInit implements Callable<Integer> {
   private boolean newAuthority;
 
   @Mixin private SetupOptions options = new SetupOptions();
-  @Mixin private Printout printout = new Printout();
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   private record SetUp(
       String region, String endpoint, boolean running, Optional<List<String>> start) {}
 
-  /** Creates a command that saves the login for the user of this environment. */
-  public ServerInit(Map<String, String> environment) {
-    this.environment = Map.copyOf(environment);
-  }
 
   @Override
-  public Integer call() throws IOException, InterruptedException, CommandFailure {
+  protected void run() throws IOException, InterruptedException, CommandFailure {
     RegionId own = RegionOption.parse("--region", region);
     requireHost();
     MachineLayout layout = options.layout();
     layout.requireCurrentFormat();
-    SavedContexts contexts = SavedContexts.of(environment);
+    SavedContexts contexts = SavedContexts.of(environment());
     ServerSetup server = ServerSetup.of(layout, host, own);
     server.apply(options.given());
     requireSameCluster(server);
     URI url = ClientSettings.endpoint("--host", server.url());
-    StoreSetup store = StoreSetup.of(layout, server.agent(), options.given(), environment);
+    StoreSetup store = StoreSetup.of(layout, server.agent(), options.given(), environment());
     store.check(1, settings -> true);
 
     for (SettingsFile role : server.roles()) {
@@ -115,7 +108,6 @@ public final class ServerInit implements Callable<Integer> {
     ClientSettings login = isRepeated ? contexts.withSavedKey(first) : first;
     contexts.save(contexts.nameFor(login), login);
     finish(new SystemServices(layout), server, first, login);
-    return ExitCode.DONE.value();
   }
 
   private void requireHost() throws CommandFailure {
@@ -153,7 +145,7 @@ public final class ServerInit implements Callable<Integer> {
   private void finish(
       SystemServices services, ServerSetup server, ClientSettings first, ClientSettings login)
       throws IOException, InterruptedException, CommandFailure {
-    String program = spec.root().name();
+    String program = spec().root().name();
     Optional<List<String>> start = Optional.empty();
     String who =
         login.accessKey().id().equals(first.accessKey().id())
@@ -176,8 +168,8 @@ public final class ServerInit implements Callable<Integer> {
     }
     printout.line("Console:     %s/console/".formatted(server.url()));
     printout.line("Add a site:  %s region add NAME".formatted(program));
-    new ClusterFinder(environment)
-        .overriding(SavedContexts.of(environment).nameFor(login))
+    new ClusterFinder(environment())
+        .overriding(SavedContexts.of(environment()).nameFor(login))
         .ifPresent(printout::line);
     printout.result(new SetUp(region, server.url(), services.canStart(), start));
   }

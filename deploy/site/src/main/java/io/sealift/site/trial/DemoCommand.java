@@ -1,5 +1,6 @@
 package io.sealift.site.trial;
 
+import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.argument.ByteCount;
 import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.cli.terminal.Printout;
@@ -42,10 +43,9 @@ import picocli.CommandLine.Spec;
       "Try replication and a rollback on a temporary cluster.",
       "Replicates two versions of a test image to three regions, and compares the exports."
     })
-public final class DemoCommand implements Callable<Integer> {
+public final class DemoCommand extends Subcommand {
   private static final long DEFAULT_BYTES = 1L << 30;
 
-  private final Map<String, String> environment;
   private final Function<Map<String, String>, CommandLine> commands;
 
   @Option(
@@ -76,21 +76,17 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(names = "--keep", description = "Keep the cluster running, and show how to use it.")
   private boolean keep;
 
-  @Mixin private Printout printout = new Printout();
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   /** Creates a demonstration that runs these client commands in a given environment. */
   public DemoCommand(
-      Map<String, String> environment, Function<Map<String, String>, CommandLine> commands) {
-    this.environment = Map.copyOf(environment);
+      Function<Map<String, String>, CommandLine> commands) {
     this.commands = commands;
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException, CommandFailure {
+  protected void run() throws IOException, InterruptedException, CommandFailure {
     PrintWriter story =
-        printout.asJson() ? spec.commandLine().getErr() : spec.commandLine().getOut();
+        printout.asJson() ? err() : spec().commandLine().getOut();
     Path root;
     Optional<TrialCluster> kept;
     // First, because it may refuse the file, and a cluster takes long to start.
@@ -98,7 +94,7 @@ public final class DemoCommand implements Callable<Integer> {
       root = directory == null ? Files.createTempDirectory("sealift-demo") : directory;
       kept = demonstrate(root, own.files(), story);
     }
-    String program = spec.root().name();
+    String program = spec().root().name();
     if (kept.isPresent()) {
       story.println();
       new FirstSteps(
@@ -111,11 +107,10 @@ public final class DemoCommand implements Callable<Integer> {
           .lines()
           .forEach(story::println);
       story.flush();
-      Foreground.run(kept.get(), spec.commandLine().getErr());
+      Foreground.run(kept.get(), err());
     }
     story.println("Copy an image of yours next: start a cluster with '%s up'.".formatted(program));
     story.flush();
-    return ExitCode.DONE.value();
   }
 
   /** Has no disks without {@code --image}. */
@@ -128,7 +123,7 @@ public final class DemoCommand implements Callable<Integer> {
             temporary,
             Workspace.DEFAULT_UNPACKED_BYTES,
             ProgressDisplay.SILENT,
-            spec.commandLine().getErr()::println),
+            err()::println),
         Optional.empty());
   }
 
@@ -144,10 +139,10 @@ public final class DemoCommand implements Callable<Integer> {
         TrialCluster cluster =
             ClusterStart.start(
                 new TrialSettings(root, regions(), Optional.empty()),
-                environment,
+                environment(),
                 Optional.empty(),
-                printout.program(),
-                spec.commandLine().getErr());
+                program(),
+                err());
         try {
           DemoStory.Outcome outcome = play(cluster, root, own, story);
           printout.result(outcome);
@@ -181,7 +176,7 @@ public final class DemoCommand implements Callable<Integer> {
       DemoImage.write(file, sizeBytes);
     }
     ClientLine line =
-        new ClientLine(commands, clientEnvironment(cluster), story, spec.commandLine().getErr());
+        new ClientLine(commands, clientEnvironment(cluster), story, err());
     List<RawDisk> disks = image == null ? List.of(new RawDisk(file, Files.size(file))) : own;
     return new DemoStory(line, work, story, disks).play(file, stated());
   }
@@ -191,7 +186,7 @@ public final class DemoCommand implements Callable<Integer> {
   }
 
   private Map<String, String> clientEnvironment(TrialCluster cluster) {
-    Map<String, String> client = new HashMap<>(environment);
+    Map<String, String> client = new HashMap<>(environment());
     // Without these, the commands save no sites among the user's logins.
     client.keySet().removeAll(List.of("HOME", "XDG_CONFIG_HOME"));
     client.remove(ClientSettings.DIRECTORY);

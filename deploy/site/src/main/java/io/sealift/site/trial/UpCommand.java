@@ -1,5 +1,6 @@
 package io.sealift.site.trial;
 
+import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.argument.ByteCount;
 import io.sealift.cli.command.TerminalCommand;
 import io.sealift.cli.terminal.Printout;
@@ -36,8 +37,7 @@ import picocli.CommandLine.Spec;
       "It sets up a site for each region, and logs you in. Your images stay in its directory. The"
           + " next 'up' continues with them."
     })
-public final class UpCommand implements Callable<Integer> {
-  private final Map<String, String> environment;
+public final class UpCommand extends Subcommand {
 
   @Option(
       names = "--dir",
@@ -85,9 +85,6 @@ public final class UpCommand implements Callable<Integer> {
   private @Nullable Long diskReserve;
 
   @Mixin private UpStoreOptions stores = new UpStoreOptions();
-  @Mixin private Printout printout = new Printout();
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   /** Scripts wait for a line that starts with the first field. */
   private record Ready(
@@ -98,18 +95,15 @@ public final class UpCommand implements Callable<Integer> {
       String kafka,
       String dir) {}
 
-  public UpCommand(Map<String, String> environment) {
-    this.environment = Map.copyOf(environment);
-  }
 
   @Override
-  public Integer call() throws IOException, InterruptedException, CommandFailure {
+  protected void run() throws IOException, InterruptedException, CommandFailure {
     Optional<Path> named =
-        Optional.ofNullable(directory).or(() -> ClusterFinder.namedDirectory(environment));
+        Optional.ofNullable(directory).or(() -> ClusterFinder.namedDirectory(environment()));
     Path root = named.orElse(TrialLayout.DEFAULT);
     TrialLayout layout = new TrialLayout(root);
     if (named.isEmpty()) {
-      new TrialAccess(layout).requireMarkedOrNew(environment);
+      new TrialAccess(layout).requireMarkedOrNew(environment());
     }
     if (!Role.configuredIn(root).isEmpty()) {
       throw CommandFailure.usage(
@@ -127,15 +121,14 @@ public final class UpCommand implements Callable<Integer> {
       }
     }
 
-    if (TerminalCommand.isTerminal(environment)) {
-      spec.commandLine().getErr().println("Starting Sealift. This takes up to a minute.");
-      spec.commandLine().getErr().flush();
+    if (TerminalCommand.isTerminal(environment())) {
+      err().println("Starting Sealift. This takes up to a minute.");
+      err().flush();
     }
-    PrintWriter err = spec.commandLine().getErr();
-    TrialLogin login =
-        new TrialLogin(environment, layout, printout.program(), ClusterStart.notices(err));
+        TrialLogin login =
+        new TrialLogin(environment(), layout, program(), ClusterStart.notices(err()));
     TrialCluster cluster =
-        ClusterStart.start(settings, environment, Optional.of(login), printout.program(), err);
+        ClusterStart.start(settings, environment(), Optional.of(login), program(), err());
     printout.result(
         new Ready(
             true,
@@ -149,7 +142,7 @@ public final class UpCommand implements Callable<Integer> {
             .filter(region -> !cluster.stoppedRegions().contains(region))
             .toList();
     new FirstSteps(
-            spec.root().name(),
+            spec().root().name(),
             root,
             cluster.endpoint(),
             cluster.metrics(),
@@ -157,8 +150,7 @@ public final class UpCommand implements Callable<Integer> {
             login.context())
         .lines()
         .forEach(printout::line);
-    Foreground.run(cluster, spec.commandLine().getErr());
-    return ExitCode.DONE.value();
+    Foreground.run(cluster, err());
   }
 
   private TrialSettings settings(TrialLayout layout) throws IOException, CommandFailure {

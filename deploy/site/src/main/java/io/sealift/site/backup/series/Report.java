@@ -105,7 +105,7 @@ public final class Report {
   }
 
   /** Prints the next steps, and returns the exit code. */
-  public int end(List<String> next) {
+  public ExitCode end(List<String> next) {
     if (!next.isEmpty()) {
       printout.line("");
       printout.line("Next:");
@@ -115,6 +115,6 @@ public final class Report {
       printout.line("  " + step);
     }
     printout.result(result);
-    return exitCode.value();
+    return exitCode;
   }
 }

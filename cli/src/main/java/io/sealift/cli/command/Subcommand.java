@@ -1,0 +1,70 @@
+package io.sealift.cli.command;
+
+
+import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.ProgramName;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** A command with a result. It has the option {@code --json}, an environment and an input. */
+public abstract class Subcommand implements Callable<Integer> {
+  @Mixin protected final Printout printout = new Printout();
+  @Spec private CommandSpec spec = CommandSpec.create();
+  private Map<String, String> environment = Map.of();
+  private InputStream input = InputStream.nullInputStream();
+  private ExitCode exitCode = ExitCode.DONE;
+
+  /** Gives the environment and standard input to all commands of a tree, before one of them runs. */
+  public static void connect(CommandLine tree, Map<String, String> environment, InputStream input) {
+    if (tree.getCommand() instanceof Subcommand command) {
+      command.environment = environment;
+      command.input = input;
+    }
+    tree.getSubcommands().values().forEach(each -> connect(each, environment, input));
+  }
+
+  /** If this returns, the exit code is 0, or the one that it has given to {@link #exitWith}. */
+  protected abstract void run() throws IOException, InterruptedException, CommandFailure;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException, CommandFailure {
+    exitCode = ExitCode.DONE;
+    run();
+    return exitCode.value();
+  }
+
+  /** For a command whose result may be a failure, such as a job that has failed. */
+  protected final void exitWith(ExitCode code) {
+    exitCode = code;
+  }
+
+  protected final Map<String, String> environment() {
+    return environment;
+  }
+
+  protected final InputStream input() {
+    return input;
+  }
+
+  protected final PrintWriter err() {
+    return spec.commandLine().getErr();
+  }
+
+  /** Writes command lines that the user can paste. */
+  protected final ProgramName program() {
+    return printout.program();
+  }
+
+  protected final CommandSpec spec() {
+    return spec;
+  }
+}
