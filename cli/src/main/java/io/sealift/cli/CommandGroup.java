@@ -45,9 +45,16 @@ public final class CommandGroup {
         (command, entry) -> {
           if (!isNamed || command.equals(words.get(0))) {
             Object created = entry.create().get();
-            CommandLine line = created instanceof CommandGroup inner ? inner.build(further) : created instanceof CommandLine ready ? ready : new CommandLine(created);
- if (!entry.description().isEmpty()) { line.getCommandSpec().usageMessage().description(entry.description().toArray(String[]::new)); }
- group.addSubcommand(command, line);
+            CommandLine line =
+                created instanceof CommandGroup inner
+                    ? inner.build(further)
+                    : created instanceof CommandLine ready ? ready : new CommandLine(created);
+            if (!entry.description().isEmpty()) {
+              line.getCommandSpec()
+                  .usageMessage()
+                  .description(entry.description().toArray(String[]::new));
+            }
+            group.addSubcommand(command, line);
           }
         });
     return group;

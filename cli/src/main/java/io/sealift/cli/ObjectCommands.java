@@ -1,14 +1,8 @@
 package io.sealift.cli;
 
-import io.sealift.api.ApiRoute;
-import io.sealift.api.FamilyJson;
 import io.sealift.api.JobApi;
-import io.sealift.api.JobApi.JobControl;
-import io.sealift.api.JobJson;
 import io.sealift.api.KeyApi;
-import io.sealift.api.OperationAccepted;
 import io.sealift.api.VersionApi;
-import io.sealift.api.VersionApi.VersionChange;
 import io.sealift.cli.argument.ObjectFinder.Kind;
 import io.sealift.cli.command.catalog.ListCommand;
 import io.sealift.cli.command.catalog.Listing;
@@ -42,39 +36,39 @@ import io.sealift.cli.command.vm.DiskHold;
 import io.sealift.cli.command.vm.DiskKeyCommand;
 import io.sealift.cli.command.vm.DiskShow;
 import io.sealift.copy.SnapshotGeometry;
-import java.io.InputStream;
 import java.util.function.LongFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** The commands about images, disks, jobs, snapshots and keys, and all lists. */
-record ObjectCommands( LongFunction<SnapshotGeometry> geometry) {
+record ObjectCommands(LongFunction<SnapshotGeometry> geometry) {
 
   CommandGroup image() {
     CommandGroup image = new CommandGroup("image", "Import, replicate, export and delete images.");
     image.add("import", () -> new ImageImport(geometry));
     image.add("list", ImageList::new);
     image.add("show", () -> new ShowCommand(Kind.IMAGE), "Show an image.");
-    image.add("copy", () -> new CopyCommand(Kind.IMAGE), "Copy an image to one or several regions.");
+    image.add(
+        "copy", () -> new CopyCommand(Kind.IMAGE), "Copy an image to one or several regions.");
     image.add("replicate", ImageReplicate::new);
     image.add(
         "rollback",
-        () ->
-            forcible(new VersionAction(VersionApi.ROLLBACK_VERSION,
-                    "withdrawn")), "Withdraw the latest version, so that the one before it is the latest.",
-                    "web withdraws the latest each time. Scripts name it: web:8 can be"
-                        + " repeated.");
+        () -> forcible(new VersionAction(VersionApi.ROLLBACK_VERSION, "withdrawn")),
+        "Withdraw the latest version, so that the one before it is the latest.",
+        "web withdraws the latest each time. Scripts name it: web:8 can be" + " repeated.");
     image.add("withdraw", () -> forcible(new VersionWithdraw()));
     image.add(
         "release",
-        () -> new VersionAction(VersionApi.RELEASE_VERSION,
-                "released"), "Release a version that is ready or was withdrawn.");
+        () -> new VersionAction(VersionApi.RELEASE_VERSION, "released"),
+        "Release a version that is ready or was withdrawn.");
     image.add(
         "pin",
-        () -> new VersionAction(VersionApi.PIN_VERSION, "pinned"), "Keep a version, however old it is.");
+        () -> new VersionAction(VersionApi.PIN_VERSION, "pinned"),
+        "Keep a version, however old it is.");
     image.add(
         "unpin",
-        () -> new VersionAction(VersionApi.UNPIN_VERSION, "not pinned"), "Let retention delete a version again.");
+        () -> new VersionAction(VersionApi.UNPIN_VERSION, "not pinned"),
+        "Let retention delete a version again.");
     image.add("share", ImageShare::new);
     image.add("unshare", ImageUnshare::new);
     image.add("export", ImageExport::new);
@@ -114,9 +108,8 @@ record ObjectCommands( LongFunction<SnapshotGeometry> geometry) {
         new CommandGroup("operation", "See and cancel work other than copies.");
     operation.add(
         "list",
-        () ->
-            listOfAccounts(Listing.operations(),
-                "operations"), "List unfinished key changes, verifications and rebuilds.");
+        () -> listOfAccounts(Listing.operations(), "operations"),
+        "List unfinished key changes, verifications and rebuilds.");
     operation.add("cancel", OperationCancel::new);
     return operation;
   }
@@ -126,7 +119,8 @@ record ObjectCommands( LongFunction<SnapshotGeometry> geometry) {
         new CommandGroup("snapshot", "List, copy and delete the disks of images.");
     snapshot.add("list", () -> list(Listing.snapshots()), "List snapshots.");
     snapshot.add("show", () -> new ShowCommand(Kind.SNAPSHOT), "Show a snapshot.");
-    snapshot.add("copy", () -> new CopyCommand(Kind.SNAPSHOT), "Copy a snapshot to one or several regions.");
+    snapshot.add(
+        "copy", () -> new CopyCommand(Kind.SNAPSHOT), "Copy a snapshot to one or several regions.");
     snapshot.add("delete", SnapshotDelete::new);
     return snapshot;
   }
@@ -140,31 +134,33 @@ record ObjectCommands( LongFunction<SnapshotGeometry> geometry) {
     key.add("enable", () -> new KeyAction(KeyApi.ENABLE_KEY), "Enable a key.");
     key.add(
         "disable",
-        () -> new KeyAction(KeyApi.DISABLE_KEY), "Disable a key. Its images and VM disks do not open until you enable it.");
+        () -> new KeyAction(KeyApi.DISABLE_KEY),
+        "Disable a key. Its images and VM disks do not open until you enable it.");
     key.add(
         "rotate",
-        () -> new KeyAction(KeyApi.ROTATE_KEY), "Create a new version of a key. Existing images stay readable.");
+        () -> new KeyAction(KeyApi.ROTATE_KEY),
+        "Create a new version of a key. Existing images stay readable.");
     key.add("schedule-deletion", this::scheduleDeletion, "Delete a key after a waiting period.");
     key.add(
         "cancel-deletion",
-        () -> new KeyAction(KeyApi.CANCEL_KEY_DELETION), "Cancel a scheduled deletion.");
+        () -> new KeyAction(KeyApi.CANCEL_KEY_DELETION),
+        "Cancel a scheduled deletion.");
     return key;
   }
-
-
 
   private static CommandLine forcible(VersionAction action) {
     return withFlag(new CommandLine(action), "Also if no earlier version is complete.", "--force");
   }
 
   private static CommandLine withFlag(CommandLine command, String description, String... names) {
-    command.getCommandSpec().addOption(OptionSpec.builder(names).description(description).arity("0").build());
+    command
+        .getCommandSpec()
+        .addOption(OptionSpec.builder(names).description(description).arity("0").build());
     return command;
   }
 
   static CommandLine usage() {
-    CommandLine usage =
-        list(Listing.usage());
+    CommandLine usage = list(Listing.usage());
     usage.getCommandSpec().name("usage").aliases(new String[0]);
     return usage;
   }
@@ -175,8 +171,7 @@ record ObjectCommands( LongFunction<SnapshotGeometry> geometry) {
   }
 
   private CommandLine scheduleDeletion() {
-    CommandLine deletion =
-        new CommandLine(new KeyAction(KeyApi.SCHEDULE_KEY_DELETION));
+    CommandLine deletion = new CommandLine(new KeyAction(KeyApi.SCHEDULE_KEY_DELETION));
     deletion
         .getCommandSpec()
         .addOption(
@@ -203,14 +198,4 @@ record ObjectCommands( LongFunction<SnapshotGeometry> geometry) {
     }
     return command;
   }
-
-
-
-
-
-
-
-
-
-
 }

@@ -1,10 +1,8 @@
 package io.sealift.cli.command;
 
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.site.SavedSites;
 import io.sealift.client.site.Sites;
 import java.io.IOException;
@@ -44,8 +42,6 @@ public abstract class ClientCommand extends TerminalCommand {
   protected final SiteBarrier sites() {
     return new SiteBarrier(new SavedSites(api.orElseThrow(), environment()), this::note);
   }
-
-
 
   /** The sites that this host has saved for the client's access key. */
   protected final Sites hostSites(ApiClient client) {

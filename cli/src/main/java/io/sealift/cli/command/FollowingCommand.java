@@ -5,7 +5,6 @@ import io.sealift.api.JobKind;
 import io.sealift.api.TargetJson;
 import io.sealift.api.TargetStateName;
 import io.sealift.cli.argument.TimeArgument;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;

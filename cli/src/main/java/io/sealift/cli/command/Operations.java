@@ -4,7 +4,6 @@ import io.sealift.api.JobApi;
 import io.sealift.api.OperationAccepted;
 import io.sealift.api.OperationJson;
 import io.sealift.api.OperationState;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;

@@ -1,6 +1,5 @@
 package io.sealift.cli.command;
 
-
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.report.CommandFailure;
@@ -23,7 +22,9 @@ public abstract class Subcommand implements Callable<Integer> {
   private InputStream input = InputStream.nullInputStream();
   private ExitCode exitCode = ExitCode.DONE;
 
-  /** Gives the environment and standard input to all commands of a tree, before one of them runs. */
+  /**
+   * Gives the environment and standard input to all commands of a tree, before one of them runs.
+   */
   public static void connect(CommandLine tree, Map<String, String> environment, InputStream input) {
     if (tree.getCommand() instanceof Subcommand command) {
       command.environment = environment;

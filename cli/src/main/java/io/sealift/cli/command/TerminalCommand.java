@@ -3,8 +3,6 @@ package io.sealift.cli.command;
 import io.sealift.api.Remedy;
 import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.terminal.GracefulStop;
-import io.sealift.cli.terminal.Printout;
-import io.sealift.cli.terminal.ProgramName;
 import io.sealift.cli.terminal.ProgressBars;
 import io.sealift.cli.terminal.ProgressLines;
 import io.sealift.cli.terminal.TerminalWidth;
@@ -12,24 +10,18 @@ import io.sealift.cli.terminal.TimeLimit;
 import io.sealift.cli.terminal.Waits;
 import io.sealift.client.download.Address;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.report.ShellWord;
 import io.sealift.protocol.ForeignText;
 import io.sealift.schedule.SteadyClock;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /**
  * A command that shows progress and can be interrupted. Its failures end in one line, by {@link
@@ -43,10 +35,6 @@ public abstract class TerminalCommand extends Subcommand {
   private final Waits waits = new Waits(this::note);
   private String advice = "";
   private ProgressDisplay display = ProgressDisplay.SILENT;
-
-
-
-
 
   @Override
   public final Integer call() throws IOException, InterruptedException, CommandFailure {
@@ -106,12 +94,6 @@ public abstract class TerminalCommand extends Subcommand {
     advice = "";
   }
 
-
-
-
-
-
-
   /** Shows progress as bars on a terminal, as lines elsewhere, and not at all with --json. */
   protected final ProgressDisplay progress() {
     if (printout.asJson() && !environment().getOrDefault(PROGRESS, "").equals("always")) {
@@ -160,8 +142,6 @@ public abstract class TerminalCommand extends Subcommand {
   public static boolean isTerminal(Map<String, String> environment) {
     return environment.getOrDefault(TERMINAL, "").equals("1");
   }
-
-
 
   /** Prints the notice about an image's version, if there is one. */
   protected final void noteVersion(ImageFound found) {

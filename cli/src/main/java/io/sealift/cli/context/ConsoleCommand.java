@@ -3,9 +3,7 @@ package io.sealift.cli.context;
 import io.sealift.api.AccountApi;
 import io.sealift.api.AccountApi.SignInLinkJson;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.AccountId;
 import java.io.IOException;
 import java.net.URI;
@@ -29,8 +27,7 @@ public final class ConsoleCommand extends ClientCommand {
   private record Link(AccountId accountId, Instant expiresAt, String url) {}
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException {
+  protected void run(ApiClient client) throws IOException, InterruptedException {
     SignInLinkJson answer = client.call(AccountApi.CREATE_SIGN_IN_LINK);
     // Browsers do not send the part after #, so no proxy logs it.
     URI link =

@@ -1,18 +1,13 @@
 package io.sealift.cli.context;
 
 import io.sealift.cli.command.Subcommand;
-
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.site.SavedSites;
 import java.io.IOException;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code context use} and {@code context delete}. */
@@ -34,7 +29,6 @@ public final class ContextAction extends Subcommand {
 
   @Parameters(paramLabel = "NAME", description = "Name of the saved cluster.")
   private String name = "";
-
 
   public ContextAction(Action action) {
     this.action = action;

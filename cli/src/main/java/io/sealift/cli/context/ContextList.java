@@ -1,18 +1,13 @@
 package io.sealift.cli.context;
 
 import io.sealift.cli.command.Subcommand;
-
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** {@code context list}: the saved clusters, without their secrets. */
 @Command(
@@ -21,9 +16,7 @@ import picocli.CommandLine.Mixin;
     description = "List the saved clusters; * marks the current one.")
 public final class ContextList extends Subcommand {
 
-
   private record Entry(String name, boolean current, String endpoint, String accessKeyId) {}
-
 
   @Override
   protected void run() throws CommandFailure {
@@ -42,8 +35,7 @@ public final class ContextList extends Subcommand {
             });
     printout.result(Map.of("contexts", entries));
     if (rows.isEmpty()) {
-      printout.line(
-          "No saved clusters. To save one: " + program().command("login", "URL"));
+      printout.line("No saved clusters. To save one: " + program().command("login", "URL"));
     } else {
       printout.table(List.of("  CONTEXT", "ADDRESS", "ACCESS KEY"), rows);
     }

@@ -1,10 +1,8 @@
 package io.sealift.cli.context;
 
-import io.sealift.cli.command.Subcommand;
-
 import io.sealift.api.AccountApi.SessionJson;
 import io.sealift.api.SiteApi;
-import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
@@ -12,7 +10,6 @@ import io.sealift.client.ClusterFinder;
 import io.sealift.client.RestFailure;
 import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.site.SavedSites;
 import io.sealift.copy.AccountId;
 import io.sealift.signature.AccessKey;
@@ -20,7 +17,6 @@ import io.sealift.tls.TrustedAuthorities;
 import java.io.BufferedInputStream;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -28,11 +24,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -49,7 +43,6 @@ import picocli.CommandLine.Parameters;
 public final class LoginCommand extends Subcommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final int MAX_INPUT_BYTES = 64 << 10;
-
 
   @Parameters(paramLabel = "URL", description = "A coordinator's address, as https://host:8080.")
   private String url = "";
@@ -74,9 +67,7 @@ public final class LoginCommand extends Subcommand {
           "Name to save the cluster under; by default its host name, with the port if needed.")
   private @Nullable String context;
 
-
   private record Saved(String context, String endpoint, AccountId accountId, String role) {}
-
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {

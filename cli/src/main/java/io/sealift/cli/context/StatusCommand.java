@@ -15,7 +15,6 @@ import io.sealift.api.SiteApi;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.region.LinkTable;
 import io.sealift.cli.command.region.StoreAndKeys;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.Amounts;
@@ -40,8 +39,7 @@ public final class StatusCommand extends ClientCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException {
+  protected void run(ApiClient client) throws IOException, InterruptedException {
     printout.line("Address   %s  (%s)".formatted(client.endpoint(), clusterSource()));
     ApiClient hurried = client.withTimeout(TIMEOUT);
     SessionJson session = hurried.call(AccountApi.GET_SESSION);

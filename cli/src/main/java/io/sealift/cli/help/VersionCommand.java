@@ -1,13 +1,8 @@
 package io.sealift.cli.help;
 
 import io.sealift.cli.command.Subcommand;
-
-import io.sealift.cli.terminal.Printout;
-import io.sealift.client.report.ExitCode;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** {@code version}: the versions of the program and of its Java. */
 @Command(name = "version", description = "Show the versions of Sealift and Java.")

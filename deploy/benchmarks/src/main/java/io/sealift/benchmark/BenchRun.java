@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /** One run of the benchmark: all cases, for each place and each image, in turns. */
@@ -52,7 +51,7 @@ final class BenchRun {
             : new Rounds(count, WARM_UP, Duration.ofDays(1), progress);
   }
 
-  List<Group> measure() throws IOException, InterruptedException, TimeoutException {
+  List<Group> measure() throws IOException, InterruptedException {
 
     List<Integer> sizes =
         !options.sizes.isEmpty() ? options.sizes : options.quick ? List.of(1) : List.of(1, 4);
@@ -78,13 +77,13 @@ final class BenchRun {
       serve.boot();
     }
     if (options.wantsScale()) {
-      add(new ScaleRun(options.quick, progress).measure(disk));
+      new ScaleRun(options.quick, progress).measure(disk, this::add);
     }
     return groups;
   }
 
   private void measureIn(BenchOptions.Place place, Path parent, List<Integer> sizes)
-      throws IOException, InterruptedException, TimeoutException {
+      throws IOException, InterruptedException {
     try (WorkDirectory directory = new WorkDirectory(parent);
         BenchCluster cluster = BenchCluster.start(directory.path().resolve("cluster"))) {
       Path work = directory.path();

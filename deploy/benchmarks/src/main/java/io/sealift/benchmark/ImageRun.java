@@ -9,14 +9,13 @@ import io.sealift.benchmark.measure.Case;
 import io.sealift.benchmark.measure.FirstTouch;
 import io.sealift.benchmark.measure.Group;
 import io.sealift.benchmark.measure.Outcome;
+import io.sealift.benchmark.measure.Ratios;
 import io.sealift.benchmark.measure.Rounds;
 import io.sealift.benchmark.peer.Peer;
-import io.sealift.benchmark.peer.PeerCopy;
 import io.sealift.benchmark.product.AgentCopy;
 import io.sealift.benchmark.product.AgentPair;
 import io.sealift.benchmark.product.ApiCopy;
 import io.sealift.benchmark.product.BenchCluster;
-import io.sealift.benchmark.product.ScrubbedCopy;
 import io.sealift.benchmark.product.SourceImage;
 import io.sealift.benchmark.product.TaskTopic;
 import java.io.IOException;
@@ -26,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
@@ -43,7 +41,7 @@ record ImageRun(
   private static final long GIB = 1L << 30;
 
   void measure(ImageKind kind, TestImage image, Consumer<Group> done)
-      throws IOException, InterruptedException, TimeoutException {
+      throws IOException, InterruptedException {
     String title =
         "%s image of %d GiB, in %s: "
             .formatted(
@@ -57,15 +55,15 @@ record ImageRun(
       // copies.
       List<Outcome> limits = isRandom ? limits(image) : List.of();
       withFloors(limits).report(title + "limits", done);
-      agentRatios(new Ratios(copies, limits), hasGoals).report(title + "agents", done);
+      agentRatios(new Ratios(copies), limits, hasGoals).report(title + "agents", done);
       cluster.resume();
       wholeJobs(image, source, limits, hasGoals).report(title + "whole jobs", done);
       UserRun user = new UserRun(rounds, cluster, work, limits);
       if (options.wantsCommands()) {
-        user.commands(image, source, memory(image)).report(title + "new processes", done);
+        user.commands(source, memory(image)).report(title + "new processes", done);
       }
       if (isRandom && options.wants(BenchOptions.SCRUB)) {
-        Ratios scrub = new Ratios(besideScrub(image, source), limits);
+        Ratios scrub = new Ratios(besideScrub(image, source));
         scrub.require(hasGoals ? Requirements.speeds() : List.of());
         scrub.report(title + "beside a scrub", done);
       }
@@ -74,18 +72,18 @@ record ImageRun(
   }
 
   private List<Outcome> agents(TestImage image, SourceImage source)
-      throws IOException, InterruptedException, TimeoutException {
+      throws IOException, InterruptedException {
     Path copies = Files.createDirectories(work.resolve("copies"));
     try (AgentPair agents = new AgentPair(cluster, work.resolve("agents"));
         TaskTopic topic = new TaskTopic(agents)) {
       List<Case> cases = new ArrayList<>();
       List<Outcome> missing = new ArrayList<>();
-      cases.add(new AgentCopy(source, topic));
+      cases.add(new AgentCopy(source, topic).asCase());
       for (Peer peer : options.peers()) {
         if (peer.missing().isPresent()) {
           missing.add(new Outcome.NotMeasured(peer.label(), peer.missing().get()));
         } else {
-          cases.add(new PeerCopy(peer, image, copies));
+          cases.add(peer.copy(image.file(), copies));
         }
       }
       List<Outcome> outcomes = new ArrayList<>(measure(options.chosen(cases), image));
@@ -94,10 +92,10 @@ record ImageRun(
     }
   }
 
-  private static Ratios agentRatios(Ratios ratios, boolean hasGoals) {
+  private static Ratios agentRatios(Ratios ratios, List<Outcome> limits, boolean hasGoals) {
     ratios.toFloor(
         AgentCopy.NAME,
-        Floor.COPY,
+        Floor.COPY.in(limits),
         Optional.of(Requirements.AGENTS_TO_FLOOR).filter(any -> hasGoals));
     ratios.toTime(AgentCopy.NAME, Peer.SOCAT.label(), Optional.empty());
     ratios.toTime(AgentCopy.NAME, Peer.OPENSSL.label(), Optional.empty());
@@ -108,30 +106,22 @@ record ImageRun(
   private Ratios wholeJobs(
       TestImage image, SourceImage source, List<Outcome> limits, boolean hasGoals)
       throws IOException, InterruptedException {
-    TestImage small = new ImageMaker(work).small();
-    try (SourceImage smallSource = SourceImage.forWarmUps(cluster, small)) {
-      List<Case> cases = List.of(new ApiCopy(source, smallSource));
-      Ratios ratios = new Ratios(measure(options.chosen(cases), image), limits);
+    try (SourceImage small = SourceImage.forWarmUps(cluster, new ImageMaker(work).small())) {
+      List<Case> cases = List.of(new ApiCopy(source).unlimited(small));
+      Ratios ratios = new Ratios(measure(options.chosen(cases), image));
       Optional<Double> most =
           Optional.of(Requirements.JOB_TO_FLOOR)
               .filter(any -> hasGoals && image.sizeBytes() >= Requirements.JOB_BYTES);
-      ratios.toFloor(ApiCopy.NAME, Floor.COPY, most);
+      ratios.toFloor(ApiCopy.NAME, Floor.COPY.in(limits), most);
       return ratios;
-    } finally {
-      Files.deleteIfExists(small.file());
     }
   }
 
   private List<Outcome> besideScrub(TestImage image, SourceImage source)
       throws IOException, InterruptedException {
-    TestImage small = new ImageMaker(work).small();
-    try (SourceImage smallSource = SourceImage.forWarmUps(cluster, small)) {
-      ApiCopy copy = new ApiCopy(source, smallSource);
-      return measure(
-          List.of(new ScrubbedCopy(source, copy, false), new ScrubbedCopy(source, copy, true)),
-          image);
-    } finally {
-      Files.deleteIfExists(small.file());
+    try (SourceImage small = SourceImage.forWarmUps(cluster, new ImageMaker(work).small())) {
+      ApiCopy copy = new ApiCopy(source);
+      return measure(List.of(copy.withScrub(false, small), copy.withScrub(true, small)), image);
     }
   }
 
@@ -148,7 +138,7 @@ record ImageRun(
 
   /** Adds the floors to their parts. */
   static Ratios withFloors(List<Outcome> limits) {
-    Ratios ratios = new Ratios(limits, limits);
+    Ratios ratios = new Ratios(limits);
     for (Floor floor : Floor.values()) {
       String name = "floor, " + floor.name().toLowerCase(Locale.ROOT);
       floor.in(limits).ifPresent(cpu -> ratios.add(name, cpu, "cpu s/GiB"));

@@ -3,7 +3,7 @@ package io.sealift.benchmark;
 import io.sealift.benchmark.measure.Requirement;
 import io.sealift.benchmark.peer.Peer;
 import io.sealift.benchmark.product.AgentCopy;
-import io.sealift.benchmark.product.ScrubbedCopy;
+import io.sealift.benchmark.product.ApiCopy;
 import io.sealift.benchmark.version.DebianVersion;
 import java.util.List;
 
@@ -67,7 +67,7 @@ final class Requirements {
         new Requirement.Speed(AgentCopy.NAME, Peer.QEMU_LUKS.label(), 4),
         new Requirement.Speed(AgentCopy.NAME, Peer.RCLONE.label(), 6),
         new Requirement.Speed(AgentCopy.NAME, Peer.RESTIC.label(), 10),
-        new Requirement.Speed(ScrubbedCopy.nameOf(true), ScrubbedCopy.nameOf(false), 0.8));
+        new Requirement.Speed(ApiCopy.nameWithScrub(true), ApiCopy.nameWithScrub(false), 0.8));
   }
 
   /** For versions of a Debian disk, over a link of 100 Mbit/s. */

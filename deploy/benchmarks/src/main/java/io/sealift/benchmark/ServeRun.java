@@ -4,6 +4,7 @@ import io.sealift.benchmark.image.ImageMaker;
 import io.sealift.benchmark.measure.FirstTouch;
 import io.sealift.benchmark.measure.Group;
 import io.sealift.benchmark.measure.Outcome;
+import io.sealift.benchmark.measure.Ratios;
 import io.sealift.benchmark.measure.Rounds;
 import io.sealift.benchmark.measure.WorkDirectory;
 import io.sealift.benchmark.product.BenchCluster;
@@ -16,7 +17,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
@@ -31,8 +31,7 @@ record ServeRun(
   private static final int BOOT_GIB = 5;
 
   /** Measures downloads, reads in random order, and many readers. */
-  void reads(Rounds rounds, boolean inMemory)
-      throws IOException, InterruptedException, TimeoutException {
+  void reads(Rounds rounds, boolean inMemory) throws IOException, InterruptedException {
     long bytes = bytes(1);
     if (!canRun("image serve", ServedReads.missing(), bytes)) {
       return;
@@ -43,7 +42,7 @@ record ServeRun(
       ServedReads reads =
           new ServedReads(
               SourceImage.importInto(cluster, new ImageMaker(work).random(bytes)), work);
-      Ratios counts = new Ratios(List.of(), List.of());
+      Ratios counts = new Ratios(List.of());
       // This comes first, while the agent has not opened the image.
       progress.accept("reading in random order");
       ServedReads.RandomOrder random = reads.inRandomOrder();
@@ -66,7 +65,7 @@ record ServeRun(
   }
 
   /** Measures one boot beside a running copy. */
-  void boot() throws IOException, InterruptedException, TimeoutException {
+  void boot() throws IOException, InterruptedException {
     long bytes = bytes(BOOT_GIB);
     String title =
         "boot of Debian with %d GiB of data, 100 Mbit/s and 100 ms away".formatted(bytes / GIB);
@@ -81,7 +80,7 @@ record ServeRun(
               Objects.requireNonNullElse(options.debianDisks, directory.path()).toAbsolutePath());
       EarlyBoot.Result boot =
           new EarlyBoot(cluster, directory.path()).measure(disks.resolve("guest.raw"), bytes);
-      Ratios values = new Ratios(List.of(), List.of());
+      Ratios values = new Ratios(List.of());
       values.add("boot from a local file", boot.localSeconds(), "s");
       values.add("boot beside the copy", boot.farSeconds(), "s");
       values.add(

@@ -7,6 +7,7 @@ import io.sealift.benchmark.limit.Floor;
 import io.sealift.benchmark.measure.Case;
 import io.sealift.benchmark.measure.FirstTouch;
 import io.sealift.benchmark.measure.Outcome;
+import io.sealift.benchmark.measure.Ratios;
 import io.sealift.benchmark.measure.Requirement;
 import io.sealift.benchmark.measure.Rounds;
 import io.sealift.benchmark.product.BenchCluster;
@@ -15,12 +16,10 @@ import io.sealift.benchmark.product.NewProcesses;
 import io.sealift.benchmark.product.SourceImage;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Measures imports and exports: their time as new processes, and the bytes that they send.
@@ -36,31 +35,27 @@ record UserRun(Rounds rounds, BenchCluster cluster, Path work, List<Outcome> lim
    *
    * @param memory present in a memory file system, for which the goals hold
    */
-  Ratios commands(TestImage image, SourceImage source, Optional<FirstTouch> memory)
+  Ratios commands(SourceImage source, Optional<FirstTouch> memory)
       throws IOException, InterruptedException {
-    TestImage tiny = new ImageMaker(work).tiny();
-    TestImage small = new ImageMaker(work).small();
-    try (SourceImage tinySource = SourceImage.forWarmUps(cluster, tiny);
-        SourceImage smallSource = SourceImage.forWarmUps(cluster, small)) {
+    try (SourceImage tiny = SourceImage.forWarmUps(cluster, new ImageMaker(work).tiny());
+        SourceImage small = SourceImage.forWarmUps(cluster, new ImageMaker(work).small())) {
       NewProcesses commands = new NewProcesses(cluster, work);
       List<Case> cases =
           List.of(
               commands.status(),
-              commands.importOf(NewProcesses.nameOf(Floor.IMPORT, true), tiny, tinySource, tiny),
-              commands.exportOf(
-                  NewProcesses.nameOf(Floor.EXPORT, true), "raw", tinySource, tinySource),
-              commands.importOf(NewProcesses.nameOf(Floor.IMPORT, false), image, source, small),
-              commands.exportOf(
-                  NewProcesses.nameOf(Floor.EXPORT, false), "raw", source, smallSource),
-              commands.exportOf(NewProcesses.QCOW2_EXPORT, "qcow2", source, smallSource));
-      Ratios ratios = new Ratios(rounds.measure(cases, source.dataBytes(), memory), limits);
+              commands.importOf(NewProcesses.nameOf(Floor.IMPORT, true), tiny, tiny),
+              commands.exportOf(NewProcesses.nameOf(Floor.EXPORT, true), "raw", tiny, tiny),
+              commands.importOf(NewProcesses.nameOf(Floor.IMPORT, false), source, small),
+              commands.exportOf(NewProcesses.nameOf(Floor.EXPORT, false), "raw", source, small),
+              commands.exportOf(NewProcesses.QCOW2_EXPORT, "qcow2", source, small));
+      Ratios ratios = new Ratios(rounds.measure(cases, source.dataBytes(), memory));
       for (Floor way : List.of(Floor.IMPORT, Floor.EXPORT)) {
         String fixed = NewProcesses.nameOf(way, true);
         ratios.toTime(fixed, NewProcesses.STATUS, memory.map(any -> Requirements.TINY_TO_STATUS));
         ratios.toFloor(
             NewProcesses.nameOf(way, false),
             fixed,
-            way,
+            way.in(limits),
             memory.map(any -> Requirements.USER_TO_FLOOR));
       }
       ratios.toTime(
@@ -68,28 +63,21 @@ record UserRun(Rounds rounds, BenchCluster cluster, Path work, List<Outcome> lim
           NewProcesses.nameOf(Floor.EXPORT, false),
           memory.map(any -> Requirements.QCOW2_TO_RAW));
       return ratios;
-    } finally {
-      Files.deleteIfExists(tiny.file());
-      Files.deleteIfExists(small.file());
     }
   }
 
   /** Measures the stored bytes, a first copy without a limit, and an import that is up to date. */
-  Ratios storeAndTraffic(TestImage image, SourceImage source)
-      throws IOException, InterruptedException, TimeoutException {
+  Ratios storeAndTraffic(SourceImage source) throws IOException, InterruptedException {
     double uploaded = cluster.sourceBytes("uploaded");
-    Case again = new NewProcesses(cluster, work).upToDateImport(image, source);
+    Case again = new NewProcesses(cluster, work).upToDateImport(source);
     Ratios ratios =
-        new Ratios(rounds.measure(List.of(again), source.dataBytes(), Optional.empty()), limits);
+        new Ratios(rounds.measure(List.of(again), source.dataBytes(), Optional.empty()));
     ratios.add("sent by these imports", cluster.sourceBytes("uploaded") - uploaded, "bytes", 0);
 
     ratios.add("stored, Debian", source.storedPercent(), OF_DATA, Requirements.STORED_PERCENT);
-    TestImage random = new ImageMaker(work).small();
-    try (SourceImage stored = SourceImage.forWarmUps(cluster, random)) {
+    try (SourceImage stored = SourceImage.forWarmUps(cluster, new ImageMaker(work).small())) {
       ratios.add(
           "stored, random", stored.storedPercent(), OF_DATA, Requirements.STORED_RANDOM_PERCENT);
-    } finally {
-      Files.delete(random.file());
     }
 
     double compressed = cluster.sourceBytes("compressed");
@@ -103,9 +91,8 @@ record UserRun(Rounds rounds, BenchCluster cluster, Path work, List<Outcome> lim
   }
 
   /** Compares the bytes that an import and an export send with those of a copy. */
-  Ratios sentBytes(TestImage older, TestImage newer)
-      throws IOException, InterruptedException, TimeoutException {
-    Ratios ratios = new Ratios(List.of(), List.of());
+  Ratios sentBytes(TestImage older, TestImage newer) throws IOException, InterruptedException {
+    Ratios ratios = new Ratios(List.of());
     for (Transfer mode : List.of(Transfer.PLAIN, Transfer.COMPACT)) {
       NetworkBytes sent = NetworkBytes.of(cluster, older, newer, mode, work);
       String name = ", " + mode.name().toLowerCase(Locale.ROOT);

@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
@@ -37,7 +36,7 @@ record VersionRun(BenchOptions options, Rounds rounds, Consumer<String> progress
   private static final long NEEDED_SPACE = 10L << 30;
 
   void measure(Path parent, boolean inMemory, Consumer<Group> done)
-      throws IOException, InterruptedException, TimeoutException {
+      throws IOException, InterruptedException {
     try (WorkDirectory directory = new WorkDirectory(parent)) {
       Path work = directory.path();
       Path kept = options.debianDisks;
@@ -62,7 +61,7 @@ record VersionRun(BenchOptions options, Rounds rounds, Consumer<String> progress
 
   private void measureUsers(
       Path work, Path disks, Optional<FirstTouch> memory, Consumer<Group> done)
-      throws IOException, InterruptedException, TimeoutException {
+      throws IOException, InterruptedException {
     TestImage random = new ImageMaker(work).random(GIB);
     TestImage rebuilt = DebianVersion.REBUILT.in(disks);
     List<Outcome> limits = rounds.measure(Floor.parts(random, rebuilt, work), GIB, memory);
@@ -72,8 +71,8 @@ record VersionRun(BenchOptions options, Rounds rounds, Consumer<String> progress
       UserRun user = new UserRun(rounds, cluster, work, limits);
 
       try (SourceImage source = SourceImage.importInto(cluster, rebuilt)) {
-        user.commands(rebuilt, source, memory).report("Debian disk: new processes", done);
-        user.storeAndTraffic(rebuilt, source).report("Debian disk: store and traffic", done);
+        user.commands(source, memory).report("Debian disk: new processes", done);
+        user.storeAndTraffic(source).report("Debian disk: store and traffic", done);
       }
       user.sentBytes(DebianVersion.OLDER.in(disks), rebuilt)
           .report("bytes sent for the rebuilt Debian disk", done);
@@ -102,7 +101,7 @@ record VersionRun(BenchOptions options, Rounds rounds, Consumer<String> progress
   }
 
   private List<Outcome> measure(BenchCluster cluster, Path disks, Path other)
-      throws IOException, InterruptedException, TimeoutException {
+      throws IOException, InterruptedException {
     List<Outcome> outcomes = new ArrayList<>();
     TestImage nothing =
         new TestImage("nothing", Files.createFile(other.resolveSibling("empty")), 0);
@@ -112,7 +111,7 @@ record VersionRun(BenchOptions options, Rounds rounds, Consumer<String> progress
       List<Outcome> missing = new ArrayList<>();
       try (SourceImage source = SourceImage.importInto(cluster, image)) {
         List<Case> cases = new ArrayList<>();
-        cases.add(new ApiCopy(source, version.copiedBy(PRODUCT), LINK));
+        cases.add(new ApiCopy(source).limited(version.copiedBy(PRODUCT), LINK));
         if (!options.quick) {
           for (OtherProgram program : comparedWith(version)) {
             String name = version.copiedBy(program.label());

@@ -1,6 +1,7 @@
 package io.sealift.site;
 
 import io.sealift.cli.CommandGroup;
+import io.sealift.cli.CommandTree;
 import io.sealift.site.backup.BackupCommand;
 import io.sealift.site.backup.RestoreCommand;
 import io.sealift.site.run.CoordinatorCommand;
@@ -12,13 +13,10 @@ import io.sealift.site.setup.JoinCommand;
 import io.sealift.site.setup.ServerInit;
 import io.sealift.site.trial.DemoCommand;
 import io.sealift.site.trial.UpCommand;
-import java.io.InputStream;
-import java.time.InstantSource;
-import java.util.Map;
-import io.sealift.cli.CommandTree;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.InputStream;
+import java.time.InstantSource;
 import java.util.Map;
 import picocli.CommandLine;
 

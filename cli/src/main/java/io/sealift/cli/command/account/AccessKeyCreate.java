@@ -6,10 +6,8 @@ import io.sealift.api.KeyPermission;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -62,8 +60,7 @@ public final class AccessKeyCreate extends ClientCommand {
   private @Nullable String description;
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     String account = PathSteps.require("ACCOUNT", accountId);
     if (allow == null && !(regions.isEmpty() && images.isEmpty())) {
       throw CommandFailure.usage("--region and --image need --allow pull or --allow push");

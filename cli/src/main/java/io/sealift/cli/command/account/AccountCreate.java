@@ -8,7 +8,6 @@ import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -33,8 +32,7 @@ public final class AccountCreate extends ClientCommand {
   private AccountRole role = AccountRole.OPERATOR;
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException {
+  protected void run(ApiClient client) throws IOException, InterruptedException {
     show(
         client.call(AccountApi.CREATE_ACCOUNT, new NewAccount(accountId, Optional.of(role))),
         printout);

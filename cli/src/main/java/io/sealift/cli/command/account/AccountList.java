@@ -5,12 +5,10 @@ import io.sealift.api.AccountApi.AccessKeyJson;
 import io.sealift.api.AccountApi.AccountJson;
 import io.sealift.api.Remedy;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,8 +32,7 @@ public final class AccountList extends ClientCommand {
   private @Nullable String accountId;
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     List<AccountJson> accounts = accounts(client, Optional.ofNullable(accountId));
     Instant now = Instant.now();
     List<List<String>> accountRows = new ArrayList<>();

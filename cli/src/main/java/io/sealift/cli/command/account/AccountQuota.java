@@ -6,11 +6,9 @@ import io.sealift.api.AccountApi.StorageUsage;
 import io.sealift.cli.argument.ByteCount;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -43,8 +41,7 @@ public final class AccountQuota extends ClientCommand {
   private String region = "";
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     PathSteps.require("ACCOUNT", accountId);
     PathSteps.require("--region", region);
     if (size.equals("none")) {

@@ -4,9 +4,7 @@ import io.sealift.api.AccountApi;
 import io.sealift.api.AccountApi.NewResourceGroup;
 import io.sealift.api.AccountApi.ResourceGroupCreated;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -19,8 +17,7 @@ public final class ResourceGroupCreate extends ClientCommand {
   private String name = "";
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException {
+  protected void run(ApiClient client) throws IOException, InterruptedException {
     ResourceGroupCreated made =
         client.call(AccountApi.CREATE_RESOURCE_GROUP, new NewResourceGroup(name, Optional.empty()));
     printout.result(made);

@@ -3,10 +3,8 @@ package io.sealift.cli.command.account;
 import io.sealift.api.AccountApi;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -18,8 +16,7 @@ public final class ResourceGroupDelete extends ClientCommand {
   private String groupId = "";
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     String id = PathSteps.require("GROUP", groupId);
     printout.result(client.call(AccountApi.DELETE_RESOURCE_GROUP.of(id)));
     printout.line("deleted " + groupId);

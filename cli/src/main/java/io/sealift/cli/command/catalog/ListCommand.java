@@ -7,10 +7,8 @@ import io.sealift.api.ListFilter;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.JobWatcher;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,8 +35,7 @@ public final class ListCommand extends ClientCommand {
   }
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     Map<String, String> query = new TreeMap<>();
     for (Listing.Filter filter : listing.filters()) {
       String value =
@@ -50,8 +47,7 @@ public final class ListCommand extends ClientCommand {
     print(listing, client, new ListFilter(query));
   }
 
-  private <A, T> void print(
-      Listing<A, T> shown, ApiClient client, ListFilter selected)
+  private <A, T> void print(Listing<A, T> shown, ApiClient client, ListFilter selected)
       throws IOException, InterruptedException, CommandFailure {
     boolean allAccounts = spec().commandLine().getParseResult().hasMatchedOption(ALL_ACCOUNTS);
     ListFilter filter = allAccounts ? selected.allAccounts() : selected;

@@ -7,10 +7,8 @@ import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Details;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.site.Sites;
 import java.io.IOException;
 import java.time.Instant;
@@ -30,8 +28,7 @@ public final class ShowCommand extends ClientCommand {
   }
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     Sites.AtOffice<Record, CommandFailure> atOffice = () -> object.find(client, kind).answer();
     Record found =
         kind == ObjectFinder.Kind.IMAGE

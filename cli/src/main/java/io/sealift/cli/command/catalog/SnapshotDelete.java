@@ -4,10 +4,8 @@ import io.sealift.api.ImageApi;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,8 +17,7 @@ public final class SnapshotDelete extends ClientCommand {
   @Mixin private ObjectArgument object = new ObjectArgument();
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     String id = new ObjectFinder(client).idOfSnapshotToDelete(object.name(), object.region());
     printout.result(client.call(ImageApi.DELETE_SNAPSHOT.of(id)));
     printout.line("deleted " + id);

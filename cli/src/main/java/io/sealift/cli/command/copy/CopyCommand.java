@@ -16,7 +16,6 @@ import io.sealift.cli.command.FieldNames;
 import io.sealift.cli.command.FollowingCommand;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.StartedCopy;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
@@ -58,15 +57,14 @@ public final class CopyCommand extends FollowingCommand {
   }
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     ApiClient starting = wait ? client.withTimeout(JobWatcher.START_TIMEOUT) : client;
     FoundObject original = source.find(starting, kind);
     original.notice().ifPresent(this::note);
     CopyRequest request = copy.request(starting, kind, original);
     if (copy.dryRun()) {
       exitWith(printPlan(starting.call(JobApi.PLAN_JOB, request), request.region()));
-return;
+      return;
     }
     String name = copy.nameFor(original);
     StartedCopy started =
@@ -107,8 +105,7 @@ return;
     exitWith(JobWatcher.exitCode(job));
   }
 
-  private void print(
-      String name, AcceptedTarget target, Optional<CopyJobId> joined) {
+  private void print(String name, AcceptedTarget target, Optional<CopyJobId> joined) {
     printout.line(
         "%s%s in %s: %s%s"
             .formatted(

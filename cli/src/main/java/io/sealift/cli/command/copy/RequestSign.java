@@ -1,11 +1,8 @@
 package io.sealift.cli.command.copy;
 
-import io.sealift.cli.command.Subcommand;
-
 import io.sealift.cli.command.ClientOptions;
-import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.command.Subcommand;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.kafka.Topics;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.JsonMessageCodec;
@@ -23,15 +20,12 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code request sign}: signs a copy request for Kafka's console producer. The output is one line,
@@ -73,6 +67,7 @@ public final class RequestSign extends Subcommand {
   private String topic = Topics.COPY_REQUESTS;
 
   @Mixin private ClientOptions options = new ClientOptions();
+
   public RequestSign(InstantSource clock) {
     this.clock = clock;
   }

@@ -2,16 +2,13 @@ package io.sealift.cli.command.image;
 
 import io.sealift.api.ImportRequest;
 import io.sealift.cli.command.TerminalCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.input.InspectedFiles;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.transfer.HashedDisk;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.digest.ImageDigest;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.List;
 import java.util.function.LongFunction;
 import picocli.CommandLine.Command;
@@ -34,7 +31,6 @@ public final class DigestCommand extends TerminalCommand {
 
   @Mixin private FileOptions files;
   @Mixin private SourceOptions sourceOptions = new SourceOptions();
-
 
   private record Result(ImageDigest digest, List<ImportRequest.Disk> disks) {}
 
@@ -63,6 +59,4 @@ public final class DigestCommand extends TerminalCommand {
     printout.result(new Result(digest, disks.stream().map(HashedDisk::description).toList()));
     printout.line(digest + "  " + given.fileName().orElse("-"));
   }
-
-
 }

@@ -9,14 +9,12 @@ import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.TransferOption;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.JobWatcher;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.client.disk.OutputDevice;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.site.Sites;
 import io.sealift.client.transfer.DiskDownload;
@@ -72,8 +70,7 @@ public final class ImageExport extends ClientCommand {
   @Mixin private Connections connections = new Connections();
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (disk != null && disk < 0) {
       throw CommandFailure.usage("--disk: must be 0 or more");
     }

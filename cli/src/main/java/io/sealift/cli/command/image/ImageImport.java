@@ -10,7 +10,6 @@ import io.sealift.api.TransferApi.ImportAccepted;
 import io.sealift.api.VersionJson;
 import io.sealift.cli.command.FollowingCommand;
 import io.sealift.cli.command.JobWatcher;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
@@ -28,7 +27,6 @@ import io.sealift.copy.ImageId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.protocol.VersionNumbers;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -85,15 +83,13 @@ public final class ImageImport extends FollowingCommand {
 
   @Mixin private Connections connections = new Connections();
 
-
   /** The geometry divides a disk of a given size into blocks and segments. */
   public ImageImport(LongFunction<SnapshotGeometry> geometry) {
     this.files = new FileOptions(geometry);
   }
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     FileArgument given = FileArgument.parse(argument, "FILE");
     files.check(given);
     try (ImportInput origin =
@@ -116,7 +112,7 @@ public final class ImageImport extends FollowingCommand {
       if (same.isPresent()) {
         // Not remembered: the match may rest on another importer's claim, which can be voided.
         finish(client, upToDate(client, request, same.get()));
-return;
+        return;
       }
     } else if (!ImportState.exists(file, typed)) {
       checked(client, typed);
@@ -164,8 +160,7 @@ return;
     }
   }
 
-  private ImportResult importDisks(
-      ApiClient client, InspectedFiles source, ImportRequest typed)
+  private ImportResult importDisks(ApiClient client, InspectedFiles source, ImportRequest typed)
       throws IOException, InterruptedException, CommandFailure {
     List<HashedDisk> disks;
     try (ProgressDisplay display = progress()) {
@@ -178,8 +173,7 @@ return;
             : ImportState.ofToken(requestToken);
     Optional<ImportRequest> earlier = state.request();
     if (earlier.isPresent()) {
-      return send(
-          client, disks, start(client, earlier.get(), state, Optional.empty()), state);
+      return send(client, disks, start(client, earlier.get(), state, Optional.empty()), state);
     }
     ImportRequest request = options.resolved(client, typed, requestToken != null, this::note);
     if (source.bootMode().isPresent()) {
@@ -190,10 +184,7 @@ return;
   }
 
   private ImportResult importIfNew(
-      ApiClient client,
-      List<HashedDisk> disks,
-      ImportRequest request,
-      ImportState state)
+      ApiClient client, List<HashedDisk> disks, ImportRequest request, ImportState state)
       throws IOException, InterruptedException, CommandFailure {
     NewestVersion.Verdict verdict =
         new NewestVersion(client, request, this::note).compare(requestToken == null);
@@ -220,8 +211,7 @@ return;
     return send(client, disks, accepted, state);
   }
 
-  private ImportResult upToDate(
-      ApiClient client, ImportRequest request, NewestVersion.IsSame same)
+  private ImportResult upToDate(ApiClient client, ImportRequest request, NewestVersion.IsSame same)
       throws IOException, InterruptedException, CommandFailure {
     UnchangedImport.Follower follower =
         started -> {
@@ -261,10 +251,7 @@ return;
 
   /** Uploads the disks of an accepted import, and returns the command's result. */
   private ImportResult send(
-      ApiClient client,
-      List<HashedDisk> disks,
-      ImportAccepted accepted,
-      ImportState state)
+      ApiClient client, List<HashedDisk> disks, ImportAccepted accepted, ImportState state)
       throws IOException, InterruptedException, CommandFailure {
     UsedCluster cluster = UsedCluster.announce(client, clusterSource(), this::note);
     long started = System.nanoTime();

@@ -7,14 +7,12 @@ import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.CommandFailures;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Systemd;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
 import io.sealift.client.remote.RemoteImages;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.serve.NbdDisks;
 import io.sealift.client.serve.UrlSecret;
 import io.sealift.client.serve.UrlServer;
@@ -86,8 +84,7 @@ public final class ImageServe extends ClientCommand {
 
   @Override
   @SuppressWarnings("try") // The NBD server only has to run.
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     urls.check();
     if (socketGroup != null && socket == null) {
       throw CommandFailure.usage("--socket-group: needs --socket");

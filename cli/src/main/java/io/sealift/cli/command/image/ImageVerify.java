@@ -8,11 +8,9 @@ import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.ImageId;
 import java.io.IOException;
 import java.util.Optional;
@@ -27,8 +25,7 @@ public final class ImageVerify extends ClientCommand {
   @Mixin private ObjectArgument image = new ObjectArgument();
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     ImageFound named = image.image(client);
     noteVersion(named);
     ImageJson found = named.image();
@@ -36,8 +33,7 @@ public final class ImageVerify extends ClientCommand {
       found.statusReason().ifPresent(this::note);
     }
     OperationJson operation =
-        Operations.ended(
-            this, client, client.call(ImageApi.VERIFY_IMAGE.of(found.imageId())));
+        Operations.ended(this, client, client.call(ImageApi.VERIFY_IMAGE.of(found.imageId())));
     boolean verified = Operations.succeeded(operation);
     printout.result(new Result(found.imageId(), verified, operation.result(), operation.failure()));
     if (!verified) {

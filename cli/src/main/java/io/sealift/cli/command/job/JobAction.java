@@ -9,11 +9,9 @@ import io.sealift.api.TargetJson;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.JobWatcher;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import java.io.IOException;
 import java.util.Optional;
@@ -42,8 +40,7 @@ public final class JobAction extends ClientCommand {
   }
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     JobJson before = job.find(client);
     Optional<RegionId> target =
         region == null ? Optional.empty() : Optional.of(Regions.id("--region", region));

@@ -3,10 +3,8 @@ package io.sealift.cli.command.job;
 import io.sealift.api.JobApi;
 import io.sealift.cli.argument.Priority;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +32,7 @@ public final class JobLimit extends ClientCommand {
   private @Nullable Integer priority;
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (maxRate == null && priority == null) {
       throw CommandFailure.usage("give --max-rate, --priority or both");
     }

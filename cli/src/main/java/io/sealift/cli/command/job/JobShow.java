@@ -4,10 +4,8 @@ import io.sealift.api.JobJson;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.Details;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.time.Instant;
 import picocli.CommandLine.Command;
@@ -19,8 +17,7 @@ public final class JobShow extends ClientCommand {
   @Mixin private JobArgument job = new JobArgument();
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     JobJson found = job.find(client);
     printout.result(found);
     Details.of(found).lines(Instant.now()).forEach(printout::line);

@@ -2,10 +2,8 @@ package io.sealift.cli.command.job;
 
 import io.sealift.api.JobJson;
 import io.sealift.cli.command.FollowingCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,8 +14,7 @@ public final class JobWatch extends FollowingCommand {
   @Mixin private JobArgument job = new JobArgument();
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     String jobId = job.find(client).jobId().value();
     JobJson ended = follow(client, jobId);
     printout.result(ended);

@@ -3,10 +3,8 @@ package io.sealift.cli.command.job;
 import io.sealift.api.JobApi;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -21,8 +19,7 @@ public final class OperationCancel extends ClientCommand {
   private String given = "";
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     String id = new ObjectFinder(client).id(ObjectFinder.Kind.OPERATION, given, Optional.empty());
     printout.result(client.call(JobApi.CANCEL_OPERATION.of(id)));
     printout.line("cancelled " + id);

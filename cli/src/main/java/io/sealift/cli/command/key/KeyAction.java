@@ -9,10 +9,8 @@ import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -35,8 +33,7 @@ public final class KeyAction extends ClientCommand {
   }
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     String keyId = key.id(client, ObjectFinder.Kind.KEY);
     boolean deletes = route.equals(KeyApi.SCHEDULE_KEY_DELETION);
     OperationAccepted accepted =

@@ -8,10 +8,8 @@ import io.sealift.api.OperationAccepted;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.KeyId;
 import io.sealift.protocol.KeyState;
 import java.io.IOException;
@@ -48,8 +46,7 @@ public final class KeyCreate extends ClientCommand {
   private String description = "";
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     String chosen = Regions.choose(client, Optional.ofNullable(region));
     Optional<KeyId> known = known(client, chosen);
     KeyId keyId = known.isPresent() ? known.get() : create(client, chosen);

@@ -4,10 +4,8 @@ import io.sealift.api.KeyApi;
 import io.sealift.api.KeyJson;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -29,8 +27,7 @@ public final class KeyName extends ClientCommand {
   private String name = "";
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     String keyId = new ObjectFinder(client).id(ObjectFinder.Kind.KEY, key, Optional.empty());
     KeyJson named = client.call(KeyApi.NAME_KEY.of(keyId), new KeyApi.KeyName(name));
     printout.result(named);

@@ -6,10 +6,8 @@ import io.sealift.api.RecoveryApi.AcceptKeyRing;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -33,8 +31,7 @@ public final class AcceptKeyRingCommand extends ClientCommand {
   private boolean yes;
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     OperationAccepted begun =
         client.call(
             RecoveryApi.ACCEPT_KEY_RING.of(PathSteps.require("REGION", region)),

@@ -9,7 +9,6 @@ import io.sealift.cli.command.Operations;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -28,8 +27,7 @@ public final class AcceptStoreCommand extends ClientCommand {
   private String region = "";
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     OperationAccepted begun =
         client.call(RecoveryApi.ACCEPT_STORE.of(PathSteps.require("REGION", region)));
     print(Operations.ended(this, client, begun), printout);

@@ -10,11 +10,9 @@ import io.sealift.api.RestoreJson.RegionComparison;
 import io.sealift.api.RestoreJson.SuspendedAccessKey;
 import io.sealift.api.RestoreJson.SuspendedShare;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
@@ -57,8 +55,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   private boolean yes;
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     RestoreJson restore = compared(client);
     if (restore.restoredAt().isEmpty() && !restore.regions().isEmpty()) {
       printout.line(

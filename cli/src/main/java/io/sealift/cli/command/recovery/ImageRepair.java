@@ -8,7 +8,6 @@ import io.sealift.api.JobJson;
 import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.command.FollowingCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
@@ -46,8 +45,7 @@ public final class ImageRepair extends FollowingCommand {
   private @Nullable String from;
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     ImageJson found = broken(image.image(client));
     ImageId imageId = found.imageId();
     if (found.status().is(ImageStatus.AVAILABLE)) {

@@ -10,7 +10,6 @@ import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
@@ -69,8 +68,7 @@ public final class RebuildCommand extends ClientCommand {
   private List<String> adopt = new ArrayList<>();
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     boolean adoptsAllOfNamed = adopt.equals(List.of(Rebuild.ALL)) && !regions.isEmpty();
     if (!adopt.isEmpty() && regions.size() != 1 && !adoptsAllOfNamed) {
       throw CommandFailure.usage(

@@ -8,10 +8,8 @@ import io.sealift.api.SiteApi.JoinTokenJson;
 import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Principals;
 import java.io.IOException;
@@ -32,8 +30,7 @@ public final class RegionAdd extends ClientCommand {
   private String region = "";
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     RegionId id = RegionOption.parse("REGION", region);
     boolean exists = Regions.all(client).contains(id.value());
     AddedRegion added = client.call(RegionApi.ADD_REGION, new NewRegion(id));

@@ -6,10 +6,8 @@ import io.sealift.api.RegionApi.RemovalQuery;
 import io.sealift.api.RegionApi.RemovedRegion;
 import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import java.io.IOException;
 import java.util.List;
@@ -40,8 +38,7 @@ public final class RegionRemove extends ClientCommand {
   private boolean dryRun;
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     RegionId id = RegionOption.parse("REGION", region);
     RegionRemovalJson losses = client.call(RegionApi.GET_REGION_REMOVAL.of(id));
     print(losses);

@@ -12,12 +12,10 @@ import io.sealift.cli.argument.ByteCount;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.argument.TimeArgument;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -127,8 +125,7 @@ public final class RegionSet extends ClientCommand {
   }
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     RegionChange change = change();
     boolean onlyShows = ApiJson.texts(change).isEmpty();
     if (onlyShows) {

@@ -9,11 +9,9 @@ import io.sealift.api.VersionApi.VersionsDeleted;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.Counted;
 import java.io.IOException;
 import java.util.Map;
@@ -47,8 +45,7 @@ public final class ImageDelete extends ClientCommand {
   private boolean force;
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (!allVersions && ObjectFinder.Kind.IMAGE.mayBeginId(image.name())) {
       String id = image.id(client, ObjectFinder.Kind.IMAGE);
       if (id.startsWith(image.name())) {

@@ -10,12 +10,10 @@ import io.sealift.api.RefusedException;
 import io.sealift.api.VersionApi;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.site.Site;
 import io.sealift.copy.AccountId;
 import java.io.IOException;
@@ -74,8 +72,7 @@ public final class ImageList extends ClientCommand {
   private boolean shared;
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     List<Part> parts =
         hostSites(client)
             .askOfficeFirst(

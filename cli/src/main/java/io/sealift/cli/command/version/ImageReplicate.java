@@ -15,11 +15,9 @@ import io.sealift.cli.argument.RegionAndKey;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.argument.TimeArgument;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
@@ -121,8 +119,7 @@ public final class ImageReplicate extends ClientCommand {
   }
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     boolean changes =
         noOptional
             || Stream.of(targets, optional, keep, graceSeconds, manual, transfer)

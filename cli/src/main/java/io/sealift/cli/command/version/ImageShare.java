@@ -6,10 +6,8 @@ import io.sealift.api.VersionApi.ShareChange;
 import io.sealift.api.VersionApi.SharesChanged;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -27,8 +25,7 @@ public final class ImageShare extends ClientCommand {
   @Mixin private ShareArguments share = new ShareArguments();
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (share.accounts().isEmpty()) {
       throw CommandFailure.usage(
           "name an account, as in: image share web partner; 'image list' shows your shares");

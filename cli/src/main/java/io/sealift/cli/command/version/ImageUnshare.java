@@ -5,10 +5,8 @@ import io.sealift.api.VersionApi.ShareChange;
 import io.sealift.api.VersionApi.ShareDrop;
 import io.sealift.api.VersionApi.SharesChanged;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -27,8 +25,7 @@ public final class ImageUnshare extends ClientCommand {
   @Mixin private ShareArguments share = new ShareArguments();
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (share.accounts().isEmpty()) {
       String image = share.reference(client);
       printout.result(client.call(VersionApi.DROP_SHARE, new ShareDrop(image)), sitesBehind());

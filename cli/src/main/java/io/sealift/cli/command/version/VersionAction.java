@@ -9,7 +9,6 @@ import io.sealift.api.VersionJson;
 import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
@@ -48,8 +47,7 @@ public class VersionAction extends ClientCommand {
   }
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     change(client, given);
   }
 

@@ -1,10 +1,8 @@
 package io.sealift.cli.command.version;
 
 import io.sealift.api.VersionApi;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,8 +20,7 @@ public final class VersionWithdraw extends VersionAction {
   }
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (printout.asJson() && !more.isEmpty()) {
       throw CommandFailure.usage("with --json, withdraw one version at a time");
     }
@@ -31,6 +28,5 @@ public final class VersionWithdraw extends VersionAction {
     for (String version : more) {
       change(client, version);
     }
-    
   }
 }

@@ -9,7 +9,6 @@ import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.NoCoordinatorException;
@@ -79,8 +78,7 @@ public final class DiskCreate extends ClientCommand {
   private boolean plain;
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     checkOptions();
     Sites sites = hostSites(client);
     ImageFound found =

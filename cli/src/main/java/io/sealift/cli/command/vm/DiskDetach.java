@@ -3,10 +3,8 @@ package io.sealift.cli.command.vm;
 import io.sealift.api.ImageJson.ImageHold;
 import io.sealift.api.Remedy;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,8 +42,7 @@ public final class DiskDetach extends ClientCommand {
   private @Nullable String holdId;
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     DiskHolds holds = new DiskHolds(client);
     if (file != null && imageId == null && holdId == null) {
       detach(holds, VmDiskFile.read(file));

@@ -4,10 +4,8 @@ import io.sealift.api.ImageJson;
 import io.sealift.api.ImageJson.ImageHold;
 import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.disk.image.VmDiskWriter;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,8 +35,7 @@ public final class DiskHold extends ClientCommand {
   private @Nullable Path socket;
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     VmDiskFile disk = VmDiskFile.read(file);
     if (!disk.isLinked()) {
       throw CommandFailure.refused(file + " has no backing file, and needs no hold");

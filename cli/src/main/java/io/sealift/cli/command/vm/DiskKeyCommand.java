@@ -1,10 +1,8 @@
 package io.sealift.cli.command.vm;
 
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.ForeignText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,8 +19,7 @@ public final class DiskKeyCommand extends ClientCommand {
   private Path file = Path.of("");
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     String passphrase =
         VmDiskFile.read(file)
             .passphrase(hostSites(client))

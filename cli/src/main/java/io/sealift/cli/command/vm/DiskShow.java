@@ -1,10 +1,8 @@
 package io.sealift.cli.command.vm;
 
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.ImageId;
 import java.io.IOException;
 import java.nio.file.Files;

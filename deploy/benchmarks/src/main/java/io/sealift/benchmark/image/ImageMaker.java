@@ -3,16 +3,13 @@ package io.sealift.benchmark.image;
 import io.sealift.benchmark.peer.Programs;
 import io.sealift.file.Directories;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 
 /**
  * Creates the images to copy. The same seed creates the same bytes.
@@ -83,10 +80,7 @@ public record ImageMaker(Path directory) {
       fill(tree.resolve("part-" + part), each, part == 2 ? 2 : 1);
     }
     Path file = directory.resolve("ext4.raw");
-    Files.deleteIfExists(file);
-    try (FileChannel channel = create(file)) {
-      channel.write(ByteBuffer.wrap(new byte[1]), sizeBytes - 1);
-    }
+    create(file, sizeBytes).close();
     Programs.run(
         directory,
         List.of("mkfs.ext4", "-q", "-F", "-d", tree.toString(), file.toString()),
@@ -95,36 +89,22 @@ public record ImageMaker(Path directory) {
     return new TestImage("ext4", file, sizeBytes);
   }
 
-  private static void writeFully(FileChannel channel, ByteBuffer bytes, long position)
-      throws IOException {
-    while (bytes.hasRemaining()) {
-      channel.write(bytes, position + bytes.position());
-    }
-  }
-
-  private static FileChannel create(Path file) throws IOException {
-    return FileChannel.open(
-        file,
-        Set.of(
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.SPARSE));
+  /** Replaces the file by a hole of this size. */
+  private static RandomAccessFile create(Path file, long sizeBytes) throws IOException {
+    Files.deleteIfExists(file);
+    RandomAccessFile image = new RandomAccessFile(file.toFile(), "rw");
+    image.setLength(sizeBytes);
+    return image;
   }
 
   private static void fill(Path file, long sizeBytes, int dataEvery) throws IOException {
     Random random = new Random(sizeBytes + dataEvery);
     byte[] chunk = new byte[CHUNK];
-    try (FileChannel channel = create(file)) {
-      for (long at = 0; at < sizeBytes; at += CHUNK) {
-        if (at / CHUNK % dataEvery == 0) {
-          random.nextBytes(chunk);
-          int length = (int) Math.min(CHUNK, sizeBytes - at);
-          writeFully(channel, ByteBuffer.wrap(chunk, 0, length), at);
-        }
-      }
-      if (channel.size() < sizeBytes) {
-        channel.write(ByteBuffer.wrap(new byte[1]), sizeBytes - 1);
+    try (RandomAccessFile image = create(file, sizeBytes)) {
+      for (long at = 0; at < sizeBytes; at += (long) dataEvery * CHUNK) {
+        random.nextBytes(chunk);
+        image.seek(at);
+        image.write(chunk, 0, (int) Math.min(CHUNK, sizeBytes - at));
       }
     }
   }

@@ -27,7 +27,7 @@ record LoopbackLimit(boolean usesSendfile, Path file, long bytes) {
   private static final int BUFFER = 512 << 10;
   private static final long TIMEOUT_SECONDS = 300;
 
-  Sample run() throws IOException, InterruptedException, TimeoutException {
+  Sample run() throws IOException, InterruptedException {
     try (ServerSocketChannel server = ServerSocketChannel.open()) {
       server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       Stopwatch watch = Stopwatch.start();
@@ -47,6 +47,8 @@ record LoopbackLimit(boolean usesSendfile, Path file, long bytes) {
       return watch.stop();
     } catch (ExecutionException e) {
       throw new IOException(e.getCause());
+    } catch (TimeoutException e) {
+      throw new IOException("the sender has not ended", e);
     }
   }
 

@@ -7,7 +7,6 @@ import io.sealift.benchmark.measure.Stopwatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.concurrent.TimeoutException;
 
 /** One part of a copy, which is measured alone. */
 public enum MachineLimit {
@@ -44,38 +43,22 @@ public enum MachineLimit {
 
   /** The same, but hashes and compression work on the blocks of another image. */
   Case on(TestImage image, TestImage content, Path directory) {
-    return new Run(this, image, content.file(), directory.resolve("written"));
+    return new Case(label, () -> run(image, content.file(), directory.resolve("written")))
+        .every(this == MEMORY_COPY ? 2 : 1)
+        .writesImage(this == WRITE || this == BUFFERED_WRITE || this == DIRECT_WRITE);
   }
 
-  private record Run(MachineLimit limit, TestImage image, Path content, Path written)
-      implements Case {
-    @Override
-    public String name() {
-      return limit.label;
-    }
-
-    @Override
-    public int interval() {
-      return limit == MEMORY_COPY ? 2 : 1;
-    }
-
-    @Override
-    public boolean writesImage() {
-      return limit == WRITE || limit == BUFFERED_WRITE || limit == DIRECT_WRITE;
-    }
-
-    @Override
-    public Sample run() throws IOException, InterruptedException, TimeoutException {
-      long bytes = image.sizeBytes();
-      return switch (limit) {
-        case READ -> FileLimits.read(image.file());
-        case TCP, SENDFILE -> new LoopbackLimit(limit == SENDFILE, image.file(), bytes).run();
-        case MEMORY_COPY -> copyMemory(bytes);
-        case HASH, COMPRESS, DECOMPRESS -> ContentLimit.run(limit, content, bytes);
-        case SEAL, OPEN -> CipherLimit.run(limit == SEAL, bytes);
-        case WRITE, BUFFERED_WRITE, DIRECT_WRITE -> FileLimits.write(limit, written, bytes);
-      };
-    }
+  private Sample run(TestImage image, Path content, Path written)
+      throws IOException, InterruptedException {
+    long bytes = image.sizeBytes();
+    return switch (this) {
+      case READ -> FileLimits.read(image.file());
+      case TCP, SENDFILE -> new LoopbackLimit(this == SENDFILE, image.file(), bytes).run();
+      case MEMORY_COPY -> copyMemory(bytes);
+      case HASH, COMPRESS, DECOMPRESS -> ContentLimit.run(this, content, bytes);
+      case SEAL, OPEN -> CipherLimit.run(this == SEAL, bytes);
+      case WRITE, BUFFERED_WRITE, DIRECT_WRITE -> FileLimits.write(this, written, bytes);
+    };
   }
 
   private static Sample copyMemory(long bytes) {

@@ -1,49 +1,77 @@
 package io.sealift.benchmark.measure;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.concurrent.TimeoutException;
 
-/** Work that can be measured repeatedly. */
-public interface Case extends AutoCloseable {
-  String name();
+/** Work that can be measured repeatedly. The methods change the defaults, and return this case. */
+public final class Case {
+  /** Does the work once, and deletes its results. */
+  public interface Work {
+    /** Returns the time of the work itself, without preparation and cleanup. */
+    Sample run() throws IOException, InterruptedException;
+  }
+
+  /** Does what the measured work does, perhaps with less data. */
+  public interface WarmUp {
+    void run() throws IOException, InterruptedException;
+  }
+
+  final String name;
+  final Work work;
+  WarmUp warmUp;
+  int warmUps = 1;
+  int interval = 1;
+  Optional<Long> bytes = Optional.empty();
+  boolean writesImage = true;
+  Closeable cleanUp = () -> {};
+
+  /** By default, a case warms up once with its own work, and runs in every round. */
+  public Case(String name, Work work) {
+    this.name = name;
+    this.work = work;
+    this.warmUp = work::run;
+  }
+
+  public String name() {
+    return name;
+  }
+
+  /** Sets the number of warm-ups until the speed is stable. */
+  public Case warmUps(int count) {
+    warmUps = count;
+    return this;
+  }
+
+  public Case warmUps(int count, WarmUp smaller) {
+    warmUp = smaller;
+    return warmUps(count);
+  }
 
   /**
-   * Does the work once, and deletes its results.
-   *
-   * @return the time of the work itself, without preparation and cleanup
+   * Runs the case only in the first and then in every n-th round. This is for slow cases and for
+   * cases without a requirement.
    */
-  Sample run() throws IOException, InterruptedException, TimeoutException;
-
-  /** The bytes that a run moves, if they are not those of its group. */
-  default Optional<Long> bytes() {
-    return Optional.empty();
+  public Case every(int rounds) {
+    interval = rounds;
+    return this;
   }
 
-  /** Whether a run fills much new memory, which must be touched before. */
-  default boolean writesImage() {
-    return true;
+  /** Sets the bytes that a run moves, if they are not those of its group. */
+  public Case moving(long count) {
+    bytes = Optional.of(count);
+    return this;
   }
 
-  /** Number of warm-ups until the speed is stable. */
-  default int warmUps() {
-    return 1;
+  /** Says whether a run fills much new memory, which must be touched before. By default it does. */
+  public Case writesImage(boolean writes) {
+    writesImage = writes;
+    return this;
   }
 
-  /** Does what {@link #run} does, perhaps with less data. */
-  default void warmUp() throws IOException, InterruptedException, TimeoutException {
-    run();
+  /** Sets what releases the resources that the case keeps between runs. */
+  public Case atEnd(Closeable release) {
+    cleanUp = release;
+    return this;
   }
-
-  /**
-   * Runs the case only in the first and then in every n-th round; 1 means every round. Larger
-   * values are for slow cases and for cases without a requirement.
-   */
-  default int interval() {
-    return 1;
-  }
-
-  /** Releases resources that the case keeps between runs. */
-  @Override
-  default void close() throws IOException {}
 }

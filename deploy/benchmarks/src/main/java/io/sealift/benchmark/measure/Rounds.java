@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
@@ -48,7 +47,7 @@ public final class Rounds {
     for (Case each : cases) {
       long end = System.nanoTime() + warmUpLimit.toNanos();
       for (int run = 0;
-          run < each.warmUps()
+          run < each.warmUps
               && !failures.containsKey(each)
               && (run == 0 || (System.nanoTime() - end < 0 && !isLate()));
           run++) {
@@ -70,7 +69,7 @@ public final class Rounds {
       outcomes.add(
           failures.containsKey(each) || taken.isEmpty()
               ? new Outcome.NotMeasured(each.name(), failures.getOrDefault(each, "no rounds"))
-              : new Series(each.name(), each.bytes().orElse(bytes), taken));
+              : new Series(each.name(), each.bytes.orElse(bytes), taken));
     }
     return outcomes;
   }
@@ -81,7 +80,7 @@ public final class Rounds {
 
   private static List<Case> order(List<Case> cases, int round) {
     List<Case> order = new ArrayList<>(cases);
-    order.removeIf(each -> (round - 1) % each.interval() != 0);
+    order.removeIf(each -> (round - 1) % each.interval != 0);
     if (round % 2 == 0) {
       Collections.reverse(order);
     }
@@ -91,8 +90,8 @@ public final class Rounds {
   private void warmUp(Case each, Map<Case, String> failures) throws InterruptedException {
     progress.accept("%s, warm-up".formatted(each.name()));
     try {
-      each.warmUp();
-    } catch (IOException | TimeoutException e) {
+      each.warmUp.run();
+    } catch (IOException e) {
       failures.put(each, "failed: " + e.getMessage());
     }
   }
@@ -102,11 +101,11 @@ public final class Rounds {
       throws InterruptedException {
     progress.accept("%s, %s".formatted(each.name(), round));
     try {
-      if (memory.isPresent() && each.writesImage()) {
+      if (memory.isPresent() && each.writesImage) {
         memory.get().touch();
       }
-      return Optional.of(each.run());
-    } catch (IOException | TimeoutException e) {
+      return Optional.of(each.work.run());
+    } catch (IOException e) {
       failures.put(each, "failed: " + e.getMessage());
       return Optional.empty();
     }
@@ -114,7 +113,7 @@ public final class Rounds {
 
   private static void close(Case each, Map<Case, String> failures) {
     try {
-      each.close();
+      each.cleanUp.close();
     } catch (IOException e) {
       failures.putIfAbsent(each, "failed at its end: " + e.getMessage());
     }

@@ -1,5 +1,9 @@
 package io.sealift.benchmark.peer;
 
+import io.sealift.benchmark.measure.Case;
+import io.sealift.file.Directories;
+import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -38,8 +42,20 @@ public enum Peer {
     this.versionArgument = versionArgument;
   }
 
+  /**
+   * Returns the case of a copy into a separate folder of the directory. It has no warm-up: the
+   * program is started again in each round, and the median ignores a slow first run.
+   */
+  public Case copy(Path image, Path directory) {
+    Path own = directory.resolve(name().toLowerCase(Locale.ROOT));
+    return new Case(label, new PeerCommands(this, image.toAbsolutePath(), own)::measure)
+        .warmUps(0)
+        .every(interval())
+        .atEnd(() -> Directories.delete(own));
+  }
+
   /** Larger for programs that take several times as long as Sealift. */
-  int interval() {
+  private int interval() {
     return switch (this) {
       case CP, SOCAT, OPENSSL -> 1;
       case QEMU_LUKS, RCLONE, RESTIC -> 3;

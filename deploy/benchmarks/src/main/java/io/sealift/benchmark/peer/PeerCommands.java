@@ -1,5 +1,8 @@
 package io.sealift.benchmark.peer;
 
+import io.sealift.benchmark.measure.Sample;
+import io.sealift.benchmark.measure.Stopwatch;
+import io.sealift.file.Directories;
 import io.sealift.site.broker.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,12 +13,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How each of the other programs copies an image.
+ * How another program copies an image.
  *
  * @param image its absolute path
  * @param directory for the copy, and for other files that the program needs
  */
-record PeerCommands(Path image, Path directory) {
+record PeerCommands(Peer peer, Path image, Path directory) {
   private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
   // The fastest size between 8 KiB and 1 MiB. The default of socat is the slowest.
@@ -24,13 +27,32 @@ record PeerCommands(Path image, Path directory) {
   private static final String KEY = "00112233445566778899aabbccddeeff".repeat(2);
   private static final String IV = KEY.substring(0, 32);
 
+  /**
+   * Measures one copy. The time ends when the copy is synced, because Sealift syncs its copies,
+   * too. In a memory file system, this takes no time.
+   */
+  Sample measure() throws IOException, InterruptedException {
+    prepare();
+    Stopwatch watch = Stopwatch.start();
+    copy();
+    Directories.syncAll(output());
+    Sample sample = watch.stop();
+    if (Files.isRegularFile(output()) && Files.size(output()) < Files.size(image)) {
+      throw new IOException("the copy is shorter than the image");
+    }
+    Directories.delete(output());
+    return sample;
+  }
+
   /** The path of the copy: a file or a directory. */
-  Path output() {
+  private Path output() {
     return directory.resolve("copy");
   }
 
   /** Creates what the next copy needs. This is not measured. */
-  void prepare(Peer peer, boolean isFirst) throws IOException, InterruptedException {
+  private void prepare() throws IOException, InterruptedException {
+    boolean isFirst = Files.notExists(directory);
+    Files.createDirectories(directory);
     if (peer == Peer.RESTIC) {
       if (isFirst) {
         restic("from", "init");
@@ -42,7 +64,7 @@ record PeerCommands(Path image, Path directory) {
     }
   }
 
-  void copy(Peer peer) throws IOException, InterruptedException {
+  private void copy() throws IOException, InterruptedException {
     String source = image.toString();
     switch (peer) {
       case CP -> run(Map.of(), "cp", source, output().toString());

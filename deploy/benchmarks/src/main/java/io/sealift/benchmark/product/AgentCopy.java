@@ -24,7 +24,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Measures the agents' part of a copy, after a warm-up. The time starts with the first segment's
@@ -33,7 +32,7 @@ import java.util.concurrent.TimeoutException;
  *
  * @param source is copied to the other region
  */
-public record AgentCopy(SourceImage source, TaskTopic topic) implements Case {
+public record AgentCopy(SourceImage source, TaskTopic topic) {
   public static final String NAME = "Sealift, agents";
 
   private static final int MAX_WARM_UPS = 12;
@@ -46,18 +45,12 @@ public record AgentCopy(SourceImage source, TaskTopic topic) implements Case {
 
   private static final AccountId ACCOUNT = new AccountId("bench");
 
-  @Override
-  public String name() {
-    return NAME;
+  public Case asCase() {
+    long warmUps = Math.min(MAX_WARM_UPS, WARM_BYTES / source.manifest().storedBytes());
+    return new Case(NAME, this::run).warmUps((int) Math.max(1, warmUps));
   }
 
-  @Override
-  public int warmUps() {
-    return (int) Math.max(1, Math.min(MAX_WARM_UPS, WARM_BYTES / source.manifest().storedBytes()));
-  }
-
-  @Override
-  public Sample run() throws IOException, TimeoutException {
+  private Sample run() throws IOException {
     Manifest manifest = source.manifest();
     SourceSnapshot from =
         new SourceSnapshot(BenchCluster.SOURCE, manifest.snapshotId(), manifest.sealId());
@@ -118,7 +111,7 @@ public record AgentCopy(SourceImage source, TaskTopic topic) implements Case {
   }
 
   private PreparedSnapshot prepare(CopyJobId job, SnapshotPlan plan, Tickets tickets)
-      throws IOException, TimeoutException {
+      throws IOException {
     TaskMessage.PrepareTarget task =
         new TaskMessage.PrepareTarget(
             topic.head(job),

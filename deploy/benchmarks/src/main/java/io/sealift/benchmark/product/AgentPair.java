@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Two regions with one agent each, and a separate broker. There is no coordinator, because it would
@@ -19,8 +18,7 @@ public final class AgentPair implements AutoCloseable {
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
   private final String kafkaServers;
 
-  public AgentPair(BenchCluster cluster, Path directory)
-      throws IOException, InterruptedException, TimeoutException {
+  public AgentPair(BenchCluster cluster, Path directory) throws IOException, InterruptedException {
     boolean started = false;
     try {
       EmbeddedKafka kafka =

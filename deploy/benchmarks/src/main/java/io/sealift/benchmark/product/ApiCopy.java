@@ -6,74 +6,61 @@ import io.sealift.benchmark.measure.Sample;
 import io.sealift.benchmark.measure.Stopwatch;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.concurrent.TimeoutException;
 
-/** Measures a whole copy job as a user sees it: from the request until the image is available. */
-public final class ApiCopy implements Case {
+/**
+ * Measures a whole copy job as a user sees it: from the request until the image is available.
+ *
+ * @param source is copied to the other region
+ */
+public record ApiCopy(SourceImage source) {
   public static final String NAME = "Sealift, whole job";
-
-  private static final int WARM_UPS = 40;
-
-  private final SourceImage source;
-  private final Optional<SourceImage> small;
-
-  private final String name;
-  private final Optional<Long> maxBytesPerSecond;
-
-  /**
-   * Copies this image to the other region.
-   *
-   * @param small the image for warm-ups
-   */
-  public ApiCopy(SourceImage source, SourceImage small) {
-    this(source, Optional.of(small), NAME, Optional.empty());
-  }
-
-  /** Copies this image to the other region, with a limit for the bytes on the network. */
-  public ApiCopy(SourceImage source, String name, long maxBytesPerSecond) {
-    this(source, Optional.empty(), name, Optional.of(maxBytesPerSecond));
-  }
-
-  private ApiCopy(
-      SourceImage source,
-      Optional<SourceImage> small,
-      String name,
-      Optional<Long> maxBytesPerSecond) {
-    this.source = source;
-    this.small = small;
-
-    this.name = name;
-    this.maxBytesPerSecond = maxBytesPerSecond;
-  }
-
-  @Override
-  public String name() {
-    return name;
-  }
 
   /**
    * The coordinator needs a warm-up, too, because it was idle while only the agents were measured.
    */
-  @Override
-  public int warmUps() {
-    return small.isPresent() ? WARM_UPS : 1;
+  private static final int WARM_UPS = 40;
+
+  public static String nameWithScrub(boolean scrubs) {
+    return "Sealift, scrub " + (scrubs ? "running" : "off");
   }
 
-  @Override
-  public void warmUp() throws IOException, InterruptedException, TimeoutException {
-    run(small.orElse(source));
+  /** A copy at full speed. The small image is for warm-ups. */
+  public Case unlimited(SourceImage small) {
+    return new Case(NAME, this::run).warmUps(WARM_UPS, new ApiCopy(small)::run);
   }
 
-  @Override
-  public Sample run() throws IOException, InterruptedException, TimeoutException {
-    return run(source);
+  /** A copy with a limit for the bytes on the network. */
+  public Case limited(String name, long maxBytesPerSecond) {
+    return new Case(name, () -> run(Optional.of(maxBytesPerSecond)));
   }
 
-  private Sample run(SourceImage image) throws IOException, InterruptedException, TimeoutException {
+  /**
+   * A copy with or without a scrub of its source region. The scrub starts before the copy, so it
+   * has its full default rate.
+   */
+  public Case withScrub(boolean scrubs, SourceImage small) {
+    return new Case(nameWithScrub(scrubs), () -> runWithScrub(scrubs))
+        .warmUps(WARM_UPS / 2, new ApiCopy(small)::run);
+  }
+
+  private Sample run() throws IOException, InterruptedException {
+    return run(Optional.empty());
+  }
+
+  private Sample run(Optional<Long> maxBytesPerSecond) throws IOException, InterruptedException {
     Stopwatch watch = Stopwatch.start();
-    TargetJson copy = image.copy(maxBytesPerSecond);
+    TargetJson copy = source.copy(maxBytesPerSecond);
     Sample sample = watch.stop();
     source.cluster().delete(BenchCluster.TARGET, copy.imageId().orElseThrow().value());
     return new Sample(sample.seconds(), sample.cpuSeconds(), copy.bytesTransferred().orElseThrow());
+  }
+
+  private Sample runWithScrub(boolean scrubs) throws IOException, InterruptedException {
+    source.cluster().scrub(scrubs);
+    try {
+      return run();
+    } finally {
+      source.cluster().scrub(false);
+    }
   }
 }

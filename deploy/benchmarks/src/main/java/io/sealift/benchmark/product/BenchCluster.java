@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.ImageApi;
 import io.sealift.api.ImageJson.ImageDisk;
 import io.sealift.api.RegionApi;
-import io.sealift.api.RegionJson;
+import io.sealift.api.RegionApi.RegionsChange;
+import io.sealift.api.RegionChange;
+import io.sealift.api.RegionChangeBuilder;
 import io.sealift.api.VersionApi;
 import io.sealift.api.VersionApi.ImageLookup;
 import io.sealift.benchmark.image.TestImage;
@@ -52,88 +54,71 @@ public final class BenchCluster implements AutoCloseable {
   private static final long POLL_MILLIS = 20;
 
   private final TrialSettings plan;
-  private Running running;
+  private TrialCluster cluster;
 
-  /** One run of the cluster. */
-  private record Running(TrialCluster cluster, ApiClient client) {
-    static Running start(TrialSettings plan)
-        throws IOException, InterruptedException, TimeoutException {
-      TrialCluster cluster;
-      try {
-        cluster =
-            TrialCluster.start(
-                plan,
-                Map.of(),
-                () -> {},
-                notice -> {
-                  throw new IllegalStateException(notice);
-                });
-      } catch (CommandFailure e) {
-        throw new IOException(e.getMessage(), e);
-      }
-      ClientSettings settings =
-          new ClientSettings(URI.create(cluster.endpoint()), cluster.administratorKey());
-      return new Running(cluster, new ApiClient(settings, Duration.ofSeconds(30)));
-    }
-  }
-
-  private BenchCluster(TrialSettings plan)
-      throws IOException, InterruptedException, TimeoutException {
+  private BenchCluster(TrialSettings plan) throws IOException, InterruptedException {
     this.plan = plan;
-    this.running = Running.start(plan);
+    this.cluster = run(plan);
   }
 
   /** Starts a cluster with one agent in each region, and returns when they are registered. */
-  public static BenchCluster start(Path directory)
-      throws IOException, InterruptedException, TimeoutException {
+  public static BenchCluster start(Path directory) throws IOException, InterruptedException {
     return start(directory, Optional.empty());
   }
 
   /** Starts a cluster like {@link #start(Path)}, perhaps with another Kafka. */
   public static BenchCluster start(Path directory, Optional<String> kafkaServers)
-      throws IOException, InterruptedException, TimeoutException {
-    BenchCluster cluster =
-        new BenchCluster(new TrialSettings(directory, List.of(SOURCE, TARGET), kafkaServers));
-    boolean complete = false;
-    try {
-      cluster.awaitAgents();
-      complete = true;
-      return cluster;
-    } finally {
-      if (!complete) {
-        cluster.close();
-      }
-    }
+      throws IOException, InterruptedException {
+    return new BenchCluster(new TrialSettings(directory, List.of(SOURCE, TARGET), kafkaServers));
   }
 
   /** Stops the cluster but keeps its files, so that it does not disturb other measurements. */
   public void stop() throws IOException {
-    running.cluster().close();
+    cluster.close();
   }
 
   /** Starts the stopped cluster again. */
-  public void resume() throws IOException, InterruptedException, TimeoutException {
-    running = Running.start(plan);
-    awaitAgents();
+  public void resume() throws IOException, InterruptedException {
+    cluster = run(plan);
   }
 
-  private void awaitAgents() throws IOException, InterruptedException, TimeoutException {
-    await("the agents", () -> agents() == plan.regions().size());
+  /** After a failure, the whole program ends, and with it the cluster. */
+  private static TrialCluster run(TrialSettings plan) throws IOException, InterruptedException {
+    try {
+      TrialCluster cluster =
+          TrialCluster.start(
+              plan,
+              Map.of(),
+              () -> {},
+              notice -> {
+                throw new IllegalStateException(notice);
+              });
+      cluster.awaitAgents();
+      return cluster;
+    } catch (CommandFailure | TimeoutException e) {
+      throw new IOException(e.getMessage(), e);
+    }
   }
 
-  private int agents() throws IOException, InterruptedException {
+  /** Starts or ends the scrub of the source region, and returns when it has. */
+  void scrub(boolean runs) throws IOException, InterruptedException {
+    RegionChange change =
+        RegionChangeBuilder.builder().scrubEverySeconds(Optional.of(runs ? 1L : 0L)).build();
+    client().call(RegionApi.CHANGE_REGIONS, new RegionsChange(List.of(SOURCE.value()), change));
+    await("the scrub", () -> runs == isScrubbing());
+  }
+
+  private boolean isScrubbing() throws IOException, InterruptedException {
     return client().call(RegionApi.LIST_REGIONS).regions().stream()
-        .mapToInt(RegionJson::agents)
-        .sum();
+        .anyMatch(region -> region.scrub().running());
   }
 
   /** Returns the sum of the source agent's series that have this name and contain this label. */
   double counted(String metric, String label) throws IOException {
-    URI address = URI.create(running.cluster().metrics(AgentId.of(SOURCE, 1)));
+    URI address = URI.create(cluster.metrics(AgentId.of(SOURCE, 1)));
     HttpsURLConnection connection = (HttpsURLConnection) address.toURL().openConnection();
     connection.setSSLSocketFactory(
-        TrustedAuthorities.context(running.cluster().login().authorities().orElseThrow())
-            .getSocketFactory());
+        TrustedAuthorities.context(cluster.login().authorities().orElseThrow()).getSocketFactory());
     // An agent's certificate names its region, and no address.
     connection.setHostnameVerifier((host, session) -> host.equals(address.getHost()));
     try (InputStream page = connection.getInputStream()) {
@@ -158,12 +143,12 @@ public final class BenchCluster implements AutoCloseable {
   /** Stops the target's agent, and returns the lines of a configuration for another process. */
   List<String> handOverTarget() throws IOException {
     AgentId agent = AgentId.of(TARGET, 1);
-    running.cluster().stopAgent(agent);
+    cluster.stopAgent(agent);
     return Files.readAllLines(Role.AGENT.fileIn(region(TARGET)));
   }
 
   ApiClient client() {
-    return running.client();
+    return cluster.client();
   }
 
   /**
@@ -243,8 +228,7 @@ public final class BenchCluster implements AutoCloseable {
   }
 
   /** Deletes an image and waits until its files are gone. */
-  public void delete(RegionId region, String imageId)
-      throws IOException, InterruptedException, TimeoutException {
+  public void delete(RegionId region, String imageId) throws IOException, InterruptedException {
     List<Path> folders = new ArrayList<>();
     for (ImageDisk disk : client().call(ImageApi.GET_IMAGE.of(imageId)).disks()) {
       folders.add(files(region).resolve(disk.snapshotId().value()));
@@ -257,12 +241,11 @@ public final class BenchCluster implements AutoCloseable {
     boolean holds() throws IOException, InterruptedException;
   }
 
-  void await(String what, Condition condition)
-      throws IOException, InterruptedException, TimeoutException {
+  void await(String what, Condition condition) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.holds()) {
       if (System.nanoTime() - deadline > 0) {
-        throw new TimeoutException("timed out waiting for " + what);
+        throw new IOException("timed out waiting for " + what);
       }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.concurrent.TimeoutException;
 
 /**
  * The bytes that a new version of a disk needs on the network, as the commands report them. The
@@ -19,7 +18,7 @@ public record NetworkBytes(long copied, long imported, long exported) {
   /** Copies, imports and exports the newer disk. Leaves no image and no file. */
   public static NetworkBytes of(
       BenchCluster cluster, TestImage older, TestImage newer, Transfer mode, Path directory)
-      throws IOException, InterruptedException, TimeoutException {
+      throws IOException, InterruptedException {
     String transfer = "--transfer=" + mode.name().toLowerCase(Locale.ROOT);
     String name = "bench-sent";
     String first = cluster.importImage(BenchCluster.SOURCE, name, older);

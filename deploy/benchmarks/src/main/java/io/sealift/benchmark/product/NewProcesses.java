@@ -1,11 +1,11 @@
 package io.sealift.benchmark.product;
 
-import io.sealift.benchmark.image.TestImage;
 import io.sealift.benchmark.limit.Floor;
 import io.sealift.benchmark.measure.Case;
 import io.sealift.benchmark.measure.Sample;
 import io.sealift.benchmark.measure.Stopwatch;
 import io.sealift.benchmark.peer.Programs;
+import io.sealift.copy.RegionId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,8 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Commands as users run them: each one is a new process of {@code ./sealift}.
@@ -35,6 +33,7 @@ public record NewProcesses(BenchCluster cluster, Path directory) {
   private static final int WARM_UPS = 20;
 
   private static final long TINY_BYTES = 1 << 20;
+  private static final String IMPORTED = "bench-import";
 
   /** Returns the name in the table of an import or export of 1 MB, or of the large image. */
   public static String nameOf(Floor way, boolean isTiny) {
@@ -47,70 +46,67 @@ public record NewProcesses(BenchCluster cluster, Path directory) {
 
   /** The shortest command that calls the cluster. */
   public Case status() {
-    return new Command(STATUS, Optional.of(0L), 1, () -> run("status"), () -> run("status"));
+    return command(STATUS, 0, () -> run("status"));
   }
 
   /**
    * Imports a raw file, which needs no conversion. It has its own name, because under the name of
    * the source it would send nothing.
    *
-   * @param source the same image in the cluster
-   * @param warmUp the image for warm-ups
+   * @param small the image for warm-ups
    */
-  public Case importOf(String name, TestImage image, SourceImage source, TestImage warmUp) {
-    Work measured =
+  public Case importOf(String name, SourceImage source, SourceImage small) {
+    Case.Work measured =
         () -> {
-          Sample sample =
-              run("image", "import", image.file().toString(), "-r", "south", "-n", "bench-import");
-          cluster.delete(BenchCluster.TARGET, cluster.imageId("bench-import"));
+          Sample sample = runImport(source, BenchCluster.TARGET, IMPORTED);
+          cluster.delete(BenchCluster.TARGET, cluster.imageId(IMPORTED));
           return sample;
         };
-    Work inProcess =
-        () -> {
-          cluster.delete(
-              BenchCluster.TARGET,
-              cluster.importImage(BenchCluster.TARGET, "bench-import", warmUp));
-          return new Sample(0, 0);
-        };
-    return new Command(name, Optional.of(source.dataBytes()), WARM_UPS, inProcess, measured);
+    Case.WarmUp inProcess =
+        () ->
+            cluster.delete(
+                BenchCluster.TARGET,
+                cluster.importImage(BenchCluster.TARGET, IMPORTED, small.image()));
+    return command(name, source.dataBytes(), measured).warmUps(WARM_UPS, inProcess);
   }
 
   /** Imports the file under the name that has this content already. */
-  public Case upToDateImport(TestImage image, SourceImage source) {
-    Work work =
-        () ->
-            run(
-                "image",
-                "import",
-                image.file().toString(),
-                "-r",
-                "north",
-                "-n",
-                BenchCluster.IMAGE_NAME);
-    return new Command(
-        "sealift image import, up to date", Optional.of(source.dataBytes()), 1, work, work);
+  public Case upToDateImport(SourceImage source) {
+    return command(
+        "sealift image import, up to date",
+        source.dataBytes(),
+        () -> runImport(source, BenchCluster.SOURCE, BenchCluster.IMAGE_NAME));
   }
 
   /**
    * Exports an image to a new file.
    *
-   * @param warmUp the image for warm-ups
+   * @param small the image for warm-ups
    */
-  public Case exportOf(String name, String format, SourceImage image, SourceImage warmUp) {
+  public Case exportOf(String name, String format, SourceImage image, SourceImage small) {
     Path file = directory.resolve("exported." + format);
-    Work measured =
+    Case.Work measured =
         () -> {
           Sample sample = run("image", "export", image.imageId(), "-o", file.toString());
           Files.delete(file);
           return sample;
         };
-    Work inProcess =
+    Case.WarmUp inProcess =
         () -> {
-          cluster.line("image", "export", warmUp.imageId(), "-o", file.toString());
+          cluster.line("image", "export", small.imageId(), "-o", file.toString());
           Files.delete(file);
-          return new Sample(0, 0);
         };
-    return new Command(name, Optional.of(image.dataBytes()), WARM_UPS, inProcess, measured);
+    return command(name, image.dataBytes(), measured).warmUps(WARM_UPS, inProcess);
+  }
+
+  private static Case command(String name, long bytes, Case.Work work) {
+    return new Case(name, work).moving(bytes).writesImage(bytes > TINY_BYTES);
+  }
+
+  private Sample runImport(SourceImage source, RegionId region, String name)
+      throws IOException, InterruptedException {
+    return run(
+        "image", "import", source.image().file().toString(), "-r", region.value(), "-n", name);
   }
 
   private Sample run(String... arguments) throws IOException, InterruptedException {
@@ -120,27 +116,5 @@ public record NewProcesses(BenchCluster cluster, Path directory) {
     Stopwatch watch = Stopwatch.start();
     Programs.run(directory, command, TIMEOUT);
     return watch.stop();
-  }
-
-  interface Work {
-    Sample run() throws IOException, InterruptedException, TimeoutException;
-  }
-
-  record Command(String name, Optional<Long> bytes, int warmUps, Work warming, Work measured)
-      implements Case {
-    @Override
-    public boolean writesImage() {
-      return bytes.orElseThrow() > TINY_BYTES;
-    }
-
-    @Override
-    public void warmUp() throws IOException, InterruptedException, TimeoutException {
-      warming.run();
-    }
-
-    @Override
-    public Sample run() throws IOException, InterruptedException, TimeoutException {
-      return measured.run();
-    }
   }
 }

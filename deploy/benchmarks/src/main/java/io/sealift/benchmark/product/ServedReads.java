@@ -62,18 +62,14 @@ public record ServedReads(SourceImage image, Path work) {
       List<Requirement> goals = new ArrayList<>();
       for (Reader reader : Reader.values()) {
         String name = reader.name().toLowerCase(Locale.ROOT);
-        NewProcesses.Work warm = () -> download(reader, running);
-        NewProcesses.Work cold =
+        Case.Work cold =
             () -> {
               try (ImageServer server = serve()) {
                 return download(reader, server);
               }
             };
-        cases.add(
-            new NewProcesses.Command(name, Optional.of(image.dataBytes()), WARM_UPS, warm, warm));
-        cases.add(
-            new NewProcesses.Command(
-                name + ", with the server's start", Optional.of(image.dataBytes()), 0, cold, cold));
+        cases.add(new Case(name, () -> download(reader, running)).warmUps(WARM_UPS));
+        cases.add(new Case(name + ", with the server's start", cold).warmUps(0));
         goals.add(new Requirement.Speed(name, EXPORT, least));
       }
       return new Group(

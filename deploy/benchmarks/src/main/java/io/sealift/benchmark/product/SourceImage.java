@@ -20,67 +20,49 @@ import io.sealift.protocol.CopyTargetRequest;
 import io.sealift.protocol.CopyTargetRequestBuilder;
 import io.sealift.signature.Hashes;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.TimeoutException;
 
-/** A test image in the source region. */
-public final class SourceImage implements AutoCloseable {
-  private final BenchCluster cluster;
-  private final String imageId;
-  private final DiskDigest digest;
-  private final Manifest manifest;
-  private final String manifestDigest;
-
-  private SourceImage(BenchCluster cluster, String imageId, ImageDisk disk) throws IOException {
-    byte[] manifest = cluster.manifest(disk);
-    this.digest = disk.digest();
-    this.cluster = cluster;
-    this.imageId = imageId;
-    this.manifestDigest = Hashes.sha256Hex(manifest);
-    try {
-      this.manifest = ManifestCodec.parse(manifest).claims();
-    } catch (EnvelopeException e) {
-      throw new IOException(e);
-    }
-  }
-
+/**
+ * A test image in the source region.
+ *
+ * @param ownsFile whether closing deletes the file, too
+ */
+public record SourceImage(
+    BenchCluster cluster,
+    TestImage image,
+    boolean ownsFile,
+    String imageId,
+    DiskDigest digest,
+    Manifest manifest,
+    String manifestDigest)
+    implements AutoCloseable {
   public static SourceImage importInto(BenchCluster cluster, TestImage image)
       throws IOException, InterruptedException {
-    return importAs(cluster, BenchCluster.IMAGE_NAME, image);
+    return importAs(cluster, BenchCluster.IMAGE_NAME, image, false);
   }
 
   /** Imports an image that is no version of the measured one, and may have the same content. */
   public static SourceImage forWarmUps(BenchCluster cluster, TestImage image)
       throws IOException, InterruptedException {
-    return importAs(cluster, "bench-warm-up", image);
+    return importAs(cluster, "bench-warm-up", image, true);
   }
 
-  private static SourceImage importAs(BenchCluster cluster, String name, TestImage image)
+  private static SourceImage importAs(
+      BenchCluster cluster, String name, TestImage image, boolean ownsFile)
       throws IOException, InterruptedException {
     String imageId = cluster.importImage(BenchCluster.SOURCE, name, image);
-    return new SourceImage(cluster, imageId, cluster.firstDisk(imageId));
-  }
-
-  BenchCluster cluster() {
-    return cluster;
-  }
-
-  String imageId() {
-    return imageId;
-  }
-
-  Manifest manifest() {
-    return manifest;
-  }
-
-  String manifestDigest() {
-    return manifestDigest;
-  }
-
-  DiskDigest digest() {
-    return digest;
+    ImageDisk disk = cluster.firstDisk(imageId);
+    byte[] manifest = cluster.manifest(disk);
+    try {
+      Manifest claims = ManifestCodec.parse(manifest).claims();
+      return new SourceImage(
+          cluster, image, ownsFile, imageId, disk.digest(), claims, Hashes.sha256Hex(manifest));
+    } catch (EnvelopeException e) {
+      throw new IOException(e);
+    }
   }
 
   /** The length of the segment files, in percent of {@link #dataBytes}. */
@@ -99,7 +81,7 @@ public final class SourceImage implements AutoCloseable {
    * @param maxBytesPerSecond the limit for the bytes on the network
    */
   public TargetJson copy(Optional<Long> maxBytesPerSecond)
-      throws IOException, InterruptedException, TimeoutException {
+      throws IOException, InterruptedException {
     CopyTargetRequest target =
         CopyTargetRequestBuilder.builder().region(BenchCluster.TARGET.value()).build();
 
@@ -127,10 +109,12 @@ public final class SourceImage implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    if (ownsFile) {
+      Files.deleteIfExists(image.file());
+    }
     try {
       cluster.delete(BenchCluster.SOURCE, imageId);
-    } catch (TimeoutException e) {
-      throw new IOException(e);
+
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException(e);

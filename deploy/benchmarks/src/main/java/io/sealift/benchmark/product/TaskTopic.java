@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -100,7 +99,7 @@ public final class TaskTopic implements AutoCloseable {
    * arrived.
    */
   <T extends AttemptReport> List<T> perform(List<? extends TaskMessage> wanted, Class<T> result)
-      throws IOException, TimeoutException {
+      throws IOException {
     Set<TaskId> open = new HashSet<>();
     List<ProducerRecord<String, byte[]>> records = new ArrayList<>();
     for (TaskMessage task : wanted) {
@@ -115,7 +114,7 @@ public final class TaskTopic implements AutoCloseable {
     Instant deadline = Instant.now().plus(TIMEOUT);
     while (!open.isEmpty()) {
       if (Instant.now().isAfter(deadline)) {
-        throw new TimeoutException("the agents did not report");
+        throw new IOException("the agents did not report");
       }
       for (ConsumerRecord<String, byte[]> record : consumer.poll(POLL)) {
         if (read(record) instanceof AttemptReport report && open.remove(report.head().taskId())) {
@@ -127,7 +126,7 @@ public final class TaskTopic implements AutoCloseable {
   }
 
   <T extends AttemptReport> T perform(Function<TaskHead, TaskMessage> task, Class<T> result)
-      throws IOException, TimeoutException {
+      throws IOException {
     return perform(List.of(task.apply(head(newJob()))), result).get(0);
   }
 

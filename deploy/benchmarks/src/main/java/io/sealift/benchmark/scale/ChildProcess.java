@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** Runs a main class of this program in another process, with Java's options for servers. */
 record ChildProcess(String name, Process process, Path resultFile) implements AutoCloseable {
@@ -20,7 +19,7 @@ record ChildProcess(String name, Process process, Path resultFile) implements Au
 
   /** Returns the result that the class passed to {@link #finish}. */
   static <T> T run(Class<T> type, Class<?> program, String options, String... arguments)
-      throws IOException, InterruptedException, TimeoutException {
+      throws IOException, InterruptedException {
     try (ChildProcess child = start(program, options, arguments)) {
       return child.result(type);
     }
@@ -65,14 +64,14 @@ record ChildProcess(String name, Process process, Path resultFile) implements Au
   }
 
   /** Waits for the result that the class passes to {@link #finish}. */
-  <T> T result(Class<T> type) throws IOException, InterruptedException, TimeoutException {
+  <T> T result(Class<T> type) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(TIMEOUT_MINUTES);
     while (!Files.readString(resultFile).endsWith("\n")) {
       if (process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
         throw new IOException("%s ended with %d".formatted(name, process.exitValue()));
       }
       if (System.nanoTime() - deadline > 0) {
-        throw new TimeoutException(name + " gave no result");
+        throw new IOException(name + " gave no result");
       }
     }
     return JSON.readValue(Files.readString(resultFile), type);

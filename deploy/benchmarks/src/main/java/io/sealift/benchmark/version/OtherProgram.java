@@ -51,50 +51,31 @@ public enum OtherProgram {
    */
   public Case send(
       String name, TestImage older, TestImage newer, Path directory, long bytesPerSecond) {
-    return new Case() {
-      @Override
-      public String name() {
-        return name;
-      }
+    return new Case(name, () -> measure(older, newer, directory, bytesPerSecond))
+        .warmUps(0)
+        .every(INTERVAL)
+        .atEnd(() -> Directories.delete(directory));
+  }
 
-      @Override
-      public int warmUps() {
-        return 0;
-      }
+  private Sample measure(TestImage older, TestImage newer, Path directory, long bytesPerSecond)
+      throws IOException, InterruptedException {
+    Directories.delete(directory);
+    Files.createDirectories(directory);
+    run("prepare", older, newer, directory);
+    Stopwatch watch = Stopwatch.start();
+    run("copy", older, newer, directory);
+    Directories.syncAll(directory.resolve("copy"));
+    Sample sample = watch.stop();
+    run("count", older, newer, directory);
+    long sent = Long.parseLong(Files.readString(directory.resolve("sent")).strip());
+    double seconds = Math.max(sample.seconds(), (double) sent / bytesPerSecond);
+    return new Sample(seconds, sample.cpuSeconds(), sent);
+  }
 
-      @Override
-      public int interval() {
-        return INTERVAL;
-      }
-
-      @Override
-      public Sample run() throws IOException, InterruptedException {
-        Directories.delete(directory);
-        Files.createDirectories(directory);
-        run("prepare");
-        Stopwatch watch = Stopwatch.start();
-        run("copy");
-        Directories.syncAll(directory.resolve("copy"));
-        Sample sample = watch.stop();
-        run("count");
-        long sent = Long.parseLong(Files.readString(directory.resolve("sent")).strip());
-        double seconds = Math.max(sample.seconds(), (double) sent / bytesPerSecond);
-        return new Sample(seconds, sample.cpuSeconds(), sent);
-      }
-
-      private void run(String step) throws IOException, InterruptedException {
-        Programs.script(
-            OtherProgram.class,
-            "send-new-version.sh",
-            directory,
-            List.of(program(), step, older.file().toString(), newer.file().toString()),
-            TIMEOUT);
-      }
-
-      @Override
-      public void close() throws IOException {
-        Directories.delete(directory);
-      }
-    };
+  private void run(String step, TestImage older, TestImage newer, Path directory)
+      throws IOException, InterruptedException {
+    List<String> arguments =
+        List.of(program(), step, older.file().toString(), newer.file().toString());
+    Programs.script(OtherProgram.class, "send-new-version.sh", directory, arguments, TIMEOUT);
   }
 }

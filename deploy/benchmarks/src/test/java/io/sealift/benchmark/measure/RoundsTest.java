@@ -61,36 +61,15 @@ class RoundsTest {
   }
 
   private static Case works(String name, int interval) {
-    return new Case() {
-      @Override
-      public int interval() {
-        return interval;
-      }
-
-      @Override
-      public String name() {
-        return name;
-      }
-
-      @Override
-      public Sample run() {
-        return new Sample(1, 1);
-      }
-    };
+    return new Case(name, () -> new Sample(1, 1)).every(interval);
   }
 
   private static Case fails(String name) {
-    return new Case() {
-      @Override
-      public String name() {
-        return name;
-      }
-
-      @Override
-      public Sample run() throws IOException {
-        throw new IOException("no space");
-      }
-    };
+    return new Case(
+        name,
+        () -> {
+          throw new IOException("no space");
+        });
   }
 
   @Test

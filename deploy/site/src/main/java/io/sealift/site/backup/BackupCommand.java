@@ -1,29 +1,23 @@
 package io.sealift.site.backup;
 
-import io.sealift.cli.command.Subcommand;
 import io.sealift.cipher.Passphrase;
+import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.terminal.GracefulStop;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.site.backup.series.BackupSeries;
 import io.sealift.site.backup.series.Part;
 import io.sealift.site.backup.series.Report;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code backup}: saves the parts of this machine. */
 @Command(
@@ -42,7 +36,6 @@ public final class BackupCommand extends Subcommand {
       paramLabel = "N",
       description = "Keep one backup for each of N days, besides the newest 24; by default 30.")
   private int days;
-
 
   @Override
   @SuppressWarnings("try") // The stop only has to be open.

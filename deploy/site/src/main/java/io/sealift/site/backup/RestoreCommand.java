@@ -1,9 +1,8 @@
 package io.sealift.site.backup;
 
-import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.command.CommandFailures;
+import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.terminal.GracefulStop;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -20,7 +19,6 @@ import io.sealift.site.layout.TrialAccess;
 import io.sealift.site.layout.TrialLayout;
 import io.sealift.site.run.KeyRingPart;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -29,13 +27,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code restore}: brings back the missing parts of this machine. */
 @Command(
@@ -65,7 +60,6 @@ public final class RestoreCommand extends Subcommand {
 
   private record Listed(String part, Instant at, long bytes, boolean kept) {}
 
-
   @Override
   @SuppressWarnings("try") // The stop only has to be open.
   protected void run() throws IOException, InterruptedException, CommandFailure {
@@ -75,7 +69,7 @@ public final class RestoreCommand extends Subcommand {
     }
     if (list) {
       list(all);
-return;
+      return;
     }
     Report report = new Report(printout, err());
     RestoreRun run =
@@ -86,10 +80,11 @@ return;
         report.attempt(part.name(), () -> restore(part, run));
       }
       boolean hasSteps = report.needsConfirmation() || (!report.hasFailed() && report.hasChanged());
-      exitWith(report.end(
-          hasSteps
-              ? installation.nextSteps(spec().root().name(), report.needsConfirmation())
-              : List.of()));
+      exitWith(
+          report.end(
+              hasSteps
+                  ? installation.nextSteps(spec().root().name(), report.needsConfirmation())
+                  : List.of()));
     }
   }
 
@@ -150,9 +145,7 @@ return;
       TrialAccess access = new TrialAccess(trial);
       access.makePrivate();
       Owners.createDirectory(trial.sites());
-      access
-          .mark(environment())
-          .ifPresent(line -> CommandFailures.print(err(), line));
+      access.mark(environment()).ifPresent(line -> CommandFailures.print(err(), line));
     }
     return Installation.ofTrial(trial, regions, kafka);
   }

@@ -1,9 +1,7 @@
 package io.sealift.site.run;
 
 import io.sealift.cli.command.Subcommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.config.ConfigException;
 import io.sealift.config.ConfigValues;
 import io.sealift.site.layout.Role;
@@ -14,13 +12,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** One role in the foreground, configured by a file and the environment. */
 abstract class RoleCommand extends Subcommand {
@@ -31,7 +25,6 @@ abstract class RoleCommand extends Subcommand {
       paramLabel = "FILE",
       description = "File with key=value lines; environment variables win.")
   private @Nullable Path config;
-
 
   RoleCommand(Role role) {
     this.role = role;

@@ -1,13 +1,11 @@
 package io.sealift.site.setup;
 
-import io.sealift.cli.command.Subcommand;
 import io.sealift.api.Remedy;
 import io.sealift.authority.CertificateDirectory;
 import io.sealift.authority.RoleCertificate;
 import io.sealift.cli.argument.RegionOption;
-import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.command.Subcommand;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Principals;
 import io.sealift.tls.Expiry;
@@ -24,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -86,7 +83,6 @@ public final class InitCertificates extends Subcommand {
       description =
           "Trust only the newest authority. Refused while a role has a certificate of an old one.")
   private boolean forget;
-
 
   /** Creates a command that reads the time from this clock. */
   public InitCertificates(InstantSource clock) {

@@ -1,10 +1,8 @@
 package io.sealift.site.setup;
 
-import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.argument.RegionOption;
-import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.command.Subcommand;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.ClusterProvisioner;
 import io.sealift.kafka.Principals;
@@ -15,7 +13,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -58,7 +55,6 @@ public final class InitKafka extends Subcommand {
       description =
           "Regions that no longer exist: delete their topics with all records, and their rules.")
   private List<String> removed = List.of();
-
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {

@@ -1,15 +1,13 @@
 package io.sealift.site.setup;
 
-import io.sealift.cli.command.Subcommand;
 import io.sealift.api.LinkJson;
 import io.sealift.api.SiteApi.JoinStatusJson;
 import io.sealift.authority.JoinToken;
 import io.sealift.authority.RoleCertificate;
+import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.command.region.LinkTable;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaRoute;
@@ -21,7 +19,6 @@ import io.sealift.site.layout.SettingsFile;
 import io.sealift.site.layout.SystemServices;
 import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -30,14 +27,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code join}: makes this machine an agent of a region. All checks come before the token is used.
@@ -53,7 +47,6 @@ public final class JoinCommand extends Subcommand {
   private static final int MAX_TOKEN_BYTES = 1024;
   private static final int ID_CHARACTERS = 6;
   private static final Duration LINK_TIMEOUT = Duration.ofSeconds(20);
-
 
   @Parameters(paramLabel = "URL", description = "A coordinator's address, as https://host:8080.")
   private String url = "";
@@ -88,6 +81,7 @@ public final class JoinCommand extends Subcommand {
   private @Nullable Path certificateOnly;
 
   @Mixin private SetupOptions options = new SetupOptions();
+
   private record Joined(
       String region,
       String agentId,
@@ -95,7 +89,6 @@ public final class JoinCommand extends Subcommand {
       boolean running,
       Optional<List<LinkJson>> links,
       Optional<List<String>> start) {}
-
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
@@ -116,7 +109,8 @@ public final class JoinCommand extends Subcommand {
     String text =
         tokenText.equals("-")
             ? new String(
-                new BufferedInputStream(input()).readNBytes(MAX_TOKEN_BYTES), StandardCharsets.UTF_8)
+                new BufferedInputStream(input()).readNBytes(MAX_TOKEN_BYTES),
+                StandardCharsets.UTF_8)
             : tokenText;
     return JoinToken.parse(text)
         .orElseThrow(
@@ -223,8 +217,7 @@ public final class JoinCommand extends Subcommand {
       printout.line(
           "The agent stops until the %s is back, or an administrator gives it up: %s"
               .formatted(
-                  part.replace('-', ' '),
-                  program().command("region accept-" + part, region)));
+                  part.replace('-', ' '), program().command("region accept-" + part, region)));
     }
     printout.result(new Joined(region, agentId, agent.get(SettingsFile.HOST), runs, links, start));
   }

@@ -1,16 +1,14 @@
 package io.sealift.site.setup;
 
-import io.sealift.cli.command.Subcommand;
 import io.sealift.api.AgentJson;
 import io.sealift.api.RegionApi;
 import io.sealift.cli.argument.RegionOption;
-import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.command.Subcommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.coordinator.account.AccessKeyFile;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
@@ -26,14 +24,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code server init}: the first site of a cluster. Each step keeps what an earlier run has done.
@@ -45,7 +39,6 @@ import picocli.CommandLine.Spec;
       "It creates the cluster's authority, starts the services and logs you in. It can be repeated."
     })
 public final class ServerInit extends Subcommand {
-
 
   @Option(
       names = "--host",
@@ -69,9 +62,9 @@ public final class ServerInit extends Subcommand {
   private boolean newAuthority;
 
   @Mixin private SetupOptions options = new SetupOptions();
+
   private record SetUp(
       String region, String endpoint, boolean running, Optional<List<String>> start) {}
-
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {

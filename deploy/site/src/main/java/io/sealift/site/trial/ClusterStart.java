@@ -5,28 +5,21 @@ import io.sealift.api.RegionApi;
 import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.ApiClient;
-import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterSignal;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.site.SavedSites;
 import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.copy.RegionId;
-import io.sealift.schedule.Backoff;
-import io.sealift.schedule.Retries;
 import io.sealift.site.layout.TrialLayout;
 import io.sealift.site.run.Foreground;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -35,7 +28,6 @@ import org.slf4j.LoggerFactory;
 /** Starts a cluster in this process for a command, and waits until every region has its agents. */
 final class ClusterStart {
   private static final Logger LOGGER = LoggerFactory.getLogger(ClusterStart.class);
-  private static final Duration AGENTS_TIMEOUT = Duration.ofSeconds(60);
   private static final int UNAUTHORIZED = 401;
 
   private static final List<String> DEFAULT_REGIONS = List.of("north", "south", "west");
@@ -102,12 +94,13 @@ final class ClusterStart {
     boolean complete = false;
     try {
       login.ifPresent(own -> own.complete(cluster.login(), cluster.endpoint()));
-      awaitAgents(cluster, settings);
+      cluster.awaitAgents();
       if (login.isPresent()) {
         var unused =
-            new SavedSites(new ApiClient(cluster.login(), AGENTS_TIMEOUT), environment).refresh();
+            new SavedSites(new ApiClient(cluster.login(), TrialCluster.TIMEOUT), environment)
+                .refresh();
       }
-      for (Problem problem : client(cluster).call(RegionApi.LIST_PROBLEMS).problems()) {
+      for (Problem problem : cluster.client().call(RegionApi.LIST_PROBLEMS).problems()) {
         if (problem.code().equals(ProblemCode.STORE_UNKNOWN.name())) {
           err.println("sealift: " + problem.message());
           problem.remedy().ifPresent(remedy -> err.println("sealift: " + program.hint(remedy)));
@@ -133,31 +126,5 @@ final class ClusterStart {
       }
     }
     return cluster;
-  }
-
-  static ApiClient client(TrialCluster cluster) {
-    return new ApiClient(
-        new ClientSettings(URI.create(cluster.endpoint()), cluster.administratorKey()),
-        AGENTS_TIMEOUT);
-  }
-
-  private static void awaitAgents(TrialCluster cluster, TrialSettings settings)
-      throws IOException, InterruptedException, CommandFailure {
-    ApiClient client = client(cluster);
-    Retries retries = new Retries(Backoff.NEARBY, AGENTS_TIMEOUT);
-    while (!retries.isOver()) {
-      Set<RegionId> missing = new HashSet<>(settings.regions());
-      missing.removeAll(cluster.stoppedRegions());
-      client.call(RegionApi.LIST_REGIONS).regions().stream()
-          .filter(region -> region.agents() >= settings.agentsPerRegion())
-          .forEach(region -> missing.remove(region.region()));
-      if (missing.isEmpty()) {
-        return;
-      }
-      retries.pause();
-    }
-    throw CommandFailure.failed(
-        "not every region has its agents after %d s; see %s"
-            .formatted(AGENTS_TIMEOUT.toSeconds(), settings.layout().logs()));
   }
 }

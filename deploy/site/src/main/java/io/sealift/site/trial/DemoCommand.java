@@ -1,9 +1,8 @@
 package io.sealift.site.trial;
 
-import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.argument.ByteCount;
+import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.terminal.GracefulStop;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.input.DiskInput;
 import io.sealift.client.input.FileRules;
@@ -12,7 +11,6 @@ import io.sealift.client.input.RawDisk;
 import io.sealift.client.input.Workspace;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.copy.RegionId;
 import io.sealift.disk.image.ImageFormat;
@@ -26,15 +24,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code demo}: a cluster of three regions replicates two versions of an image, and rolls back. */
 @Command(
@@ -76,17 +70,14 @@ public final class DemoCommand extends Subcommand {
   @Option(names = "--keep", description = "Keep the cluster running, and show how to use it.")
   private boolean keep;
 
-
   /** Creates a demonstration that runs these client commands in a given environment. */
-  public DemoCommand(
-      Function<Map<String, String>, CommandLine> commands) {
+  public DemoCommand(Function<Map<String, String>, CommandLine> commands) {
     this.commands = commands;
   }
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
-    PrintWriter story =
-        printout.asJson() ? err() : spec().commandLine().getOut();
+    PrintWriter story = printout.asJson() ? err() : spec().commandLine().getOut();
     Path root;
     Optional<TrialCluster> kept;
     // First, because it may refuse the file, and a cluster takes long to start.
@@ -120,10 +111,7 @@ public final class DemoCommand extends Subcommand {
         Optional.ofNullable(image).map(DiskInput.FromFile::new).stream().toList(),
         new FileRules(stated(), false),
         new Workspace(
-            temporary,
-            Workspace.DEFAULT_UNPACKED_BYTES,
-            ProgressDisplay.SILENT,
-            err()::println),
+            temporary, Workspace.DEFAULT_UNPACKED_BYTES, ProgressDisplay.SILENT, err()::println),
         Optional.empty());
   }
 
@@ -175,8 +163,7 @@ public final class DemoCommand extends Subcommand {
       story.flush();
       DemoImage.write(file, sizeBytes);
     }
-    ClientLine line =
-        new ClientLine(commands, clientEnvironment(cluster), story, err());
+    ClientLine line = new ClientLine(commands, clientEnvironment(cluster), story, err());
     List<RawDisk> disks = image == null ? List.of(new RawDisk(file, Files.size(file))) : own;
     return new DemoStory(line, work, story, disks).play(file, stated());
   }

@@ -5,6 +5,8 @@ import io.sealift.agent.RegionAgentConfig;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
+import io.sealift.api.RegionApi;
+import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterSignal;
 import io.sealift.client.report.CommandFailure;
@@ -16,6 +18,8 @@ import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import io.sealift.signature.AccessKey;
 import io.sealift.site.broker.BrokerConfig;
 import io.sealift.site.layout.SettingsFile;
@@ -27,6 +31,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -46,6 +51,8 @@ import java.util.function.Consumer;
  * again in the same directory, it has its previous state, also after {@code kill -9}.
  */
 public final class TrialCluster implements AutoCloseable {
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
+
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
   private final Map<AgentId, RegionAgent> agents = new ConcurrentHashMap<>();
   private final Set<RegionId> stopped = ConcurrentHashMap.newKeySet();
@@ -128,6 +135,30 @@ public final class TrialCluster implements AutoCloseable {
       layout.site(region).followMove();
     }
     return new TrialSites(settings, environment);
+  }
+
+  /** Returns when every region has its agents, except the {@link #stoppedRegions}. */
+  public void awaitAgents() throws IOException, InterruptedException, CommandFailure {
+    for (Retries retries = new Retries(Backoff.NEARBY, TIMEOUT);
+        !retries.isOver();
+        retries.pause()) {
+      Set<RegionId> missing = new HashSet<>(settings.regions());
+      missing.removeAll(stoppedRegions());
+      client().call(RegionApi.LIST_REGIONS).regions().stream()
+          .filter(region -> region.agents() >= settings.agentsPerRegion())
+          .forEach(region -> missing.remove(region.region()));
+      if (missing.isEmpty()) {
+        return;
+      }
+    }
+    throw CommandFailure.failed(
+        "not every region has its agents after %d s; see %s"
+            .formatted(TIMEOUT.toSeconds(), settings.layout().logs()));
+  }
+
+  /** A client of the administrator, without TLS. */
+  public ApiClient client() {
+    return new ApiClient(new ClientSettings(URI.create(endpoint()), administratorKey()), TIMEOUT);
   }
 
   /** The regions that have no agents, because they were removed or their storage fails. */

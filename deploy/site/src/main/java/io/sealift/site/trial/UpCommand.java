@@ -1,12 +1,10 @@
 package io.sealift.site.trial;
 
-import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.argument.ByteCount;
+import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.command.TerminalCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.config.ByteSize;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaRoute;
@@ -16,18 +14,14 @@ import io.sealift.site.layout.TrialAccess;
 import io.sealift.site.layout.TrialLayout;
 import io.sealift.site.run.Foreground;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code up}: a whole cluster in the foreground. */
 @Command(
@@ -95,7 +89,6 @@ public final class UpCommand extends Subcommand {
       String kafka,
       String dir) {}
 
-
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
     Optional<Path> named =
@@ -125,7 +118,7 @@ public final class UpCommand extends Subcommand {
       err().println("Starting Sealift. This takes up to a minute.");
       err().flush();
     }
-        TrialLogin login =
+    TrialLogin login =
         new TrialLogin(environment(), layout, program(), ClusterStart.notices(err()));
     TrialCluster cluster =
         ClusterStart.start(settings, environment(), Optional.of(login), program(), err());
