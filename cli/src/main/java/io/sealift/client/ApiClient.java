@@ -157,31 +157,19 @@ public final class ApiClient {
   /** Calls a route with a single request, and gives up after this time. */
   public <A> A callWithin(Duration limit, ApiRoute<?, A> route)
       throws IOException, InterruptedException {
-    return decode(
-        route, once(route.method(), route.path(), Map.of(), body(route, Map.of()), limit));
+    return decode(route, once(route, Map.of(), limit));
   }
 
   /** Like {@link #callWithin(Duration, ApiRoute)}, for a route with a request. */
   public <Q, A> A callWithin(Duration limit, ApiRoute<Q, A> route, Q request)
       throws IOException, InterruptedException {
-    byte[] body = body(route, request);
-    Map<String, String> query = body.length == 0 ? ApiJson.texts(request) : Map.of();
-    return decode(route, once(route.method(), route.path(), query, body, limit));
+    return decode(route, once(route, request, limit));
   }
 
   private <A> A send(ApiRoute<?, A> route, Object request)
       throws IOException, InterruptedException {
-    byte[] body = body(route, request);
-    Map<String, String> query = body.length == 0 ? ApiJson.texts(request) : Map.of();
     return decode(
-        route,
-        route.repeatable()
-            ? repeat(route.method(), route.path(), query, body)
-            : once(route.method(), route.path(), query, body, ANSWER_TIMEOUT));
-  }
-
-  private static byte[] body(ApiRoute<?, ?> route, Object request) throws IOException {
-    return route.method().equals("POST") ? ApiJson.encode(request) : new byte[0];
+        route, route.repeatable() ? repeat(route, request) : once(route, request, ANSWER_TIMEOUT));
   }
 
   private <A> A decode(ApiRoute<?, A> route, byte[] answer) throws IOException {
@@ -193,12 +181,12 @@ public final class ApiClient {
     }
   }
 
-  private byte[] repeat(String method, String path, Map<String, String> query, byte[] body)
+  private byte[] repeat(ApiRoute<?, ?> route, Object request)
       throws IOException, InterruptedException {
     Retries retries = new Retries(Backoff.REQUEST, timeout);
     for (int attempt = 1; ; attempt++) {
       try {
-        byte[] answer = once(method, path, query, body, ANSWER_TIMEOUT);
+        byte[] answer = once(route, request, ANSWER_TIMEOUT);
         outage.ended(settings.endpoint());
         return answer;
       } catch (IOException e) {
@@ -227,14 +215,16 @@ public final class ApiClient {
         || (refusal.status() == UNAUTHORIZED && attempt == 1);
   }
 
-  private byte[] once(
-      String method, String path, Map<String, String> query, byte[] body, Duration timeout)
+  private byte[] once(ApiRoute<?, ?> route, Object request, Duration timeout)
       throws IOException, InterruptedException {
     if (isStopped.getAsBoolean()) {
       throw unconnected(new ConnectException("the cluster is stopped"));
     }
-    List<Map.Entry<String, String>> parameters = List.copyOf(query.entrySet());
-    URI uri = URI.create(settings.endpoint().resolve(path) + queryText(parameters));
+    String method = route.method();
+    byte[] body = method.equals("POST") ? ApiJson.encode(request) : new byte[0];
+    List<Map.Entry<String, String>> parameters =
+        body.length == 0 ? List.copyOf(ApiJson.texts(request).entrySet()) : List.of();
+    URI uri = URI.create(settings.endpoint().resolve(route.path()) + queryText(parameters));
     Map<String, String> headers = new TreeMap<>();
     if (body.length > 0) {
       headers.put("content-type", "application/json");

@@ -89,6 +89,14 @@ public final class RestFailure extends IOException implements Advised {
     return status;
   }
 
+  public boolean isNotFound() {
+    return status == HttpURLConnection.HTTP_NOT_FOUND;
+  }
+
+  public boolean isConflict() {
+    return status == HttpURLConnection.HTTP_CONFLICT;
+  }
+
   /** Whether the request was decided against, rather than not dealt with. */
   public boolean refused() {
     return status < FIRST_SERVER_ERROR;

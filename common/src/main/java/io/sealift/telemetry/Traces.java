@@ -2,6 +2,7 @@ package io.sealift.telemetry;
 
 import io.sealift.copy.TraceParent;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 
@@ -39,14 +40,9 @@ public final class Traces {
 
   private String id(int length) {
     byte[] bytes = new byte[length];
-    boolean isZero;
-    do {
+    while (Arrays.equals(bytes, new byte[length])) {
       random.nextBytes(bytes);
-      isZero = true;
-      for (byte each : bytes) {
-        isZero &= each == 0;
-      }
-    } while (isZero);
+    }
     return HexFormat.of().formatHex(bytes);
   }
 }

@@ -253,15 +253,16 @@ final class AgentServices implements AutoCloseable {
    * @param storeLost called when the directory no longer holds the store that was opened
    */
   void startHousekeeping(Runnable storeLost) {
-    housekeeping.sweep(settings.limits().sweepPeriod(), this::sweep);
-    housekeeping.watch(store, admission, storeLost);
+    housekeeping.repeat("sweep", settings.limits().sweepPeriod(), this::sweep);
+    housekeeping.repeat("store", StoreWatch.PERIOD, () -> storeWatch.check(admission, storeLost));
   }
 
   /** Starts the timers that an agent also needs without the cluster. */
   void startTimers() {
-    housekeeping.repeat(settings.limits().sweepPeriod(), this::expire);
-    housekeeping.ask(storeWatch);
-    housekeeping.watchStalls(() -> watch(settings.limits().stallTimeout()));
+    housekeeping.repeat("housekeeping", settings.limits().sweepPeriod(), this::expire);
+    housekeeping.repeat("store-space", StoreWatch.PERIOD, storeWatch::ask);
+    housekeeping.repeat(
+        "stalls", RunningAttempts.WATCH_INTERVAL, () -> watch(settings.limits().stallTimeout()));
   }
 
   private void expire() {

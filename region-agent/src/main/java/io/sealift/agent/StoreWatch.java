@@ -1,8 +1,10 @@
 package io.sealift.agent;
 
 import io.sealift.agent.store.SegmentStore;
+import io.sealift.agent.store.StoreAdmission;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreSpace;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -13,6 +15,8 @@ import org.slf4j.LoggerFactory;
  * the store, or the agent would seem dead. Thread-safe.
  */
 final class StoreWatch {
+  static final Duration PERIOD = Duration.ofSeconds(2);
+
   private static final Logger LOGGER = LoggerFactory.getLogger(StoreWatch.class);
   private static final int HANG_SECONDS = 20;
   private static final int WRITE_SECONDS = 10;
@@ -40,6 +44,18 @@ final class StoreWatch {
       LOGGER.atWarn().setCause(e).log("store cannot be checked");
     }
     silentSeconds.set(0);
+  }
+
+  /** Calls {@code lost} when the directory no longer holds the accepted store. */
+  void check(StoreAdmission admission, Runnable lost) {
+    try {
+      if (!store.checkHealth() || admission.verdict() != StoreAdmission.Verdict.ACCEPTED) {
+        lost.run();
+      }
+    } catch (StoreException e) {
+      // The store may become available again. Until then, each operation that needs it fails.
+      LOGGER.atWarn().setCause(e).log("store cannot be checked");
+    }
   }
 
   /** Call it once a second. Counts calls, because the process may have been suspended. */

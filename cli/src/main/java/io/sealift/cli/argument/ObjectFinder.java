@@ -38,7 +38,6 @@ import java.util.stream.Stream;
  */
 public record ObjectFinder(ApiClient client) {
   private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N}.:_/@-]{0,299}");
-  private static final int NOT_FOUND = 404;
 
   /** The kinds of objects that users name. */
   public enum Kind {
@@ -193,7 +192,7 @@ public record ObjectFinder(ApiClient client) {
           });
     } catch (RestFailure e) {
       // It may be the beginning of an id, or a name.
-      if (e.status() != NOT_FOUND || kind.isWholeId(id)) {
+      if (!e.isNotFound() || kind.isWholeId(id)) {
         throw e;
       }
       return Optional.empty();

@@ -6,23 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import picocli.CommandLine.Option;
 
-/**
- * The option {@code --regions} of {@code init certificates}, and the check of typed region names.
- */
+/** Checks the region names that users type. */
 public final class RegionOption {
-  @Option(
-      names = "--regions",
-      required = true,
-      split = ",",
-      paramLabel = "REGION",
-      description = "All regions of the cluster.")
-  private List<String> regions = List.of();
-
-  public List<RegionId> regions() throws CommandFailure {
-    return parse("--regions", regions);
-  }
+  private RegionOption() {}
 
   /** The regions that an option names, in order. */
   public static List<RegionId> parse(String option, List<String> names) throws CommandFailure {

@@ -24,7 +24,6 @@ import picocli.CommandLine;
 /** Turns a failure into one line for people and an exit code. */
 public final class CommandFailures
     implements CommandLine.IExecutionExceptionHandler, CommandLine.IParameterExceptionHandler {
-  private static final int NOT_FOUND = 404;
 
   @Override
   public int handleExecutionException(
@@ -111,7 +110,7 @@ public final class CommandFailures
       return failure.exitCode();
     }
     if (problem instanceof RestFailure failure && failure.refused()) {
-      return failure.status() == NOT_FOUND ? ExitCode.NOT_FOUND : ExitCode.REFUSED;
+      return failure.isNotFound() ? ExitCode.NOT_FOUND : ExitCode.REFUSED;
     }
     if (problem instanceof NoSuchFileException) {
       return ExitCode.NOT_FOUND;

@@ -15,18 +15,15 @@ import java.util.HashSet;
 import java.util.Set;
 
 /** Waits for operations of agents: key changes, verifications and rebuilds. */
-public final class Operations {
+public record Operations(ClientCommand command, ApiClient client) {
 
   /** A wait that is shorter than this is no outage. */
   private static final Duration SHORT_WAIT = Duration.ofSeconds(3);
 
-  private Operations() {}
-
   /** Returns the operation when it has succeeded. A failure ends the command. */
-  public static OperationJson await(
-      ClientCommand command, ApiClient client, OperationAccepted accepted)
+  public OperationJson await(OperationAccepted accepted)
       throws IOException, InterruptedException, CommandFailure {
-    OperationJson operation = ended(command, client, accepted);
+    OperationJson operation = ended(accepted);
     if (!succeeded(operation)) {
       throw failure(operation);
     }
@@ -34,15 +31,14 @@ public final class Operations {
   }
 
   /** Like {@link #await}, but also returns a running operation that waits for its region. */
-  public static OperationJson awaitOrLeave(
-      ClientCommand command, ApiClient client, OperationAccepted accepted)
+  public OperationJson awaitOrLeave(OperationAccepted accepted)
       throws IOException, InterruptedException, CommandFailure {
     Retries retries = new Retries(Backoff.POLL, SHORT_WAIT);
-    OperationJson operation = current(command, client, accepted);
+    OperationJson operation = current(accepted);
     while (operation.state().is(OperationState.RUNNING)
         && !(retries.isOver() && operation.waitingReason().isPresent())) {
       retries.pause();
-      operation = current(command, client, accepted);
+      operation = current(accepted);
     }
     command.notResumable();
     if (!succeeded(operation) && !operation.state().is(OperationState.RUNNING)) {
@@ -63,8 +59,7 @@ public final class Operations {
   }
 
   /** Returns the operation as it is now. From here on, an early end says that it continues. */
-  public static OperationJson current(
-      ClientCommand command, ApiClient client, OperationAccepted accepted)
+  public OperationJson current(OperationAccepted accepted)
       throws IOException, InterruptedException {
     command.onEarlyEnd(
         "the operation is not cancelled: it continues; see: "
@@ -75,13 +70,11 @@ public final class Operations {
   }
 
   /** Returns the operation once it has ended. Prints the reasons for its waits. */
-  public static OperationJson ended(
-      ClientCommand command, ApiClient client, OperationAccepted accepted)
-      throws IOException, InterruptedException {
+  public OperationJson ended(OperationAccepted accepted) throws IOException, InterruptedException {
     Retries retries = new Retries(Backoff.POLL);
     Set<String> reasons = new HashSet<>();
     while (true) {
-      OperationJson operation = current(command, client, accepted);
+      OperationJson operation = current(accepted);
       if (!operation.state().is(OperationState.RUNNING)) {
         command.notResumable();
         return operation;

@@ -4,6 +4,7 @@ import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -54,6 +55,12 @@ public abstract class Subcommand implements Callable<Integer> {
 
   protected final InputStream input() {
     return input;
+  }
+
+  /** Reads the first bytes of standard input. */
+  protected final byte[] readInput(int mostBytes) throws IOException {
+    // Without the buffer, Java would seek in a pipe.
+    return new BufferedInputStream(input).readNBytes(mostBytes);
   }
 
   protected final PrintWriter err() {

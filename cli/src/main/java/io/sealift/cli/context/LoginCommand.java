@@ -14,7 +14,6 @@ import io.sealift.client.site.SavedSites;
 import io.sealift.copy.AccountId;
 import io.sealift.signature.AccessKey;
 import io.sealift.tls.TrustedAuthorities;
-import java.io.BufferedInputStream;
 import java.io.Console;
 import java.io.IOException;
 import java.net.URI;
@@ -139,10 +138,7 @@ public final class LoginCommand extends Subcommand {
 
   /** Reads a secret, or a file like {@code administrator.env} with the id and the secret. */
   private AccessKey fromInput() throws IOException, CommandFailure {
-    // Without the buffer, Java would seek in a pipe.
-    String text =
-        new String(
-            new BufferedInputStream(input()).readNBytes(MAX_INPUT_BYTES), StandardCharsets.UTF_8);
+    String text = new String(readInput(MAX_INPUT_BYTES), StandardCharsets.UTF_8);
     Map<String, String> variables = new HashMap<>(ClusterFinder.read(text));
     if (variables.containsKey(ClientSettings.ACCESS_KEY_SECRET)) {
       if (accessKeyId != null) {

@@ -49,8 +49,6 @@ public final class RemoteImages implements AutoCloseable {
   /** A name that the site does not know is answered within 5 seconds, also over a dead link. */
   static final Duration OFFICE_LIMIT = Duration.ofSeconds(4);
 
-  private static final int NOT_FOUND = 404;
-
   private static final class Opened {
     final ImageJson description;
     final ImageAccess access;
@@ -225,7 +223,7 @@ public final class RemoteImages implements AutoCloseable {
         try {
           return Optional.of(sites.ask(Optional.of(region), atSite, atOffice));
         } catch (IOException e) {
-          if (e instanceof RestFailure no && no.isDecision() && no.status() == NOT_FOUND) {
+          if (e instanceof RestFailure no && no.isDecision() && no.isNotFound()) {
             return Optional.empty();
           }
           String reason = ImageAccess.reason(e);

@@ -1,7 +1,6 @@
 package io.sealift.client.serve;
 
 import io.sealift.api.ImageJson;
-import io.sealift.client.remote.RemoteDisk;
 import io.sealift.client.remote.RemoteImage;
 import io.sealift.client.remote.RemoteImages;
 import io.sealift.copy.FailureCode;
@@ -41,37 +40,10 @@ public record NbdDisks(RemoteImages images) implements NbdExports {
     }
     RemoteImage image = images.open(new ImageId(parts.group(1)));
     try {
-      return new OpenDisk(image, image.disk(Integer.parseInt(parts.group(2))));
+      return new Export(image.disk(Integer.parseInt(parts.group(2))), image::close);
     } catch (FailureException e) {
       image.close();
       throw e;
-    }
-  }
-
-  private record OpenDisk(RemoteImage image, RemoteDisk disk) implements Export {
-    @Override
-    public long sizeBytes() {
-      return disk.sizeBytes();
-    }
-
-    @Override
-    public void read(long position, byte[] into, int offset, int length) throws FailureException {
-      disk.read(position, into, offset, length);
-    }
-
-    @Override
-    public long nextData(long position) {
-      return disk.nextData(position);
-    }
-
-    @Override
-    public long endOfData(long position) {
-      return disk.endOfData(position);
-    }
-
-    @Override
-    public void close() {
-      image.close();
     }
   }
 }

@@ -27,7 +27,6 @@ import java.util.function.Consumer;
  * data, the head office may know another copy. Thread-safe.
  */
 public final class DownloadOffers implements TransferOffer.Source {
-  private static final int NOT_FOUND = 404;
   private static final Duration REPORT_LIMIT = Duration.ofSeconds(4);
 
   /** A VM may read a bad block without end. Reports are repeated, because a verify ends them. */
@@ -117,7 +116,7 @@ public final class DownloadOffers implements TransferOffer.Source {
     return problem instanceof RestFailure failure
         && failure.isDecision()
         && (isFromSite
-            || failure.status() != NOT_FOUND
+            || !failure.isNotFound()
             || !(failure.getCause() instanceof NoCoordinatorException));
   }
 
@@ -176,7 +175,7 @@ public final class DownloadOffers implements TransferOffer.Source {
               REPORT_LIMIT, TransferApi.REPORT_MISMATCH.of(image), new MismatchReport(snapshot));
     } catch (RestFailure e) {
       // A repair may have replaced the snapshot meanwhile.
-      if (e.status() != NOT_FOUND) {
+      if (!e.isNotFound()) {
         throw e;
       }
     }

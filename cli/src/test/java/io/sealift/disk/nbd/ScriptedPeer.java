@@ -2,6 +2,7 @@ package io.sealift.disk.nbd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.disk.FileDisk;
 import io.sealift.protocol.ForeignText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -92,7 +93,7 @@ public final class ScriptedPeer implements ByteChannel {
   @Override
   public void close() {}
 
-  private static final class HalfEmpty implements NbdExports, NbdExports.Export {
+  private static final class HalfEmpty implements NbdExports, FileDisk.Bytes {
     @Override
     public List<String> names() {
       return List.of("disk");
@@ -100,7 +101,7 @@ public final class ScriptedPeer implements ByteChannel {
 
     @Override
     public Export open(String name) {
-      return this;
+      return new Export(this, () -> {});
     }
 
     @Override
@@ -117,8 +118,5 @@ public final class ScriptedPeer implements ByteChannel {
     public void read(long position, byte[] into, int offset, int length) {
       assertThat(position).isBetween(0L, (long) DISK_BYTES - length);
     }
-
-    @Override
-    public void close() {}
   }
 }

@@ -1,5 +1,7 @@
 package io.sealift.disk.image;
 
+import static io.sealift.disk.image.ImageRefusedException.refuseIf;
+
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.disk.FileDisk;
 import java.io.IOException;
@@ -68,37 +70,44 @@ public final class ImageInspector {
 
   private long sizeBytes(ImageBytes file, ImageFormat declared)
       throws IOException, ImageRefusedException {
-    if (file.size() == 0) {
-      throw new ImageRefusedException("the file is empty");
-    }
+    refuseIf(file.size() == 0, "the file is empty");
     if (declared != ImageFormat.RAW) {
       requireMark(declared, FileKind.of(file));
     } else if (!allowsTruncated) {
       long needed = PartitionTable.diskBytes(file);
-      ImageRefusedException.refuseIf(
+      refuseIf(
           needed > file.size(),
           "the disk has %d bytes, but its partition table needs %d; get the whole file, or use"
               + " image import --allow-truncated",
           file.size(),
           needed);
     }
-    long sizeBytes =
-        switch (declared) {
-          case RAW -> file.size();
-          case QCOW2 -> new Qcow2Inspection(file).sizeBytes();
-          case VMDK -> new VmdkInspection(file).sizeBytes();
-          case VHD -> new VhdInspection(file).sizeBytes();
-          case VHDX -> new VhdxInspection(file).sizeBytes();
-          case VDI -> new VdiInspection(file).sizeBytes();
-        };
+    long sizeBytes = checkedSize(file, declared);
     requireSize(sizeBytes);
     return sizeBytes;
   }
 
-  public static void requireSize(long sizeBytes) throws ImageRefusedException {
-    if (sizeBytes < 1 || sizeBytes > SnapshotGeometry.MAX_SIZE_BYTES) {
-      throw new ImageRefusedException("the disk's size must be 1 byte to 32 TiB");
+  /** Checks the headers and tables of a format. A refusal names the format. */
+  private static long checkedSize(ImageBytes file, ImageFormat format)
+      throws IOException, ImageRefusedException {
+    try {
+      return switch (format) {
+        case RAW -> file.size();
+        case QCOW2 -> new Qcow2Inspection(file).sizeBytes();
+        case VMDK -> new VmdkInspection(file).sizeBytes();
+        case VHD -> new VhdInspection(file).sizeBytes();
+        case VHDX -> new VhdxInspection(file).sizeBytes();
+        case VDI -> new VdiInspection(file).sizeBytes();
+      };
+    } catch (ImageRefusedException e) {
+      throw new ImageRefusedException(format.label() + ": " + e.getMessage());
     }
+  }
+
+  public static void requireSize(long sizeBytes) throws ImageRefusedException {
+    refuseIf(
+        sizeBytes < 1 || sizeBytes > SnapshotGeometry.MAX_SIZE_BYTES,
+        "the disk's size must be 1 byte to 32 TiB");
   }
 
   /** Inspects a raw disk that is no file. Returns its kind if it does not look like a raw disk. */

@@ -37,11 +37,11 @@ final class NamedBytes {
   }
 
   /** Refuses an image if its tables refer to the same bytes too often. */
-  void requireDistinct(String format) throws ImageRefusedException {
+  void requireDistinct() throws ImageRefusedException {
     if (plainBytes > fileBytes
         || (compressedParts > MANY_PARTS
             && compressedPlaces.cardinality() < compressedParts / TIMES)) {
-      throw new ImageRefusedException(format + ": its tables use the same bytes again and again");
+      throw new ImageRefusedException(" its tables use the same bytes again and again");
     }
   }
 }

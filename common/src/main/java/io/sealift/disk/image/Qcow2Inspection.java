@@ -1,6 +1,7 @@
 package io.sealift.disk.image;
 
-import io.sealift.copy.SnapshotGeometry;
+import static io.sealift.disk.image.ImageRefusedException.refuseIf;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -65,9 +66,7 @@ final class Qcow2Inspection {
         clusterBits < MIN_CLUSTER_BITS || clusterBits > MAX_CLUSTER_BITS,
         "cluster size must be 512 bytes to 2 MiB");
     sizeBytes = head.getLong(24);
-    refuseIf(
-        sizeBytes < 1 || sizeBytes > SnapshotGeometry.MAX_SIZE_BYTES,
-        "the disk's size must be 1 byte to 32 TiB");
+    ImageInspector.requireSize(sizeBytes);
     refuseIf(sizeBytes % SECTOR_BYTES != 0, "the disk's size is not a multiple of 512 bytes");
     refuseIf(
         head.getInt(32) != 0,
@@ -187,7 +186,7 @@ final class Qcow2Inspection {
         }
       }
     }
-    named.requireDistinct("qcow2");
+    named.requireDistinct();
   }
 
   /** Checks the clusters of one L2 table. {@code start} is the position of its data on the disk. */
@@ -239,11 +238,5 @@ final class Qcow2Inspection {
   /** Cluster 0 is the header, so it cannot hold anything else. */
   private boolean aligned(long offset) {
     return offset >= clusterBytes() && (offset & (clusterBytes() - 1)) == 0;
-  }
-
-  private static void refuseIf(boolean wrong, String reason) throws ImageRefusedException {
-    if (wrong) {
-      throw new ImageRefusedException("qcow2: " + reason);
-    }
   }
 }

@@ -2,7 +2,7 @@ package io.sealift.disk.image;
 
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
-import io.sealift.disk.nbd.NbdExports;
+import io.sealift.disk.FileDisk;
 import io.sealift.disk.nbd.PrivateNbdServer;
 import java.io.EOFException;
 import java.io.IOException;
@@ -48,7 +48,7 @@ final class ServedInput implements AutoCloseable {
     }
   }
 
-  private record Sectors(FileChannel file, long fileBytes) implements NbdExports.Export {
+  private record Sectors(FileChannel file, long fileBytes) implements FileDisk.Bytes {
     @Override
     public long sizeBytes() {
       return fileBytes + Math.floorMod(-fileBytes, SECTOR_BYTES);
@@ -69,8 +69,5 @@ final class ServedInput implements AutoCloseable {
       }
       Arrays.fill(into, offset + held, offset + length, (byte) 0);
     }
-
-    @Override
-    public void close() {}
   }
 }

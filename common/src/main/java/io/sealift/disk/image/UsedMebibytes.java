@@ -1,5 +1,7 @@
 package io.sealift.disk.image;
 
+import static io.sealift.disk.image.ImageRefusedException.refuseIf;
+
 import java.util.BitSet;
 
 /**
@@ -13,23 +15,16 @@ final class UsedMebibytes {
   private static final long MAX_OFFSET = 64L << 40;
 
   private final BitSet used = new BitSet();
-  private final String format;
-
-  UsedMebibytes(String format) {
-    this.format = format;
-  }
 
   /** Marks a part as used. Refuses it unless it starts at a whole mebibyte and was unused. */
   void claim(long offset, long length) throws ImageRefusedException {
-    if (offset < 0 || offset > MAX_OFFSET || offset % MEBIBYTE != 0) {
-      throw new ImageRefusedException(format + ": its tables contain a wrong offset");
-    }
+    refuseIf(
+        offset < 0 || offset > MAX_OFFSET || offset % MEBIBYTE != 0,
+        "its tables contain a wrong offset");
     int from = (int) (offset / MEBIBYTE);
     int to = (int) ((offset + length + MEBIBYTE - 1) / MEBIBYTE);
     for (int i = from; i < to; i++) {
-      if (used.get(i)) {
-        throw new ImageRefusedException(format + ": its tables use the same bytes again");
-      }
+      refuseIf(used.get(i), "its tables use the same bytes again");
     }
     used.set(from, to);
   }

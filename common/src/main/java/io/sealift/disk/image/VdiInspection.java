@@ -1,5 +1,7 @@
 package io.sealift.disk.image;
 
+import static io.sealift.disk.image.ImageRefusedException.refuseIf;
+
 import io.sealift.copy.SnapshotGeometry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -46,9 +48,7 @@ final class VdiInspection {
         "its block size must be 1 MiB");
     // VBoxManage convertfromraw keeps sizes that are no multiple of a sector.
     sizeBytes = header.getLong(368);
-    refuseIf(
-        sizeBytes < 1 || sizeBytes > SnapshotGeometry.MAX_SIZE_BYTES,
-        "the disk's size must be 1 byte to 32 TiB");
+    ImageInspector.requireSize(sizeBytes);
     long tableOffset = Integer.toUnsignedLong(header.getInt(340));
     long dataOffset = Integer.toUnsignedLong(header.getInt(344));
     long entries = Integer.toUnsignedLong(header.getInt(384));
@@ -75,7 +75,7 @@ final class VdiInspection {
 
   /** Reads the table once, so that a truncated file is refused and not read as zeros. */
   private void checkTable(long offset, long dataOffset) throws IOException, ImageRefusedException {
-    UsedMebibytes used = new UsedMebibytes("vdi");
+    UsedMebibytes used = new UsedMebibytes();
     long perRead = ImageBytes.MAX_READ / 4;
     for (long first = 0; first < blocks(); first += perRead) {
       int count = (int) Math.min(perRead, blocks() - first);
@@ -91,12 +91,6 @@ final class VdiInspection {
           used.claim(at, length);
         }
       }
-    }
-  }
-
-  private static void refuseIf(boolean wrong, String reason) throws ImageRefusedException {
-    if (wrong) {
-      throw new ImageRefusedException("vdi: " + reason);
     }
   }
 }

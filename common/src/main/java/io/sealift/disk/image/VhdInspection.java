@@ -1,5 +1,7 @@
 package io.sealift.disk.image;
 
+import static io.sealift.disk.image.ImageRefusedException.refuseIf;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -106,7 +108,7 @@ final class VhdInspection {
         named.plain(sector == UNUSED ? 0 : blockBytes);
       }
     }
-    named.requireDistinct("vhd");
+    named.requireDistinct();
   }
 
   /** The checksum is the one's complement of the sum of all bytes except its own. */
@@ -118,11 +120,5 @@ final class VhdInspection {
       }
     }
     return ~sum == bytes.getInt(checksumOffset);
-  }
-
-  private static void refuseIf(boolean wrong, String reason) throws ImageRefusedException {
-    if (wrong) {
-      throw new ImageRefusedException("vhd: " + reason);
-    }
   }
 }

@@ -1,6 +1,7 @@
 package io.sealift.disk.image;
 
-import io.sealift.copy.SnapshotGeometry;
+import static io.sealift.disk.image.ImageRefusedException.refuseIf;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -53,7 +54,7 @@ final class VhdxInspection {
       Set.of(PARAMETERS, DISK_SIZE, DISK_ID, LOGICAL, PHYSICAL, PARENT);
 
   private final ImageBytes file;
-  private final UsedMebibytes used = new UsedMebibytes("vhdx");
+  private final UsedMebibytes used = new UsedMebibytes();
   private final long sizeBytes;
 
   /** A region or an item of metadata. The offset counts from the start of the file. */
@@ -76,9 +77,7 @@ final class VhdxInspection {
         "its logical sectors do not have 512 bytes, so a VM would not find its partitions; copy"
             + " its files to a disk from New-VHD -LogicalSectorSizeBytes 512");
     sizeBytes = item(items, DISK_SIZE, 8).getLong(0);
-    refuseIf(
-        sizeBytes < 1 || sizeBytes > SnapshotGeometry.MAX_SIZE_BYTES,
-        "the disk's size must be 1 byte to 32 TiB");
+    ImageInspector.requireSize(sizeBytes);
     refuseIf(sizeBytes % SECTOR_BYTES != 0, "the disk's size is not a multiple of 512 bytes");
     int blockBytes = parameters.getInt(0);
     refuseIf(
@@ -96,7 +95,9 @@ final class VhdxInspection {
     Optional<ByteBuffer> first = header(TABLE_BYTES);
     Optional<ByteBuffer> second = header(2L * TABLE_BYTES);
     if (first.isEmpty() || second.isEmpty()) {
-      return first.or(() -> second).orElseThrow(() -> refusal("both of its headers are damaged"));
+      return first
+          .or(() -> second)
+          .orElseThrow(() -> new ImageRefusedException("both of its headers are damaged"));
     }
     int order = Long.compareUnsigned(first.get().getLong(8), second.get().getLong(8));
     // Disk2vhd writes two equal headers.
@@ -125,7 +126,7 @@ final class VhdxInspection {
   private Map<UUID, Part> regions() throws IOException, ImageRefusedException {
     ByteBuffer table =
         checked(3L * TABLE_BYTES, TABLE_BYTES, "regi")
-            .orElseThrow(() -> refusal("its region table is damaged"));
+            .orElseThrow(() -> new ImageRefusedException("its region table is damaged"));
     int count = table.getInt(8);
     refuseIf(count < 0 || count > MAX_ENTRIES, "it has too many regions");
     Map<UUID, Part> regions = new HashMap<>();
@@ -196,9 +197,10 @@ final class VhdxInspection {
   }
 
   private void claim(Part part, String name) throws ImageRefusedException {
-    if (!file.holds(part.offset, part.length)) {
-      throw refusal(name + " is outside the file, which may be cut off");
-    }
+    refuseIf(
+        !file.holds(part.offset, part.length),
+        "%s is outside the file, which may be cut off",
+        name);
     used.claim(part.offset, part.length);
   }
 
@@ -229,16 +231,7 @@ final class VhdxInspection {
 
   private static Part required(Map<UUID, Part> parts, UUID id) throws ImageRefusedException {
     return Optional.ofNullable(parts.get(id))
-        .orElseThrow(() -> refusal("its block table or some of its metadata is missing"));
-  }
-
-  private static void refuseIf(boolean wrong, String reason) throws ImageRefusedException {
-    if (wrong) {
-      throw refusal(reason);
-    }
-  }
-
-  private static ImageRefusedException refusal(String reason) {
-    return new ImageRefusedException("vhdx: " + reason);
+        .orElseThrow(
+            () -> new ImageRefusedException("its block table or some of its metadata is missing"));
   }
 }

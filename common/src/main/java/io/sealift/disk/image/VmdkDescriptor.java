@@ -1,6 +1,6 @@
 package io.sealift.disk.image;
 
-import static io.sealift.disk.image.VmdkInspection.refuseIf;
+import static io.sealift.disk.image.ImageRefusedException.refuseIf;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;

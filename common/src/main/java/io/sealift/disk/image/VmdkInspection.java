@@ -1,5 +1,7 @@
 package io.sealift.disk.image;
 
+import static io.sealift.disk.image.ImageRefusedException.refuseIf;
+
 import io.sealift.copy.SnapshotGeometry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -132,7 +134,7 @@ final class VmdkInspection {
         }
       }
     }
-    named.requireDistinct("vmdk");
+    named.requireDistinct();
   }
 
   /**
@@ -153,12 +155,6 @@ final class VmdkInspection {
       } else if (sector > 1) {
         named.plain(sectors * SECTOR_BYTES);
       }
-    }
-  }
-
-  static void refuseIf(boolean wrong, String reason) throws ImageRefusedException {
-    if (wrong) {
-      throw new ImageRefusedException("vmdk: " + reason);
     }
   }
 }

@@ -15,10 +15,15 @@ public interface NbdExports {
   /** Opens a disk for one connection. The name is untrusted, and may be empty. */
   Export open(String name) throws FailureException;
 
-  /** A disk that never changes. Its holes are zeros. */
-  interface Export extends FileDisk.Bytes, AutoCloseable {
-    /** The server calls this once, after the last read has ended. */
+  /**
+   * A disk that never changes. Its holes are zeros.
+   *
+   * @param release the server runs it once, after the last read has ended
+   */
+  record Export(FileDisk.Bytes disk, Runnable release) implements AutoCloseable {
     @Override
-    void close();
+    public void close() {
+      release.run();
+    }
   }
 }

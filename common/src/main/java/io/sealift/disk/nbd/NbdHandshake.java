@@ -69,7 +69,7 @@ final class NbdHandshake implements AutoCloseable {
   private void answer(ByteBuffer data) throws IOException, FailureException {
     switch (option) {
       case Nbd.OPT_EXPORT_NAME -> {
-        long sizeBytes = choose(StandardCharsets.UTF_8.decode(data).toString()).sizeBytes();
+        long sizeBytes = choose(StandardCharsets.UTF_8.decode(data).toString()).disk().sizeBytes();
         byte[] padding = new byte[padded ? OLD_PADDING_BYTES : 0];
         wire.send(
             ByteBuffer.allocate(10 + padding.length)
@@ -111,7 +111,7 @@ final class NbdHandshake implements AutoCloseable {
 
   private void describe(NbdExports.Export export) throws IOException {
     ByteBuffer size = ByteBuffer.allocate(12).putShort(Nbd.INFO_EXPORT);
-    reply(Nbd.REP_INFO, size.putLong(export.sizeBytes()).putShort(EXPORT_FLAGS).array());
+    reply(Nbd.REP_INFO, size.putLong(export.disk().sizeBytes()).putShort(EXPORT_FLAGS).array());
     ByteBuffer limits = ByteBuffer.allocate(14).putShort(Nbd.INFO_BLOCK_SIZE);
     reply(
         Nbd.REP_INFO,

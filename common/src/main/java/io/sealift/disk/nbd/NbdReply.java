@@ -2,6 +2,7 @@ package io.sealift.disk.nbd;
 
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
+import io.sealift.disk.FileDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +20,7 @@ final class NbdReply {
 
   private final NbdWire wire;
   private final NbdHandshake.Agreement agreement;
-  private final NbdExports.Export export;
+  private final FileDisk.Bytes export;
   private final NbdRequest request;
   private final byte[] data;
   private final ByteBuffer message;
@@ -33,7 +34,7 @@ final class NbdReply {
       ReplyBuffers.Buffer buffer) {
     this.wire = wire;
     this.agreement = agreement;
-    this.export = agreement.export();
+    this.export = agreement.export().disk();
     this.request = request;
     this.data = buffer.data;
     this.message = buffer.message;

@@ -2,6 +2,7 @@ package io.sealift.disk.nbd;
 
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
+import io.sealift.disk.FileDisk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,13 +22,15 @@ public final class PrivateNbdServer implements AutoCloseable {
   private final Path directory;
   private final NbdServer server;
 
-  /** Listens in a new temporary directory. The end of the connection closes the disk. */
-  public PrivateNbdServer(NbdExports.Export disk) throws IOException {
+  /** Listens in a new temporary directory. The caller closes the disk. */
+  public PrivateNbdServer(FileDisk.Bytes disk) throws IOException {
     Path parent = Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath();
     boolean fits = parent.toString().getBytes(StandardCharsets.UTF_8).length <= MAX_PARENT_BYTES;
     directory = Files.createTempDirectory(fits ? parent : Path.of("/tmp"), "sealift-");
     try {
-      server = NbdServer.start(socket(), Optional.empty(), new Once(disk));
+      server =
+          NbdServer.start(
+              socket(), Optional.empty(), new Once(new NbdExports.Export(disk, () -> {})));
     } catch (IOException e) {
       deleteSocket();
       throw e;

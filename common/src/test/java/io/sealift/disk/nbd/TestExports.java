@@ -2,6 +2,7 @@ package io.sealift.disk.nbd;
 
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
+import io.sealift.disk.FileDisk;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -35,38 +36,36 @@ final class TestExports implements NbdExports {
     if (name.isEmpty()) {
       throw new FailureException(FailureCode.SOURCE_GONE, "no such image");
     }
-    return new Export() {
-      @Override
-      public long sizeBytes() {
-        return bytes.length;
-      }
+    FileDisk.Bytes disk =
+        new FileDisk.Bytes() {
+          @Override
+          public long sizeBytes() {
+            return bytes.length;
+          }
 
-      @Override
-      public long nextData(long position) {
-        return position / MIB == 1 ? 2 * MIB : position;
-      }
+          @Override
+          public long nextData(long position) {
+            return position / MIB == 1 ? 2 * MIB : position;
+          }
 
-      @Override
-      public long endOfData(long position) {
-        return position < MIB ? MIB : Long.MAX_VALUE;
-      }
+          @Override
+          public long endOfData(long position) {
+            return position < MIB ? MIB : Long.MAX_VALUE;
+          }
 
-      @Override
-      public void read(long position, byte[] into, int offset, int length) throws FailureException {
-        switch (position + length > MIB ? name : "") {
-          case "damaged" -> throw new FailureException(FailureCode.SOURCE_CORRUPT, name);
-          case "refused" -> throw new FailureException(FailureCode.TICKET_REFUSED, name);
-          case "defect" -> throw new IllegalStateException(name);
-          case "blocked" -> block();
-          default -> System.arraycopy(bytes, (int) position, into, offset, length);
-        }
-      }
-
-      @Override
-      public void close() {
-        closed.release();
-      }
-    };
+          @Override
+          public void read(long position, byte[] into, int offset, int length)
+              throws FailureException {
+            switch (position + length > MIB ? name : "") {
+              case "damaged" -> throw new FailureException(FailureCode.SOURCE_CORRUPT, name);
+              case "refused" -> throw new FailureException(FailureCode.TICKET_REFUSED, name);
+              case "defect" -> throw new IllegalStateException(name);
+              case "blocked" -> block();
+              default -> System.arraycopy(bytes, (int) position, into, offset, length);
+            }
+          }
+        };
+    return new Export(disk, closed::release);
   }
 
   private void block() throws FailureException {

@@ -13,11 +13,14 @@ import io.sealift.benchmark.measure.Ratios;
 import io.sealift.benchmark.measure.Rounds;
 import io.sealift.benchmark.peer.Peer;
 import io.sealift.benchmark.product.AgentCopy;
-import io.sealift.benchmark.product.AgentPair;
 import io.sealift.benchmark.product.ApiCopy;
+import io.sealift.benchmark.product.BenchAgent;
 import io.sealift.benchmark.product.BenchCluster;
 import io.sealift.benchmark.product.SourceImage;
 import io.sealift.benchmark.product.TaskTopic;
+import io.sealift.kafka.KafkaSettings;
+import io.sealift.kafka.TopicProvisioner;
+import io.sealift.site.broker.EmbeddedKafka;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,24 +74,37 @@ record ImageRun(
     Files.deleteIfExists(image.file());
   }
 
+  @SuppressWarnings("try") // The agents only have to run.
   private List<Outcome> agents(TestImage image, SourceImage source)
       throws IOException, InterruptedException {
     Path copies = Files.createDirectories(work.resolve("copies"));
-    try (AgentPair agents = new AgentPair(cluster, work.resolve("agents"));
-        TaskTopic topic = new TaskTopic(agents)) {
-      List<Case> cases = new ArrayList<>();
-      List<Outcome> missing = new ArrayList<>();
-      cases.add(new AgentCopy(source, topic).asCase());
-      for (Peer peer : options.peers()) {
-        if (peer.missing().isPresent()) {
-          missing.add(new Outcome.NotMeasured(peer.label(), peer.missing().get()));
-        } else {
-          cases.add(peer.copy(image.file(), copies));
+    // These agents have their own broker, and no coordinator, because it would delete snapshots
+    // that
+    // it does not know. The source region uses the store of the cluster.
+    Path home = work.resolve("agents");
+    try (EmbeddedKafka broker =
+        new EmbeddedKafka(Files.createDirectories(home.resolve("kafka")), 0)) {
+      KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
+      new TopicProvisioner(kafka.admin())
+          .provision(List.of(BenchCluster.SOURCE, BenchCluster.TARGET), (short) 1);
+      try (BenchAgent from =
+              BenchAgent.start(BenchCluster.SOURCE, cluster.region(BenchCluster.SOURCE), kafka);
+          BenchAgent to = BenchAgent.start(BenchCluster.TARGET, home.resolve("target"), kafka);
+          TaskTopic topic = new TaskTopic(kafka)) {
+        List<Case> cases = new ArrayList<>();
+        List<Outcome> missing = new ArrayList<>();
+        cases.add(new AgentCopy(source, topic).asCase());
+        for (Peer peer : options.peers()) {
+          if (peer.missing().isPresent()) {
+            missing.add(new Outcome.NotMeasured(peer.label(), peer.missing().get()));
+          } else {
+            cases.add(peer.copy(image.file(), copies));
+          }
         }
+        List<Outcome> outcomes = new ArrayList<>(measure(options.chosen(cases), image));
+        outcomes.addAll(missing);
+        return outcomes;
       }
-      List<Outcome> outcomes = new ArrayList<>(measure(options.chosen(cases), image));
-      outcomes.addAll(missing);
-      return outcomes;
     }
   }
 

@@ -7,12 +7,13 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.telemetry.MetricNames;
+import java.util.EnumMap;
 import java.util.Map;
 
 /** Counters and timers of attempts. Safe for use by many threads. */
 public final class AttemptMetrics {
   private final MeterRegistry meters;
-  private final Map<StageTimer.Stage, Counter> stages;
+  private final Map<StageTimer.Stage, Counter> stages = new EnumMap<>(StageTimer.Stage.class);
 
   public AttemptMetrics(MeterRegistry meters) {
     this.meters = meters;
@@ -20,17 +21,14 @@ public final class AttemptMetrics {
       failures(code).increment(0);
     }
     readRequests().increment(0);
-    this.stages =
-        StageTimer.counters(
-            stage ->
-                Counter.builder(MetricNames.STAGE_TIME)
-                    .baseUnit("seconds")
-                    .tag("stage", stage.tag())
-                    .register(meters));
+    for (StageTimer.Stage stage : StageTimer.Stage.values()) {
+      Counter.Builder time = Counter.builder(MetricNames.STAGE_TIME).baseUnit("seconds");
+      stages.put(stage, time.tag("stage", stage.tag()).register(meters));
+    }
   }
 
   public StageTimer startTimer() {
-    return StageTimer.start(stages);
+    return new StageTimer(stages);
   }
 
   public Timer durations(String kind, String outcome) {

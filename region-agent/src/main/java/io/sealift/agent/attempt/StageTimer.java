@@ -6,7 +6,6 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /**
  * Measures how long each stage of one attempt takes. The time between two laps counts for the stage
@@ -37,25 +36,13 @@ public final class StageTimer {
   private final Map<Stage, Long> nanos = new EnumMap<>(Stage.class);
   private long lapNanos = System.nanoTime();
 
-  private StageTimer(Map<Stage, Counter> seconds) {
+  StageTimer(Map<Stage, Counter> seconds) {
     this.seconds = seconds;
   }
 
   /** A timer for work other than a copy. Its times go into no metric. */
   public static StageTimer unreported() {
     return new StageTimer(Map.of());
-  }
-
-  static StageTimer start(Map<Stage, Counter> seconds) {
-    return new StageTimer(seconds);
-  }
-
-  static Map<Stage, Counter> counters(Function<Stage, Counter> counterOf) {
-    Map<Stage, Counter> counters = new EnumMap<>(Stage.class);
-    for (Stage stage : Stage.values()) {
-      counters.put(stage, counterOf.apply(stage));
-    }
-    return counters;
   }
 
   /** Adds the time since the last lap to this stage. */

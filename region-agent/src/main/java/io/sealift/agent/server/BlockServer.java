@@ -143,11 +143,8 @@ public final class BlockServer extends HttpPort {
         vertx.createSharedWorkerExecutor(
             "compress", (int) Math.max(1, packing.memory() / 2 / MEMORY_FOR_PACKING));
     this.sending = new Semaphore((int) Math.min(packing.memory() / 2, Integer.MAX_VALUE));
-    this.fileRegions =
-        new FileRegionCounter(
-            Counter.builder(MetricNames.BYTES).tag("path", "sendfile").register(meters));
-    this.compressedBytes =
-        Counter.builder(MetricNames.BYTES).tag("path", "compressed").register(meters);
+    this.fileRegions = new FileRegionCounter(meters.counter(MetricNames.BYTES, "path", "sendfile"));
+    this.compressedBytes = meters.counter(MetricNames.BYTES, "path", "compressed");
     this.relay = new SegmentRelay(vertx, sending, meters);
     serve(
         connection -> {

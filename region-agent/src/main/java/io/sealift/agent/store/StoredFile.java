@@ -15,7 +15,9 @@ public interface StoredFile extends AutoCloseable {
   void read(ByteBuffer target, long position) throws StoreException;
 
   /** The path for {@code sendfile}. Empty if the file is not in a file system of this machine. */
-  Optional<Path> localFile();
+  default Optional<Path> localFile() {
+    return Optional.empty();
+  }
 
   @Override
   void close();

@@ -86,8 +86,7 @@ public final class BlockClient implements AutoCloseable {
   public BlockClient(AgentSigner signer, Timeouts timeouts, MeterRegistry meters) {
     this.signer = signer;
     this.timeouts = timeouts;
-    this.userCopyBytes =
-        Counter.builder(MetricNames.BYTES).tag("path", "user-copy").register(meters);
+    this.userCopyBytes = meters.counter(MetricNames.BYTES, "path", "user-copy");
   }
 
   /** Requests parts of a segment's file. Returns when the head of the first answer was read. */

@@ -10,7 +10,6 @@ import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
 import io.sealift.signature.RecordSignature;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -101,8 +100,7 @@ public final class RequestSign extends Subcommand {
   private byte[] read() throws IOException, CommandFailure {
     byte[] given;
     if (file == null) {
-      // Without the buffer, Java would seek in a pipe.
-      given = new BufferedInputStream(input()).readNBytes(MAX_BYTES + 1);
+      given = readInput(MAX_BYTES + 1);
     } else {
       try (InputStream stream = Files.newInputStream(file)) {
         given = stream.readNBytes(MAX_BYTES + 1);

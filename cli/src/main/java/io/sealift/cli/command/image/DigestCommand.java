@@ -2,6 +2,7 @@ package io.sealift.cli.command.image;
 
 import io.sealift.api.ImportRequest;
 import io.sealift.cli.command.TerminalCommand;
+import io.sealift.client.input.DiskInput;
 import io.sealift.client.input.InspectedFiles;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
@@ -41,7 +42,7 @@ public final class DigestCommand extends TerminalCommand {
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
-    FileArgument given = FileArgument.parse(argument, "FILE");
+    DiskInput given = DiskInput.parse(argument, "FILE");
     files.check(given);
     List<HashedDisk> disks;
     try (ImportInput origin =

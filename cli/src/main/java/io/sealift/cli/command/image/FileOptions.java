@@ -97,13 +97,13 @@ final class FileOptions {
   }
 
   /** Refuses mistakes before a download or a conversion, which may take long. */
-  void check(FileArgument first) throws IOException, CommandFailure {
+  void check(DiskInput first) throws IOException, CommandFailure {
     if (sizeBytes != null
-        && !first.equals(new FileArgument.Local(PipedDisk.ARGUMENT))
+        && !first.equals(new DiskInput.FromFile(PipedDisk.ARGUMENT))
         && !dataDisks.contains(new DiskInput.FromFile(PipedDisk.ARGUMENT))) {
       throw CommandFailure.usage("--size: is only for standard input");
     }
-    if (first instanceof FileArgument.Export && format != null && format != ImageFormat.RAW) {
+    if (first instanceof DiskInput.FromNbd && format != null && format != ImageFormat.RAW) {
       throw CommandFailure.usage("--format: an NBD export must be raw");
     }
     for (DiskInput disk : dataDisks) {

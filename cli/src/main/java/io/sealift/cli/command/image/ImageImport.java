@@ -15,6 +15,7 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
 import io.sealift.client.disk.LocalFileException;
+import io.sealift.client.input.DiskInput;
 import io.sealift.client.input.InspectedFiles;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
@@ -48,8 +49,6 @@ import picocli.CommandLine.Parameters;
           + " the import stops, run the same command again to continue."
     })
 public final class ImageImport extends FollowingCommand {
-
-  private static final int CONFLICT = 409;
   private static final String ANOTHER_TOKEN = "a new import needs another --request-token";
 
   @Parameters(
@@ -90,7 +89,7 @@ public final class ImageImport extends FollowingCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    FileArgument given = FileArgument.parse(argument, "FILE");
+    DiskInput given = DiskInput.parse(argument, "FILE");
     files.check(given);
     try (ImportInput origin =
         sourceOptions.resolve(
@@ -99,7 +98,7 @@ public final class ImageImport extends FollowingCommand {
     }
   }
 
-  private void run(ApiClient client, FileArgument given, ImportInput origin)
+  private void run(ApiClient client, DiskInput given, ImportInput origin)
       throws IOException, InterruptedException, CommandFailure {
     file = origin.path();
     ImportRequest typed =
@@ -342,7 +341,7 @@ public final class ImageImport extends FollowingCommand {
       if (e.refused()) {
         state.withdraw(e);
       }
-      if (e.field().equals("requestToken") && e.status() == CONFLICT) {
+      if (e.field().equals("requestToken") && e.isConflict()) {
         onEarlyEnd("the disks or the options have changed; " + ANOTHER_TOKEN);
       }
       throw e;

@@ -33,7 +33,7 @@ public final class ImageVerify extends ClientCommand {
       found.statusReason().ifPresent(this::note);
     }
     OperationJson operation =
-        Operations.ended(this, client, client.call(ImageApi.VERIFY_IMAGE.of(found.imageId())));
+        new Operations(this, client).ended(client.call(ImageApi.VERIFY_IMAGE.of(found.imageId())));
     boolean verified = Operations.succeeded(operation);
     printout.result(new Result(found.imageId(), verified, operation.result(), operation.failure()));
     if (!verified) {

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 
 /** Where the first file of an import comes from. This is known before the file is read. */
 final class ImportInput implements AutoCloseable {
-  private final FileArgument file;
+  private final DiskInput file;
   private final Optional<Checksum> expected;
 
   private final Optional<Download> download;
@@ -33,7 +33,7 @@ final class ImportInput implements AutoCloseable {
   /** A local file as it was before its checksum was computed. */
   private Optional<Map.Entry<Path, DiskFile.Identity>> checked = Optional.empty();
 
-  ImportInput(FileArgument file, Optional<Checksum> expected, Optional<Download> download) {
+  ImportInput(DiskInput file, Optional<Checksum> expected, Optional<Download> download) {
     this.download = download;
     this.file = file;
     this.expected = expected;
@@ -41,7 +41,7 @@ final class ImportInput implements AutoCloseable {
 
   /** The file's URL without credentials, query and fragment. */
   Optional<String> address() {
-    return file instanceof FileArgument.Remote remote
+    return file instanceof DiskInput.FromUrl remote
         ? Optional.of(remote.address().toString())
         : Optional.empty();
   }
@@ -51,36 +51,26 @@ final class ImportInput implements AutoCloseable {
     if (expected.isEmpty() && address().isEmpty()) {
       return Optional.empty();
     }
-    String readAs = String.join(", ", readAs(format, dataDisks));
-    return Optional.of(
-        new ImportedFrom(
-            address(),
-            expected.map(Checksum::toString),
-            Optional.of(readAs).filter(any -> !any.isEmpty())));
-  }
-
-  /** What decides, beside its bytes, which disks the file gives. */
-  private List<String> readAs(Optional<ImageFormat> format, List<DiskInput> dataDisks) {
+    // These decide, beside its bytes, which disks the file gives.
     List<String> choices = new ArrayList<>();
     format.ifPresent(stated -> choices.add(stated.label()));
     if (!dataDisks.isEmpty()) {
       choices.add("with data disks");
     }
-    return choices;
+    Optional<String> readAs = choices.stream().reduce((first, next) -> first + ", " + next);
+    return Optional.of(new ImportedFrom(address(), expected.map(Checksum::toString), readAs));
   }
 
   /** Where the file is, or will be after {@link #fetch}. For an export, it is the socket. */
   Path path() {
-    if (file instanceof FileArgument.Export export) {
+    if (file instanceof DiskInput.FromNbd export) {
       return export.address().socket();
     }
-    return file instanceof FileArgument.Local local ? local.path() : download.orElseThrow().file();
+    return file instanceof DiskInput.FromFile local ? local.path() : download.orElseThrow().file();
   }
 
   DiskInput disk() {
-    return file instanceof FileArgument.Export export
-        ? new DiskInput.FromNbd(export.address())
-        : new DiskInput.FromFile(path());
+    return file instanceof DiskInput.FromUrl ? new DiskInput.FromFile(path()) : file;
   }
 
   /** The checksum for standard input, which is checked while it is read. */

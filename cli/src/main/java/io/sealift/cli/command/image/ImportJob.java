@@ -22,7 +22,6 @@ import java.io.IOException;
 
 /** Runs the job of an import to its end. */
 final class ImportJob {
-  private static final int CONFLICT = 409;
   private static final int MAX_CONFLICTS = 5;
 
   private final ApiClient client;
@@ -55,7 +54,7 @@ final class ImportJob {
             e);
       } catch (RestFailure e) {
         // The job may be paused or cancelled: read its state again.
-        if (e.status() != CONFLICT || conflicts > MAX_CONFLICTS) {
+        if (!e.isConflict() || conflicts > MAX_CONFLICTS) {
           throw e;
         }
       }

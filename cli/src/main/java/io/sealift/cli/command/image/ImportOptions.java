@@ -10,6 +10,7 @@ import io.sealift.cli.argument.Regions;
 import io.sealift.cli.argument.TransferOption;
 import io.sealift.client.ApiClient;
 import io.sealift.client.input.Compression;
+import io.sealift.client.input.DiskInput;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
@@ -75,12 +76,12 @@ final class ImportOptions {
   /**
    * The request without the token and the disks, with the key and the base as the user typed them.
    */
-  ImportRequest typed(ApiClient client, FileArgument file)
+  ImportRequest typed(ApiClient client, DiskInput file)
       throws IOException, InterruptedException, CommandFailure {
     if (name == null && file.fileName().isEmpty()) {
       throw CommandFailure.usage(
           "--name: is needed with "
-              + (file instanceof FileArgument.Local ? "standard input" : "this URL"));
+              + (file instanceof DiskInput.FromFile ? "standard input" : "this URL"));
     }
     return machine
         .addTo(ImportRequestBuilder.builder())

@@ -6,6 +6,7 @@ import io.sealift.client.download.ChecksumList;
 import io.sealift.client.download.Download;
 import io.sealift.client.download.DownloadDirectory;
 import io.sealift.client.download.WebClient;
+import io.sealift.client.input.DiskInput;
 import io.sealift.client.report.CommandFailure;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,18 +45,15 @@ final class SourceOptions {
 
   /** Finds the checksum that the file must have. It reads a list of checksums, but not the file. */
   ImportInput resolve(
-      FileArgument file,
-      Map<String, String> environment,
-      Directory directory,
-      Consumer<String> notes)
+      DiskInput file, Map<String, String> environment, Directory directory, Consumer<String> notes)
       throws IOException, InterruptedException, CommandFailure {
     if (checksum != null && noChecksum) {
       throw CommandFailure.usage("--checksum and --no-checksum exclude each other");
     }
-    if (checksum != null && file instanceof FileArgument.Export) {
+    if (checksum != null && file instanceof DiskInput.FromNbd) {
       throw CommandFailure.usage("--checksum: is not for an NBD export");
     }
-    if (checksum == null && !noChecksum && file instanceof FileArgument.Remote) {
+    if (checksum == null && !noChecksum && file instanceof DiskInput.FromUrl) {
       throw CommandFailure.usage(
           "a URL needs --checksum sha256:HEX, --checksum URL-OF-A-LIST or --no-checksum");
     }
@@ -64,7 +62,7 @@ final class SourceOptions {
       expected = Optional.of(listed(checksum, file, new WebClient(environment, notes), notes));
     }
     Optional<Download> download = Optional.empty();
-    if (file instanceof FileArgument.Remote remote) {
+    if (file instanceof DiskInput.FromUrl remote) {
       download =
           Optional.of(
               new Download(
@@ -78,12 +76,11 @@ final class SourceOptions {
     return new ImportInput(file, expected, download);
   }
 
-  private static Checksum listed(
-      String text, FileArgument file, WebClient web, Consumer<String> notes)
+  private static Checksum listed(String text, DiskInput file, WebClient web, Consumer<String> notes)
       throws IOException, InterruptedException, CommandFailure {
-    FileArgument list = FileArgument.parse(text, "--checksum");
+    DiskInput list = DiskInput.parse(text, "--checksum");
     byte[] content;
-    if (list instanceof FileArgument.Remote remote) {
+    if (list instanceof DiskInput.FromUrl remote) {
       if (!remote.address().isSecure()) {
         notes.accept(
             "warning: the checksums come over http, so they detect damage but no attack; use https"
@@ -96,8 +93,7 @@ final class SourceOptions {
     try {
       return ChecksumList.find(content, file.fileName().orElse(""));
     } catch (CommandFailure e) {
-      String shown =
-          list instanceof FileArgument.Remote remote ? remote.address().toString() : text;
+      String shown = list instanceof DiskInput.FromUrl remote ? remote.address().toString() : text;
       throw new CommandFailure(
           e.exitCode(), "--checksum: %s %s".formatted(shown, e.getMessage()), e);
     }

@@ -46,8 +46,8 @@ public final class KeyAction extends ClientCommand {
     boolean withdraws = deletes || route.equals(KeyApi.DISABLE_KEY);
     OperationJson operation =
         withdraws
-            ? Operations.awaitOrLeave(this, client, accepted)
-            : Operations.await(this, client, accepted);
+            ? new Operations(this, client).awaitOrLeave(accepted)
+            : new Operations(this, client).await(accepted);
     boolean isPending = !Operations.succeeded(operation);
     Map<String, Object> behind = Map.of();
     if (isPending) {

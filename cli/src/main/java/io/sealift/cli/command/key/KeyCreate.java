@@ -73,7 +73,7 @@ public final class KeyCreate extends ClientCommand {
     Optional<String> text = description.isEmpty() ? Optional.empty() : Optional.of(description);
     NewKey key = new NewKey(chosen, Optional.ofNullable(name), text, Optional.empty());
     OperationAccepted accepted = client.call(KeyApi.CREATE_KEY, key);
-    Operations.await(this, client, accepted);
+    new Operations(this, client).await(accepted);
     sites().await();
     return accepted.keyId().orElseThrow();
   }

@@ -50,8 +50,6 @@ public final class RebuildCommand extends ClientCommand {
     }
   }
 
-  private static final int CONFLICT = 409;
-
   @Option(
       names = "--region",
       paramLabel = "REGION",
@@ -84,7 +82,7 @@ public final class RebuildCommand extends ClientCommand {
         begun.put(region, client.call(RecoveryApi.REBUILD_REGION.of(region), request));
       } catch (RestFailure e) {
         // Other regions may have begun, and their reports must not be lost.
-        if (!e.refused() || (begun.isEmpty() && e.status() != CONFLICT)) {
+        if (!e.refused() || (begun.isEmpty() && !e.isConflict())) {
           throw e;
         }
         failed.put(region, CommandFailure.refused(program().after(e.reason(), e.remedy()), e));
@@ -93,7 +91,7 @@ public final class RebuildCommand extends ClientCommand {
     List<OperationJson> reports = new ArrayList<>();
     for (String region : waitingLast(client, begun)) {
       OperationJson operation =
-          Operations.ended(this, client, Objects.requireNonNull(begun.get(region)));
+          new Operations(this, client).ended(Objects.requireNonNull(begun.get(region)));
       reports.add(operation);
       print(operation);
       if (!Operations.succeeded(operation)) {
@@ -121,7 +119,8 @@ public final class RebuildCommand extends ClientCommand {
     List<String> first = new ArrayList<>();
     List<String> last = new ArrayList<>();
     for (Map.Entry<String, OperationAccepted> each : begun.entrySet()) {
-      boolean waits = Operations.current(this, client, each.getValue()).waitingReason().isPresent();
+      boolean waits =
+          new Operations(this, client).current(each.getValue()).waitingReason().isPresent();
       (waits ? last : first).add(each.getKey());
     }
     first.addAll(last);

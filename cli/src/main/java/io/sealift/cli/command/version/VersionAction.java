@@ -29,8 +29,6 @@ import picocli.CommandLine.Parameters;
 @Command
 public class VersionAction extends ClientCommand {
 
-  private static final int NOT_FOUND = 404;
-
   private final ApiRoute<VersionChange, FamilyJson> route;
   private final String outcome;
 
@@ -59,7 +57,7 @@ public class VersionAction extends ClientCommand {
     } catch (CommandFailure | RestFailure e) {
       boolean isMissing =
           e instanceof RestFailure rest
-              ? rest.status() == NOT_FOUND
+              ? rest.isNotFound()
               : ((CommandFailure) e).exitCode() == ExitCode.NOT_FOUND;
       if (isMissing && changeDeleted(client, version)) {
         return;
@@ -121,7 +119,7 @@ public class VersionAction extends ClientCommand {
     try {
       family = client.call(route, new VersionChange(version, force()));
     } catch (RestFailure e) {
-      if (e.status() == NOT_FOUND) {
+      if (e.isNotFound()) {
         return false;
       }
       throw e;

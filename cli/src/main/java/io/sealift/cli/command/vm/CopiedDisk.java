@@ -4,9 +4,9 @@ import io.sealift.client.remote.RemoteDisk;
 import io.sealift.client.transfer.TransferProgress;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
+import io.sealift.disk.FileDisk;
 import io.sealift.disk.image.VmDiskWriter;
 import io.sealift.disk.nbd.NbdAddress;
-import io.sealift.disk.nbd.NbdExports;
 import io.sealift.disk.nbd.PrivateNbdServer;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Passes a disk to {@code qemu-img}, and notes the progress and the reason of a failed read.
  * Thread-safe.
  */
-final class CopiedDisk implements NbdExports.Export {
+final class CopiedDisk implements FileDisk.Bytes {
   private final RemoteDisk disk;
   private final AtomicLong readBytes = new AtomicLong();
   private final AtomicReference<@Nullable FailureException> failure = new AtomicReference<>();
@@ -79,7 +79,4 @@ final class CopiedDisk implements NbdExports.Export {
   public long endOfData(long position) {
     return disk.endOfData(position);
   }
-
-  @Override
-  public void close() {}
 }

@@ -14,8 +14,6 @@ import java.util.Optional;
 
 /** Adds and removes the holds of this machine's disks. A copy of a disk needs its own hold. */
 record DiskHolds(ApiClient client) {
-  private static final int NOT_FOUND = 404;
-
   /** A repetition adds no second hold. */
   HoldAdded add(VmDiskFile disk) throws IOException, InterruptedException {
     return client.call(
@@ -39,7 +37,7 @@ record DiskHolds(ApiClient client) {
               .filter(hold -> hasId(disk, hold) || placeOf(hold).equals(place))
               .toList());
     } catch (RestFailure e) {
-      if (e.status() == NOT_FOUND) {
+      if (e.isNotFound()) {
         return Optional.empty();
       }
       throw e;

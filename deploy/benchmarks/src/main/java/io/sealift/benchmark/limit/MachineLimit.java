@@ -55,8 +55,8 @@ public enum MachineLimit {
       case READ -> FileLimits.read(image.file());
       case TCP, SENDFILE -> new LoopbackLimit(this == SENDFILE, image.file(), bytes).run();
       case MEMORY_COPY -> copyMemory(bytes);
-      case HASH, COMPRESS, DECOMPRESS -> ContentLimit.run(this, content, bytes);
-      case SEAL, OPEN -> CipherLimit.run(this == SEAL, bytes);
+      case HASH, COMPRESS, DECOMPRESS -> BlockLimits.content(this, content, bytes);
+      case SEAL, OPEN -> BlockLimits.cipher(this == SEAL, bytes);
       case WRITE, BUFFERED_WRITE, DIRECT_WRITE -> FileLimits.write(this, written, bytes);
     };
   }

@@ -12,14 +12,16 @@ public final class Case {
     Sample run() throws IOException, InterruptedException;
   }
 
-  /** Does what the measured work does, perhaps with less data. */
-  public interface WarmUp {
+  /**
+   * Work that gives no time. A warm-up does what the measured work does, perhaps with less data.
+   */
+  public interface Step {
     void run() throws IOException, InterruptedException;
   }
 
   final String name;
   final Work work;
-  WarmUp warmUp;
+  Step warmUp;
   int warmUps = 1;
   int interval = 1;
   Optional<Long> bytes = Optional.empty();
@@ -43,7 +45,7 @@ public final class Case {
     return this;
   }
 
-  public Case warmUps(int count, WarmUp smaller) {
+  public Case warmUps(int count, Step smaller) {
     warmUp = smaller;
     return warmUps(count);
   }

@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -41,81 +39,77 @@ public final class Rounds {
    */
   public List<Outcome> measure(List<Case> cases, long bytes, Optional<FirstTouch> memory)
       throws InterruptedException {
-    Map<Case, List<Sample>> samples = new LinkedHashMap<>();
-    Map<Case, String> failures = new LinkedHashMap<>();
-    cases.forEach(each -> samples.put(each, new ArrayList<>()));
-    for (Case each : cases) {
-      long end = System.nanoTime() + warmUpLimit.toNanos();
-      for (int run = 0;
-          run < each.warmUps
-              && !failures.containsKey(each)
-              && (run == 0 || (System.nanoTime() - end < 0 && !isLate()));
-          run++) {
-        warmUp(each, failures);
-      }
+    List<Runs> all = cases.stream().map(Runs::new).toList();
+    for (Runs each : all) {
+      warmUp(each);
     }
     for (int round = 1; round <= rounds && (round == 1 || !isLate()); round++) {
-      for (Case each : order(cases, round)) {
-        if (!failures.containsKey(each)) {
-          run(each, "round " + round, memory, failures)
-              .ifPresent(samples.getOrDefault(each, new ArrayList<>())::add);
-        }
+      for (Runs each : order(all, round)) {
+        each.attempt("round " + round, () -> each.measure(memory));
       }
     }
-    List<Outcome> outcomes = new ArrayList<>();
-    for (Case each : cases) {
-      close(each, failures);
-      List<Sample> taken = samples.getOrDefault(each, List.of());
-      outcomes.add(
-          failures.containsKey(each) || taken.isEmpty()
-              ? new Outcome.NotMeasured(each.name(), failures.getOrDefault(each, "no rounds"))
-              : new Series(each.name(), each.bytes.orElse(bytes), taken));
-    }
-    return outcomes;
+    return all.stream().map(each -> each.end(bytes)).toList();
   }
 
   private boolean isLate() {
     return System.nanoTime() - lateNanos >= 0;
   }
 
-  private static List<Case> order(List<Case> cases, int round) {
-    List<Case> order = new ArrayList<>(cases);
-    order.removeIf(each -> (round - 1) % each.interval != 0);
+  private static List<Runs> order(List<Runs> all, int round) {
+    List<Runs> order = new ArrayList<>(all);
+    order.removeIf(each -> (round - 1) % each.of.interval != 0);
     if (round % 2 == 0) {
       Collections.reverse(order);
     }
     return order;
   }
 
-  private void warmUp(Case each, Map<Case, String> failures) throws InterruptedException {
-    progress.accept("%s, warm-up".formatted(each.name()));
-    try {
-      each.warmUp.run();
-    } catch (IOException e) {
-      failures.put(each, "failed: " + e.getMessage());
+  private void warmUp(Runs each) throws InterruptedException {
+    long end = System.nanoTime() + warmUpLimit.toNanos();
+    for (int run = 0;
+        run < each.of.warmUps && (run == 0 || (System.nanoTime() - end < 0 && !isLate()));
+        run++) {
+      each.attempt("warm-up", each.of.warmUp);
     }
   }
 
-  private Optional<Sample> run(
-      Case each, String round, Optional<FirstTouch> memory, Map<Case, String> failures)
-      throws InterruptedException {
-    progress.accept("%s, %s".formatted(each.name(), round));
-    try {
-      if (memory.isPresent() && each.writesImage) {
+  /** The results of one case so far. */
+  private final class Runs {
+    private final Case of;
+    private final List<Sample> samples = new ArrayList<>();
+    private Optional<String> failure = Optional.empty();
+
+    Runs(Case of) {
+      this.of = of;
+    }
+
+    void attempt(String name, Case.Step step) throws InterruptedException {
+      if (failure.isEmpty()) {
+        progress.accept("%s, %s".formatted(of.name, name));
+        try {
+          step.run();
+        } catch (IOException e) {
+          failure = Optional.of("failed: " + e.getMessage());
+        }
+      }
+    }
+
+    void measure(Optional<FirstTouch> memory) throws IOException, InterruptedException {
+      if (memory.isPresent() && of.writesImage) {
         memory.get().touch();
       }
-      return Optional.of(each.work.run());
-    } catch (IOException e) {
-      failures.put(each, "failed: " + e.getMessage());
-      return Optional.empty();
+      samples.add(of.work.run());
     }
-  }
 
-  private static void close(Case each, Map<Case, String> failures) {
-    try {
-      each.cleanUp.close();
-    } catch (IOException e) {
-      failures.putIfAbsent(each, "failed at its end: " + e.getMessage());
+    Outcome end(long groupBytes) {
+      try {
+        of.cleanUp.close();
+      } catch (IOException e) {
+        failure = failure.or(() -> Optional.of("failed at its end: " + e.getMessage()));
+      }
+      return failure.isPresent() || samples.isEmpty()
+          ? new Outcome.NotMeasured(of.name, failure.orElse("no rounds"))
+          : new Series(of.name, of.bytes.orElse(groupBytes), samples);
     }
   }
 }

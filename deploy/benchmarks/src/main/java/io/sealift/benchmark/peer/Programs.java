@@ -106,17 +106,8 @@ public final class Programs {
   }
 
   /** Running programs. Closing ends them. */
-  public static final class Running implements AutoCloseable {
-    private final List<Process> processes;
-    private final List<String> command;
-    private final Path output;
-
-    private Running(List<Process> processes, List<String> command, Path output) {
-      this.processes = processes;
-      this.command = command;
-      this.output = output;
-    }
-
+  public record Running(List<Process> processes, List<String> command, Path output)
+      implements AutoCloseable {
     /** Waits until all programs have ended successfully. */
     public void await(Duration timeout) throws IOException, InterruptedException {
       long deadline = System.nanoTime() + timeout.toNanos();
@@ -127,15 +118,15 @@ public final class Programs {
       }
       for (Process process : processes) {
         if (process.exitValue() != 0) {
-          String said = Files.readString(output, StandardCharsets.ISO_8859_1).strip();
-          throw new IOException(
-              "%s ended with %d: %s"
-                  .formatted(
-                      command.get(0),
-                      process.exitValue(),
-                      said.substring(Math.max(0, said.length() - MAX_COMPLAINT))));
+          throw complaint("ended with " + process.exitValue());
         }
       }
+    }
+
+    private IOException complaint(String what) throws IOException {
+      String said = Files.readString(output, StandardCharsets.ISO_8859_1).strip();
+      String end = said.substring(Math.max(0, said.length() - MAX_COMPLAINT));
+      return new IOException("%s %s: %s".formatted(command.get(0), what, end));
     }
 
     public ProcessHandle handle() {
@@ -155,12 +146,7 @@ public final class Programs {
           return said.substring(start, end);
         }
         if (isLast) {
-          throw new IOException(
-              "%s did not print '%s': %s"
-                  .formatted(
-                      command.get(0),
-                      text,
-                      said.substring(Math.max(0, said.length() - MAX_COMPLAINT))));
+          throw complaint("did not print '%s'".formatted(text));
         }
         TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
       }

@@ -62,7 +62,7 @@ public record NewProcesses(BenchCluster cluster, Path directory) {
           cluster.delete(BenchCluster.TARGET, cluster.imageId(IMPORTED));
           return sample;
         };
-    Case.WarmUp inProcess =
+    Case.Step inProcess =
         () ->
             cluster.delete(
                 BenchCluster.TARGET,
@@ -91,7 +91,7 @@ public record NewProcesses(BenchCluster cluster, Path directory) {
           Files.delete(file);
           return sample;
         };
-    Case.WarmUp inProcess =
+    Case.Step inProcess =
         () -> {
           cluster.line("image", "export", small.imageId(), "-o", file.toString());
           Files.delete(file);

@@ -47,8 +47,8 @@ public final class TaskTopic implements AutoCloseable {
   private final KafkaConsumer<String, byte[]> consumer;
 
   /** Opens the topics, and announces the key for this object's tickets to the agents. */
-  public TaskTopic(AgentPair agents) throws IOException {
-    KafkaSettings kafka = KafkaSettings.of(agents.kafkaServers());
+  public TaskTopic(KafkaSettings kafka) throws IOException {
+
     this.producer = new KafkaProducer<>(kafka.producer());
     this.consumer = new KafkaConsumer<>(kafka.consumer());
     TopicPartition progress = new TopicPartition(Topics.reports(BenchCluster.TARGET), 0);

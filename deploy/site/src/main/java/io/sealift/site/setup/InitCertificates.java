@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code init certificates}: creates an authority, and a certificate for each role. */
@@ -45,7 +44,13 @@ public final class InitCertificates extends Subcommand {
       description = "Directory for the certificates, with a subdirectory for each role.")
   private Path directory = Path.of("");
 
-  @Mixin private RegionOption regions = new RegionOption();
+  @Option(
+      names = "--regions",
+      required = true,
+      split = ",",
+      paramLabel = "REGION",
+      description = "All regions of the cluster.")
+  private List<String> regions = List.of();
 
   @Option(
       names = "--brokers",
@@ -121,7 +126,7 @@ public final class InitCertificates extends Subcommand {
       names.add(Principals.broker(number));
     }
     names.add(Principals.COORDINATOR);
-    for (RegionId region : regions.regions()) {
+    for (RegionId region : RegionOption.parse("--regions", regions)) {
       names.add(Principals.agent(region));
     }
     names.addAll(List.of(Principals.PRODUCER, Principals.MONITOR, Principals.ADMIN));

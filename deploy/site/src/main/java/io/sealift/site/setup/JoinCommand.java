@@ -17,7 +17,6 @@ import io.sealift.site.layout.MachineLayout;
 import io.sealift.site.layout.Role;
 import io.sealift.site.layout.SettingsFile;
 import io.sealift.site.layout.SystemServices;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -105,12 +104,9 @@ public final class JoinCommand extends Subcommand {
   }
 
   private JoinToken token() throws IOException, CommandFailure {
-    // Without the buffer, Java would seek in a pipe.
     String text =
         tokenText.equals("-")
-            ? new String(
-                new BufferedInputStream(input()).readNBytes(MAX_TOKEN_BYTES),
-                StandardCharsets.UTF_8)
+            ? new String(readInput(MAX_TOKEN_BYTES), StandardCharsets.UTF_8)
             : tokenText;
     return JoinToken.parse(text)
         .orElseThrow(

@@ -62,42 +62,45 @@ final class ClusterStart {
       PrintWriter err)
       throws IOException, InterruptedException, CommandFailure {
     try (ClusterSignal starting = ClusterSignal.starting(settings.layout().root())) {
-      return start(settings, environment, login, program, err, starting);
+      Path logs = settings.layout().logs();
+      System.setProperty("sealift.logs", logs.toString());
+      Runnable onLocked =
+          () -> {
+            Foreground.logTo("logback-cluster.xml");
+            starting.set();
+            login.ifPresent(TrialLogin::begin);
+          };
+      TrialCluster cluster = TrialCluster.start(settings, environment, onLocked, notices(err));
+      boolean complete = false;
+      try {
+        login.ifPresent(own -> own.complete(cluster.login(), cluster.endpoint()));
+        awaitRegions(cluster, login.map(any -> environment), program, err);
+        cluster.sync();
+        complete = true;
+        return cluster;
+      } finally {
+        if (!complete) {
+          cluster.close();
+        }
+      }
+    } catch (TimeoutException e) {
+      throw CommandFailure.failed(
+          "cannot start: %s; see %s".formatted(e.getMessage(), settings.layout().logs()), e);
     }
   }
 
-  private static TrialCluster start(
-      TrialSettings settings,
-      Map<String, String> environment,
-      Optional<TrialLogin> login,
+  /** Saves the sites for the user with this environment, if there is one. */
+  private static void awaitRegions(
+      TrialCluster cluster,
+      Optional<Map<String, String>> user,
       ProgramName program,
-      PrintWriter err,
-      ClusterSignal starting)
+      PrintWriter err)
       throws IOException, InterruptedException, CommandFailure {
-    Path logs = settings.layout().logs();
-    System.setProperty("sealift.logs", logs.toString());
-    TrialCluster cluster;
     try {
-      cluster =
-          TrialCluster.start(
-              settings,
-              environment,
-              () -> {
-                Foreground.logTo("logback-cluster.xml");
-                starting.set();
-                login.ifPresent(TrialLogin::begin);
-              },
-              notices(err));
-    } catch (TimeoutException e) {
-      throw CommandFailure.failed("cannot start: %s; see %s".formatted(e.getMessage(), logs), e);
-    }
-    boolean complete = false;
-    try {
-      login.ifPresent(own -> own.complete(cluster.login(), cluster.endpoint()));
       cluster.awaitAgents();
-      if (login.isPresent()) {
+      if (user.isPresent()) {
         var unused =
-            new SavedSites(new ApiClient(cluster.login(), TrialCluster.TIMEOUT), environment)
+            new SavedSites(new ApiClient(cluster.login(), TrialCluster.TIMEOUT), user.get())
                 .refresh();
       }
       for (Problem problem : cluster.client().call(RegionApi.LIST_PROBLEMS).problems()) {
@@ -106,9 +109,6 @@ final class ClusterStart {
           problem.remedy().ifPresent(remedy -> err.println("sealift: " + program.hint(remedy)));
         }
       }
-      err.flush();
-      cluster.sync();
-      complete = true;
     } catch (RestFailure e) {
       if (e.status() != UNAUTHORIZED) {
         throw e;
@@ -117,14 +117,7 @@ final class ClusterStart {
       err.println(
           "sealift: the access key in %s is deleted or disabled; for a new one, delete the file and start again"
               .formatted(cluster.administratorKeyFile()));
-      err.flush();
-      cluster.sync();
-      complete = true;
-    } finally {
-      if (!complete) {
-        cluster.close();
-      }
     }
-    return cluster;
+    err.flush();
   }
 }

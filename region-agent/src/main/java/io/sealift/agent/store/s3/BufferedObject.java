@@ -5,9 +5,7 @@ import io.sealift.agent.store.StoredFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Path;
 import java.util.BitSet;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,11 +90,6 @@ final class BufferedObject implements StoredFile {
       }
       present.set(next);
     }
-  }
-
-  @Override
-  public Optional<Path> localFile() {
-    return Optional.empty();
   }
 
   @Override

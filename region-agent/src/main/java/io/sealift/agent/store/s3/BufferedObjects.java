@@ -4,7 +4,6 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoredFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -116,11 +115,6 @@ final class BufferedObjects {
     @Override
     public void read(ByteBuffer target, long position) throws StoreException {
       object.read(target, position);
-    }
-
-    @Override
-    public Optional<Path> localFile() {
-      return Optional.empty();
     }
 
     @Override

@@ -8,8 +8,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.core.ResponseInputStream;
@@ -118,11 +116,6 @@ final class ObjectReader implements StoredFile {
     }
     target.position(target.position() + count);
     next += count;
-  }
-
-  @Override
-  public Optional<Path> localFile() {
-    return Optional.empty();
   }
 
   private void abort() {
