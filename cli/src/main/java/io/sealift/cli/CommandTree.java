@@ -1,8 +1,7 @@
 package io.sealift.cli;
 
-import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.command.CommandFailures;
-import io.sealift.cli.command.TerminalCommand;
+import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.command.account.AccessKeyAction;
 import io.sealift.cli.command.account.AccessKeyCreate;
 import io.sealift.cli.command.account.AccessKeyRotate;
@@ -57,13 +56,13 @@ public final class CommandTree {
 
   private static final List<CommandHelp.Group> GROUPS =
       List.of(
-          heading("Images", "image", "disk", "job", "operation", "snapshot", "key"),
-          heading(
+          new CommandHelp.Group("Images", "image", "disk", "job", "operation", "snapshot", "key"),
+          new CommandHelp.Group(
               "Clusters", "demo", "up", "server", "join", "login", "context", "status", "console"),
-          heading("Administration", "region", "agent", "account", "resource-group"),
-          heading("Recovery", "backup", "restore", "confirm-restore", "rebuild"),
-          heading("Services", "init", "kafka", "coordinator", "region-agent"),
-          heading("More", "request", "completion", "version", "help"));
+          new CommandHelp.Group("Administration", "region", "agent", "account", "resource-group"),
+          new CommandHelp.Group("Recovery", "backup", "restore", "confirm-restore", "rebuild"),
+          new CommandHelp.Group("Services", "init", "kafka", "coordinator", "region-agent"),
+          new CommandHelp.Group("More", "request", "completion", "version", "help"));
 
   private final Map<String, String> environment;
   private final InputStream input;
@@ -89,11 +88,7 @@ public final class CommandTree {
     this.siteCommands = siteCommands;
     this.environment = Map.copyOf(environment);
     this.input = input;
-    this.objects = new ObjectCommands( geometry);
-  }
-
-  private static CommandHelp.Group heading(String heading, String... commands) {
-    return new CommandHelp.Group(heading, List.of(commands));
+    this.objects = new ObjectCommands(geometry);
   }
 
   public CommandLine build() {
@@ -156,18 +151,9 @@ public final class CommandTree {
   private CommandGroup context() {
     CommandGroup context = new CommandGroup("context", "List, choose and delete saved clusters.");
     context.add("list", ContextList::new);
-    context.add(
-        "use",
-        () ->
-            new ContextAction( ContextAction.Action.USE), "Use a saved cluster from now on.");
-    context.add("delete", CommandTree::deleteContext, "Delete a saved cluster and its access key from this machine.");
+    context.add("use", ContextAction.Use::new);
+    context.add("delete", ContextAction.Delete::new);
     return context;
-  }
-
-  private static CommandLine deleteContext() {
-    CommandLine delete = new CommandLine(new ContextAction(ContextAction.Action.DELETE));
-    delete.getCommandSpec().aliases("rm");
-    return delete;
   }
 
   private CommandGroup region() {
@@ -183,7 +169,7 @@ public final class CommandTree {
 
   private CommandGroup request() {
     CommandGroup request = new CommandGroup("request", "Sign copy requests for Kafka.");
-    request.add("sign", () -> new RequestSign( InstantSource.system()));
+    request.add("sign", () -> new RequestSign(InstantSource.system()));
     return request;
   }
 
@@ -191,7 +177,10 @@ public final class CommandTree {
     CommandGroup account = new CommandGroup("account", "Manage accounts and their access keys.");
     account.add("create", AccountCreate::new);
     account.add("list", AccountList::new);
-    account.add("usage", ObjectCommands::usage, "Show stored bytes and quotas. Administrators see all accounts.");
+    account.add(
+        "usage",
+        ObjectCommands::usage,
+        "Show stored bytes and quotas. Administrators see all accounts.");
     account.add("quota", AccountQuota::new);
     account.add("key-create", AccessKeyCreate::new);
     account.add("key-rotate", AccessKeyRotate::new);

@@ -26,6 +26,7 @@ import io.sealift.agent.server.BlockServer;
 import io.sealift.agent.server.ControlServer;
 import io.sealift.agent.server.DownloadHandler;
 import io.sealift.agent.server.Futures;
+import io.sealift.agent.server.HostHandler;
 import io.sealift.agent.server.HttpPort;
 import io.sealift.agent.server.ManagementPort;
 import io.sealift.agent.server.ManagementServer;
@@ -116,11 +117,14 @@ final class AgentServices implements AutoCloseable {
   private final Endpoint blockEndpoint;
   private final Endpoint controlEndpoint;
 
+  /** The parts that an agent creates before its services. */
+  record Parts(Kms kms, Reporter reporter, HostHandler hosts) {}
+
   /** Locks the store and opens the ports. */
   AgentServices(
       RegionAgentSettings settings,
       OpenedStore opened,
-      AgentDependencies parts,
+      Parts parts,
       Telemetry telemetry,
       Supplier<Optional<String>> whyNotReady)
       throws StoreException {

@@ -125,7 +125,7 @@ public final class RegionAgent implements AutoCloseable {
 
       Kms kms = keyService(settings, telemetry);
       var parts =
-          new AgentDependencies(
+          new AgentServices.Parts(
               kms, reports, new HostHandler(access, kms, audit, telemetry.registry()));
       AgentServices wired =
           new AgentServices(settings, entry.opened(), parts, telemetry, this::whyNotReady);

@@ -89,7 +89,7 @@ final class TestRegion implements AutoCloseable {
         new HostAccess(
             region, new CoordinatorTime(Clock.systemUTC(), new SteadyClock()), new SteadyClock());
     var parts =
-        new AgentDependencies(
+        new AgentServices.Parts(
             kms, reporter, new HostHandler(access, kms, audit, telemetry.registry()));
     this.services = new AgentServices(settings, store, parts, telemetry, Optional::empty);
     this.client =

@@ -10,47 +10,38 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code context use} and {@code context delete}. */
-@Command
-public final class ContextAction extends Subcommand {
-  /** What to do with a saved cluster. */
-  public enum Action {
-    USE("now using %s"),
-    DELETE("deleted %s");
-
-    private final String done;
-
-    Action(String done) {
-      this.done = done;
-    }
-  }
-
-  private final Action action;
-
+/** A command that changes one saved cluster. */
+public abstract class ContextAction extends Subcommand {
   @Parameters(paramLabel = "NAME", description = "Name of the saved cluster.")
-  private String name = "";
+  String name = "";
 
-  public ContextAction(Action action) {
-    this.action = action;
+  /** {@code context use}. */
+  @Command(description = "Use a saved cluster from now on.")
+  public static final class Use extends ContextAction {
+    @Override
+    protected void run() throws IOException, CommandFailure {
+      SavedContexts.of(environment()).use(name);
+      printout.result(Map.of("context", name));
+      printout.line("now using " + name);
+      new ClusterFinder(environment()).overriding(name).ifPresent(printout::line);
+    }
   }
 
-  @Override
-  protected void run() throws IOException, CommandFailure {
-    SavedContexts contexts = SavedContexts.of(environment());
-    switch (action) {
-      case USE -> contexts.use(name);
-      case DELETE -> {
-        Map<String, String> variables = contexts.variables(name);
-        contexts.delete(name);
-        if (!contexts.all().containsValue(variables)) {
-          SavedSites.delete(environment(), variables);
-        }
+  /** {@code context delete}. */
+  @Command(
+      aliases = "rm",
+      description = "Delete a saved cluster and its access key from this machine.")
+  public static final class Delete extends ContextAction {
+    @Override
+    protected void run() throws IOException, CommandFailure {
+      SavedContexts contexts = SavedContexts.of(environment());
+      Map<String, String> variables = contexts.variables(name);
+      contexts.delete(name);
+      if (!contexts.all().containsValue(variables)) {
+        SavedSites.delete(environment(), variables);
       }
-    }
-    printout.result(Map.of("context", name));
-    printout.line(action.done.formatted(name));
-    if (action == Action.USE) {
-      new ClusterFinder(environment()).overriding(name).ifPresent(printout::line);
+      printout.result(Map.of("context", name));
+      printout.line("deleted " + name);
     }
   }
 }

@@ -40,8 +40,8 @@ public final class CommandHelp {
 
   /** Commands under one heading of the program's help. */
   public record Group(String heading, List<String> commands) {
-    public Group {
-      commands = List.copyOf(commands);
+    public Group(String heading, String... commands) {
+      this(heading, List.of(commands));
     }
   }
 

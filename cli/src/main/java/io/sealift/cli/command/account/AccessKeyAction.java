@@ -9,12 +9,10 @@ import io.sealift.api.AccountApi.ImportedVersion;
 import io.sealift.api.Remedy;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import io.sealift.copy.RegionId;
 import java.io.IOException;
 import java.time.Instant;
@@ -36,8 +34,7 @@ public abstract class AccessKeyAction extends ClientCommand {
   @Command(description = "Enable an access key.")
   public static final class Enable extends AccessKeyAction {
     @Override
-    protected void run(ApiClient client)
-        throws IOException, InterruptedException, CommandFailure {
+    protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
       client.call(AccountApi.ENABLE_ACCESS_KEY.of(account(), key()));
       sites().await();
       done(Map.of("accessKeyId", key()), Map.of());
@@ -48,8 +45,7 @@ public abstract class AccessKeyAction extends ClientCommand {
   @Command(description = "Delete an access key.")
   public static final class Delete extends AccessKeyAction {
     @Override
-    protected void run(ApiClient client)
-        throws IOException, InterruptedException, CommandFailure {
+    protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
       var deletion = AccountApi.DELETE_ACCESS_KEY.of(account(), key());
       List<RegionId> scope = scope(client);
       client.call(deletion);
@@ -64,8 +60,7 @@ public abstract class AccessKeyAction extends ClientCommand {
               + " imported.")
   public static final class Disable extends AccessKeyAction {
     @Override
-    protected void run(ApiClient client)
-        throws IOException, InterruptedException, CommandFailure {
+    protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
       var disabling = AccountApi.DISABLE_ACCESS_KEY.of(account(), key());
       List<RegionId> scope = scope(client);
       DisabledAccessKey disabled = client.call(disabling, new DisableRequest(Optional.empty()));

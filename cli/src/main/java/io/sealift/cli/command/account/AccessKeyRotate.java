@@ -8,11 +8,9 @@ import io.sealift.api.AccountApi.DisableRequest;
 import io.sealift.api.AccountApi.NewAccessKey;
 import io.sealift.api.KeyPermission;
 import io.sealift.api.Open;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ExitCode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +32,7 @@ public final class AccessKeyRotate extends AccessKeyAction {
   @Mixin private ExpiryOption expiry = new ExpiryOption();
 
   @Override
-  protected void run(ApiClient client)
-      throws IOException, InterruptedException, CommandFailure {
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     var disabling = AccountApi.DISABLE_ACCESS_KEY.of(account(), key());
     AccessKeyRequest successor = successor(client);
     NewAccessKey made = client.call(AccountApi.CREATE_ACCESS_KEY.of(account()), successor);

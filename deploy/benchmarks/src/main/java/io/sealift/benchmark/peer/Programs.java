@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /** Starts other programs, and waits for them with a timeout. */
 public final class Programs {
@@ -87,9 +86,8 @@ public final class Programs {
   public static String version(String program, String... arguments) {
     List<String> command = new ArrayList<>(List.of(program));
     command.addAll(List.of(arguments));
-    @Nullable Process process = null;
     try {
-      process = new ProcessBuilder(command).redirectErrorStream(true).start();
+      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
       String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       return text.lines()
           .filter(line -> line.matches(".*\\d.*"))
@@ -98,10 +96,6 @@ public final class Programs {
           .strip();
     } catch (IOException e) {
       return program + ", version unknown";
-    } finally {
-      if (process != null) {
-        process.destroy();
-      }
     }
   }
 

@@ -50,7 +50,7 @@ public record AgentCopy(SourceImage source, TaskTopic topic) {
     return new Case(NAME, this::run).warmUps((int) Math.max(1, warmUps));
   }
 
-  private Sample run() throws IOException {
+  private Sample run() throws IOException, InterruptedException {
     Manifest manifest = source.manifest();
     SourceSnapshot from =
         new SourceSnapshot(BenchCluster.SOURCE, manifest.snapshotId(), manifest.sealId());
@@ -81,9 +81,10 @@ public record AgentCopy(SourceImage source, TaskTopic topic) {
     Stopwatch watch = Stopwatch.start();
     topic.perform(tasks, SegmentSealed.class);
     Sample sample = watch.stop();
-    topic.perform(
-        head -> new TaskMessage.DeleteSnapshots(head, List.of(plan.snapshotId()), List.of()),
-        SnapshotsDeleted.class);
+    TaskMessage deletion =
+        new TaskMessage.DeleteSnapshots(
+            topic.head(topic.newJob()), List.of(plan.snapshotId()), List.of());
+    topic.perform(List.of(deletion), SnapshotsDeleted.class);
     return sample;
   }
 
@@ -111,7 +112,7 @@ public record AgentCopy(SourceImage source, TaskTopic topic) {
   }
 
   private PreparedSnapshot prepare(CopyJobId job, SnapshotPlan plan, Tickets tickets)
-      throws IOException {
+      throws IOException, InterruptedException {
     TaskMessage.PrepareTarget task =
         new TaskMessage.PrepareTarget(
             topic.head(job),

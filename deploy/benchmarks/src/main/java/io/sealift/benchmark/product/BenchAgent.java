@@ -11,7 +11,6 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreMarker;
 import io.sealift.audit.AuditSettings;
 import io.sealift.copy.AgentId;
-import io.sealift.copy.AgentName;
 import io.sealift.copy.ClusterId;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
@@ -34,16 +33,9 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /** The only agent of a region, without a coordinator. */
-public final class BenchAgent implements AutoCloseable {
+public record BenchAgent(Telemetry telemetry, RegionAgent agent) implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
   private static final ClusterId CLUSTER = new ClusterId(ClusterId.PREFIX + "bench");
-  private final Telemetry telemetry;
-  private final RegionAgent agent;
-
-  private BenchAgent(Telemetry telemetry, RegionAgent agent) {
-    this.telemetry = telemetry;
-    this.agent = agent;
-  }
 
   /**
    * Starts the agent.
@@ -54,7 +46,7 @@ public final class BenchAgent implements AutoCloseable {
       throws IOException, InterruptedException {
     RegionAgentSettings settings =
         new RegionAgentSettings(
-            nameOf(region).agentId(),
+            new AgentId("bench-" + region),
             region,
             kafka,
             Files.createDirectories(home.resolve("store")),
@@ -85,10 +77,6 @@ public final class BenchAgent implements AutoCloseable {
         telemetry.close();
       }
     }
-  }
-
-  static AgentName nameOf(RegionId region) {
-    return new AgentName(region, new AgentId("bench-" + region));
   }
 
   /**

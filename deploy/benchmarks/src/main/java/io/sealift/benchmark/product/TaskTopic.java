@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.function.Function;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -47,7 +46,7 @@ public final class TaskTopic implements AutoCloseable {
   private final KafkaConsumer<String, byte[]> consumer;
 
   /** Opens the topics, and announces the key for this object's tickets to the agents. */
-  public TaskTopic(KafkaSettings kafka) throws IOException {
+  public TaskTopic(KafkaSettings kafka) throws IOException, InterruptedException {
 
     this.producer = new KafkaProducer<>(kafka.producer());
     this.consumer = new KafkaConsumer<>(kafka.consumer());
@@ -64,16 +63,14 @@ public final class TaskTopic implements AutoCloseable {
                 JsonMessageCodec.of(DirectiveMessage.class).encode(key))));
   }
 
-  private void send(List<ProducerRecord<String, byte[]>> records) throws IOException {
+  private void send(List<ProducerRecord<String, byte[]>> records)
+      throws IOException, InterruptedException {
     List<Future<RecordMetadata>> sent = records.stream().map(producer::send).toList();
     for (Future<RecordMetadata> each : sent) {
       try {
         each.get();
       } catch (ExecutionException e) {
         throw new IOException(e.getCause());
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new IOException(e);
       }
     }
   }
@@ -99,7 +96,7 @@ public final class TaskTopic implements AutoCloseable {
    * arrived.
    */
   <T extends AttemptReport> List<T> perform(List<? extends TaskMessage> wanted, Class<T> result)
-      throws IOException {
+      throws IOException, InterruptedException {
     Set<TaskId> open = new HashSet<>();
     List<ProducerRecord<String, byte[]>> records = new ArrayList<>();
     for (TaskMessage task : wanted) {
@@ -123,11 +120,6 @@ public final class TaskTopic implements AutoCloseable {
       }
     }
     return results;
-  }
-
-  <T extends AttemptReport> T perform(Function<TaskHead, TaskMessage> task, Class<T> result)
-      throws IOException {
-    return perform(List.of(task.apply(head(newJob()))), result).get(0);
   }
 
   private ReportMessage read(ConsumerRecord<String, byte[]> record) throws IOException {

@@ -13,10 +13,14 @@ import io.sealift.telemetry.Telemetry;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -47,7 +51,44 @@ final class CoordinatorStart {
     }
   }
 
-  static CoordinatorSettings settings(String kafka, Path directory) throws ConfigException {
+  /**
+   * Starts a standby, kills the owner of the engine, and measures the time until the standby has
+   * decided a request. Runs in its own process.
+   */
+  static final class Takeover {
+    /** Enough for the standby to join the group of coordinators. */
+    private static final long SETTLE_SECONDS = 10;
+
+    private Takeover() {}
+
+    /**
+     * Needs the addresses of Kafka, and the owner's data directory and process id. The result is in
+     * seconds, from the earliest time at which Kafka can have noticed the owner's death.
+     */
+    public static void main(String[] arguments)
+        throws IOException, InterruptedException, TimeoutException, ConfigException {
+      Path owner = Path.of(arguments[1]);
+      Path standby = Files.createTempDirectory(owner.resolveSibling(""), "standby");
+      for (String file : List.of("secrets.key", "administrator.env")) {
+        Files.copy(owner.resolve(file), standby.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
+      }
+      CoordinatorSettings settings = settings(arguments[0], standby);
+      try (Telemetry telemetry = new Telemetry();
+          Coordinator coordinator = Coordinator.start(settings, telemetry)) {
+        decide(coordinator);
+        TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
+        ProcessHandle.of(Long.parseLong(arguments[2])).orElseThrow().destroyForcibly();
+        // The owner's last heartbeat may be a twelfth of the timeout old.
+        Duration unnoticed = CoordinatorSettings.SESSION_TIMEOUT.multipliedBy(11).dividedBy(12);
+        long noticed = System.nanoTime() + unnoticed.toNanos();
+        TimeUnit.NANOSECONDS.sleep(unnoticed.toNanos());
+        decide(coordinator);
+        ChildProcess.finish((System.nanoTime() - noticed) / 1e9);
+      }
+    }
+  }
+
+  private static CoordinatorSettings settings(String kafka, Path directory) throws ConfigException {
     return CoordinatorSettings.of(
         CoordinatorSettings.read(
             Optional.empty(),
@@ -65,7 +106,7 @@ final class CoordinatorStart {
   }
 
   /** Sends a request, and returns when the engine has decided it. */
-  static void decide(Coordinator coordinator) throws IOException, InterruptedException {
+  private static void decide(Coordinator coordinator) throws IOException, InterruptedException {
     ApiClient client =
         new ApiClient(
             new ClientSettings(

@@ -116,7 +116,7 @@ public record ScaleRun(boolean quick, Consumer<String> progress) {
       double seconds =
           ChildProcess.run(
               Double.class,
-              Takeover.class,
+              CoordinatorStart.Takeover.class,
               LARGE_COORDINATOR,
               kafka,
               directory,

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The versions of a small Debian disk. */
 public enum DebianVersion {
@@ -36,10 +35,8 @@ public enum DebianVersion {
 
   /** Why the disks cannot be created on this machine. Empty if they can. */
   public static Optional<String> missing() {
-    return Stream.of(
-            Programs.missing("mmdebstrap", "mmdebstrap"), Programs.missing("debugfs", "e2fsprogs"))
-        .flatMap(Optional::stream)
-        .findFirst();
+    return Programs.missing("mmdebstrap", "mmdebstrap")
+        .or(() -> Programs.missing("debugfs", "e2fsprogs"));
   }
 
   /** Creates the disks of all versions, with packages from this machine's package sources. */

@@ -6,11 +6,10 @@ import io.sealift.config.ConfigKey;
 import io.sealift.config.ConfigValues;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
+import io.sealift.file.Resources;
 import io.sealift.site.broker.FreePort;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,7 +17,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Matcher;
@@ -49,21 +47,17 @@ public final class SettingsFile {
     this.isNew = !role.isSetIn(properties());
   }
 
-  private String template() throws IOException {
-    try (InputStream input =
-        SettingsFile.class.getResourceAsStream(String.valueOf(path().getFileName()))) {
-      Map<String, Path> places =
-          Map.of(
-              MachineLayout.PACKAGE.settings().toString(),
-              layout.settings(),
-              MachineLayout.PACKAGE.data().toString(),
-              layout.data());
-      return Pattern.compile(String.join("|", places.keySet()))
-          .matcher(new String(Objects.requireNonNull(input).readAllBytes(), StandardCharsets.UTF_8))
-          .replaceAll(
-              place ->
-                  Matcher.quoteReplacement(escaped(String.valueOf(places.get(place.group())))));
-    }
+  private String template() {
+    Map<String, Path> places =
+        Map.of(
+            MachineLayout.PACKAGE.settings().toString(),
+            layout.settings(),
+            MachineLayout.PACKAGE.data().toString(),
+            layout.data());
+    return Pattern.compile(String.join("|", places.keySet()))
+        .matcher(Resources.text(SettingsFile.class, String.valueOf(path().getFileName())))
+        .replaceAll(
+            place -> Matcher.quoteReplacement(escaped(String.valueOf(places.get(place.group())))));
   }
 
   Role role() {
