@@ -24,7 +24,7 @@ public final class AccessKeyFile {
   private AccessKeyFile() {}
 
   public static AccessKey openOrCreate(Path file, IdSource ids) throws IOException {
-    String text = OwnerOnlyFile.readOrCreate(file, () -> lines(AccessKey.random(ids)));
+    String text = CoordinatorFiles.readOrCreate(file, () -> lines(AccessKey.random(ids)));
     Map<String, String> values = new LinkedHashMap<>();
     for (String line : text.lines().map(String::strip).toList()) {
       int equals = line.indexOf('=');

@@ -2,12 +2,16 @@ package io.sealift.coordinator.account;
 
 import io.sealift.copy.IdSource;
 import io.sealift.file.AtomicFile;
+import io.sealift.file.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 
 /** The files in a coordinator's data directory that a backup or a restore uses. */
 public record CoordinatorFiles(Path directory) {
+  private static final int MAX_BYTES = 4096;
+
   public Path secrets() {
     return directory.resolve("secrets.key");
   }
@@ -33,5 +37,25 @@ public record CoordinatorFiles(Path directory) {
       AtomicFile.writePrivate(file, "coordinator-" + ids.next());
     }
     return Files.readString(file).strip();
+  }
+
+  /**
+   * Reads a small text file with a secret that only its owner may read. The file is created
+   * atomically and never replaced. If several processes start at once, one creates the file and all
+   * read it. If the file does not exist, creates it with the text of {@code first}.
+   */
+  static String readOrCreate(Path path, Supplier<String> first) throws IOException {
+    if (!Files.exists(path)) {
+      Directories.create(path.toAbsolutePath().resolveSibling(""));
+      AtomicFile.createPrivate(path, first.get());
+    }
+    if (Directories.isOpenToOthers(path)) {
+      throw new IOException(
+          "cannot use %s: it must be readable by its owner only (mode 0600)".formatted(path));
+    }
+    if (Files.size(path) > MAX_BYTES) {
+      throw new IOException("cannot use %s: it is too long for a key file".formatted(path));
+    }
+    return Files.readString(path);
   }
 }

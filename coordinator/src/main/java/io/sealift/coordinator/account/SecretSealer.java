@@ -46,7 +46,7 @@ public final class SecretSealer {
     return of(
         keyFile,
         List.of(
-            OwnerOnlyFile.readOrCreate(keyFile, SecretSealer::newKey).strip().split("\\R", -1)));
+            CoordinatorFiles.readOrCreate(keyFile, SecretSealer::newKey).strip().split("\\R", -1)));
   }
 
   /**

@@ -9,14 +9,18 @@ import io.sealift.api.TargetStateName;
 import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
+import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.ImageIndex;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.view.ClusterView;
+import io.sealift.coordinator.view.RuleScan;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.telemetry.MetricNames;
@@ -27,15 +31,19 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The gauges that are computed from the cluster's state for each scrape. */
 public final class ClusterGauges {
+  /** For each family that a region lacks: when the oldest missing version was created. */
+  private final RuleScan<Map<RegionId, Instant>> scan = new RuleScan<>();
+
   private final ClusterView view;
   private final MeterRegistry registry;
   private final GaugeRows rows;
   private final RegionGauges regions;
-  private final RuleGauges rules;
   private final TargetGauges targets;
 
   /** The gauges are empty until the first {@link #refresh}. */
@@ -45,7 +53,6 @@ public final class ClusterGauges {
     this.registry = registry;
     this.rows = new GaugeRows(registry);
     this.regions = new RegionGauges(view, agents, rows);
-    this.rules = new RuleGauges(view, rows);
     this.targets = new TargetGauges(view, progress, rows);
   }
 
@@ -63,7 +70,7 @@ public final class ClusterGauges {
       regions.add(region, now);
     }
     addAccounts(now);
-    rules.add(now);
+    addRules(now);
     targets.add(now);
   }
 
@@ -142,5 +149,35 @@ public final class ClusterGauges {
         rows.count(MetricNames.SHARED_IMAGES, tags.and("region", region.value()), count);
       }
     }
+  }
+
+  /** Gauges of the regions that lack a version that a rule wants there. */
+  private void addRules(Instant now) {
+    List<Map<RegionId, Instant>> missing =
+        view.read(state -> scan.next(state, ClusterGauges::missing));
+
+    for (RegionId region : view.regions()) {
+      List<Instant> since =
+          missing.stream().flatMap(of -> Stream.ofNullable(of.get(region))).toList();
+      Instant oldest = since.stream().min(Comparator.naturalOrder()).orElse(now);
+      Tags tags = Tags.of("region", region.value());
+      rows.count(MetricNames.REPLICATION_BEHIND, tags, since.size());
+      rows.between(MetricNames.REPLICATION_LAG, tags, oldest, now);
+    }
+  }
+
+  private static Optional<Map<RegionId, Instant>> missing(
+      FamilyVersions family, KeptVersions kept) {
+    List<RegionId> covered = family.rule().orElseThrow().regions(family.state().regions());
+    Map<RegionId, Instant> oldest = new HashMap<>();
+    for (VersionId version : kept.wanted()) {
+      for (RegionId region : family.lacking(version, covered)) {
+        family
+            .images(version)
+            .forEach(
+                image -> oldest.merge(region, image.createdAt(), (a, b) -> a.isBefore(b) ? a : b));
+      }
+    }
+    return oldest.isEmpty() ? Optional.empty() : Optional.of(oldest);
   }
 }

@@ -13,7 +13,6 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionRate;
 import io.sealift.coordinator.state.Restore;
-import io.sealift.coordinator.state.SegmentRef;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
@@ -148,8 +147,8 @@ final class Dispatcher implements Decider {
       if (next.isEmpty()) {
         return;
       }
-      SegmentRef ref = state().work().pending(next.get()).first();
-      lifecycle().start(next.get(), new CopyTask.Segment(ref.snapshotId(), ref.segment()));
+
+      lifecycle().start(next.get(), state().work().pending(next.get()).first());
     }
   }
 

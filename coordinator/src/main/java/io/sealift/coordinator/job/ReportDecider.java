@@ -13,11 +13,11 @@ import io.sealift.coordinator.job.scrub.FaultySources;
 import io.sealift.coordinator.job.scrub.SnapshotChecks;
 import io.sealift.coordinator.rules.QuotaRules;
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.CopyTask.Segment;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.SealedSegment;
-import io.sealift.coordinator.state.SegmentRef;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
@@ -111,7 +111,7 @@ record ReportDecider(DecisionContext context) implements Decider {
   }
 
   private void segmentSealed(ReportMessage.SegmentSealed report) {
-    SegmentRef ref = new SegmentRef(report.snapshotId(), report.receipt().segment());
+    Segment ref = new Segment(report.snapshotId(), report.receipt().segment());
     Optional<TargetCopy> target = state().work().openTargetOf(report.snapshotId());
     boolean known =
         target.isPresent()
@@ -164,7 +164,7 @@ record ReportDecider(DecisionContext context) implements Decider {
     }
   }
 
-  private boolean isWanted(TargetCopy target, SegmentRef ref) {
+  private boolean isWanted(TargetCopy target, Segment ref) {
     Snapshot snapshot = state().snapshot(ref.snapshotId()).orElseThrow();
     if (target.imported()) {
       return ref.segment() < snapshot.geometry().segmentCount();

@@ -124,7 +124,13 @@ public record CopyTask(
   public record Prepare() implements Work {}
 
   /** Copy one segment of a target's snapshot. */
-  public record Segment(SnapshotId snapshotId, int segment) implements Work {}
+  public record Segment(SnapshotId snapshotId, int segment) implements Work, Comparable<Segment> {
+    @Override
+    public int compareTo(Segment other) {
+      int bySnapshot = snapshotId.compareTo(other.snapshotId);
+      return bySnapshot != 0 ? bySnapshot : Integer.compare(segment, other.segment);
+    }
+  }
 
   /** Write the manifests of a target. */
   public record Commit() implements Work {}

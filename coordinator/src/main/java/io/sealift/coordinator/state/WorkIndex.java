@@ -1,6 +1,7 @@
 package io.sealift.coordinator.state;
 
 import io.sealift.api.OperationState;
+import io.sealift.coordinator.state.CopyTask.Segment;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class WorkIndex {
   private static final class Open {
     TargetCopy target;
-    @Nullable NavigableSet<SegmentRef> pending;
+    @Nullable NavigableSet<Segment> pending;
 
     Open(TargetCopy target) {
       this.target = target;
@@ -38,7 +39,7 @@ public final class WorkIndex {
   private final NavigableSet<TargetId> uploading = new TreeSet<>();
   private final Map<SnapshotId, TargetId> owners = new HashMap<>();
   private final TreeMap<TargetId, TreeMap<TaskId, CopyTask>> tasks = new TreeMap<>();
-  private final Map<SegmentRef, TaskId> tasksBySegment = new HashMap<>();
+  private final Map<Segment, TaskId> tasksBySegment = new HashMap<>();
   private final TreeMap<RegionId, Integer> dispatchedSegments = new TreeMap<>();
 
   private final Map<RegionId, Set<TargetId>> rebuilds = new HashMap<>();
@@ -66,7 +67,7 @@ public final class WorkIndex {
     } else if (after instanceof SealedSegment sealed) {
       pendingOf(sealed.snapshotId())
           .ifPresent(
-              set -> set.remove(new SegmentRef(sealed.snapshotId(), sealed.receipt().segment())));
+              set -> set.remove(new Segment(sealed.snapshotId(), sealed.receipt().segment())));
     }
   }
 
@@ -127,10 +128,9 @@ public final class WorkIndex {
     }
     if (after != null) {
       tasks.computeIfAbsent(after.targetId(), id -> new TreeMap<>()).put(after.taskId(), after);
-      if (after.work() instanceof CopyTask.Segment work) {
-        SegmentRef ref = new SegmentRef(work.snapshotId(), work.segment());
-        tasksBySegment.put(ref, after.taskId());
-        pendingOf(work.snapshotId()).ifPresent(set -> set.remove(ref));
+      if (after.work() instanceof Segment work) {
+        tasksBySegment.put(work, after.taskId());
+        pendingOf(work.snapshotId()).ifPresent(set -> set.remove(work));
         if (after.phase() == CopyTask.Phase.DISPATCHED) {
           dispatchedSegments.merge(after.region(), 1, Integer::sum);
         }
@@ -146,14 +146,13 @@ public final class WorkIndex {
         tasks.remove(task.targetId());
       }
     }
-    if (task.work() instanceof CopyTask.Segment work) {
-      SegmentRef ref = new SegmentRef(work.snapshotId(), work.segment());
-      tasksBySegment.remove(ref, task.taskId());
+    if (task.work() instanceof Segment work) {
+      tasksBySegment.remove(work, task.taskId());
       if (task.phase() == CopyTask.Phase.DISPATCHED) {
         dispatchedSegments.merge(task.region(), -1, Integer::sum);
       }
       if (state.find(SealedSegment.key(work.snapshotId(), work.segment())).isEmpty()) {
-        pendingOf(work.snapshotId()).ifPresent(set -> set.add(ref));
+        pendingOf(work.snapshotId()).ifPresent(set -> set.add(work));
       }
     }
   }
@@ -163,7 +162,7 @@ public final class WorkIndex {
     return Collections.unmodifiableNavigableSet(uploading);
   }
 
-  private Optional<NavigableSet<SegmentRef>> pendingOf(SnapshotId snapshotId) {
+  private Optional<NavigableSet<Segment>> pendingOf(SnapshotId snapshotId) {
     return Optional.ofNullable(owners.get(snapshotId)).map(open::get).map(entry -> entry.pending);
   }
 
@@ -177,7 +176,7 @@ public final class WorkIndex {
   }
 
   /** Returns the segments of a copy that have no task yet; always empty for an import. */
-  public NavigableSet<SegmentRef> pending(TargetId id) {
+  public NavigableSet<Segment> pending(TargetId id) {
     @Nullable Open entry = open.get(id);
     if (entry == null) {
       return Collections.emptyNavigableSet();
@@ -188,8 +187,8 @@ public final class WorkIndex {
     return Collections.unmodifiableNavigableSet(entry.pending);
   }
 
-  private NavigableSet<SegmentRef> build(TargetCopy target) {
-    TreeSet<SegmentRef> refs = new TreeSet<>();
+  private NavigableSet<Segment> build(TargetCopy target) {
+    TreeSet<Segment> refs = new TreeSet<>();
     for (SnapshotId snapshotId : target.snapshots()) {
       state
           .snapshot(snapshotId)
@@ -200,7 +199,7 @@ public final class WorkIndex {
           .ifPresent(
               source ->
                   source.segments().stream()
-                      .mapToObj(segment -> new SegmentRef(snapshotId, segment))
+                      .mapToObj(segment -> new Segment(snapshotId, segment))
                       .filter(ref -> !tasksBySegment.containsKey(ref))
                       .filter(ref -> !state.segments().of(snapshotId).containsKey(ref.segment()))
                       .forEach(refs::add));
@@ -226,7 +225,7 @@ public final class WorkIndex {
     long sum = state.segments().plainBytes(target.snapshots());
     for (CopyTask task : tasksOf(target.id())) {
       long bytes = reported.applyAsLong(task.taskId());
-      if (bytes > 0 && task.work() instanceof CopyTask.Segment segment) {
+      if (bytes > 0 && task.work() instanceof Segment segment) {
         sum += Math.min(bytes, openBytes(segment));
       }
     }
@@ -243,7 +242,7 @@ public final class WorkIndex {
             .orElse(0L);
   }
 
-  public Optional<TaskId> taskFor(SegmentRef ref) {
+  public Optional<TaskId> taskFor(Segment ref) {
     return Optional.ofNullable(tasksBySegment.get(ref));
   }
 

@@ -13,7 +13,6 @@ import io.sealift.coordinator.alibaba.ecs.EcsServices;
 import io.sealift.coordinator.alibaba.kms.KmsServices;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec;
 import io.sealift.coordinator.alibaba.rpc.Product;
-import io.sealift.coordinator.alibaba.rpc.RpcAction;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.rules.CatalogPolicy;
@@ -70,7 +69,7 @@ final class GoodRequests {
             new OperationWatch(view),
             (region, use, trace) -> CompletableFuture.failedFuture(new IllegalStateException()),
             Optional.empty());
-    return ApiActions.of(ecs, kms).all().stream().map(RpcAction::spec);
+    return ApiActions.of(ecs, kms).all().stream();
   }
 
   /** Whether an agent would have to be asked; there is none here. */

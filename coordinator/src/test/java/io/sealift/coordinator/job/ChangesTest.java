@@ -10,9 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.job.batch.Changes;
+import io.sealift.coordinator.state.CopyTask.Segment;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.SegmentRef;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AttemptId;
@@ -32,7 +32,7 @@ class ChangesTest {
   @Test
   void aSegmentWhoseSealingIsUndoneIsHandedOut() {
     TargetCopy target = cluster.creating(copy("t", cluster.image(0, 1), to(SOUTH)), ACME);
-    Set<SegmentRef> pending = Set.copyOf(cluster.state.work().pending(target.id()));
+    Set<Segment> pending = Set.copyOf(cluster.state.work().pending(target.id()));
     assertThat(pending).hasSize(2);
     AttemptId attempt = cluster.attempt();
     ReportMessage late =

@@ -10,9 +10,9 @@ import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.RefusedRequest;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.CopyTask.Segment;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.SegmentRef;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TestSigner;
@@ -125,7 +125,7 @@ class ReplayTest {
           .as(where)
           .containsExactlyElementsOf(live.work().tasksOf(task.targetId()));
       if (task.work() instanceof CopyTask.Segment work) {
-        SegmentRef ref = new SegmentRef(work.snapshotId(), work.segment());
+        Segment ref = new Segment(work.snapshotId(), work.segment());
         assertThat(replayed.work().taskFor(ref)).as(where).isEqualTo(live.work().taskFor(ref));
       }
     }

@@ -11,7 +11,6 @@ import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyTargetRequest;
 import io.sealift.protocol.StrictJson;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -152,7 +151,7 @@ final class CopyImagesTemplate {
     for (JsonNode each : list) {
       if (!each.isObject()
           || !each.path("DestinationRegionId").isTextual()
-          || !DESTINATION_FIELDS.containsAll(names(each))) {
+          || !each.propertyStream().map(Map.Entry::getKey).allMatch(DESTINATION_FIELDS::contains)) {
         throw invalid(
             "Destinations: each must be an object of " + String.join(", ", DESTINATION_FIELDS));
       }
@@ -173,12 +172,6 @@ final class CopyImagesTemplate {
 
   private static Optional<String> text(JsonNode node) {
     return Optional.of(node.asText("")).filter(text -> !text.isEmpty());
-  }
-
-  private static Set<String> names(JsonNode object) {
-    Set<String> names = new HashSet<>();
-    object.fieldNames().forEachRemaining(names::add);
-    return names;
   }
 
   private static Optional<Boolean> flag(JsonNode node) {

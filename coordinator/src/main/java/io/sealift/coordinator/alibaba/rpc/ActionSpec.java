@@ -10,6 +10,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,7 @@ public final class ActionSpec {
   private final Product product;
   private final String name;
   private final Access access;
+  private final Function<RpcCall, CompletionStage<Fields>> run;
   private final Map<String, ParameterRule> rules = new LinkedHashMap<>();
 
   private RpcException forbidden =
@@ -53,10 +56,12 @@ public final class ActionSpec {
               + " RAM.");
   private int maxBodyBytes = BODY_BYTES;
 
-  ActionSpec(Product product, String name, Access access) {
+  ActionSpec(
+      Product product, String name, Access access, Function<RpcCall, CompletionStage<Fields>> run) {
     this.product = product;
     this.name = name;
     this.access = access;
+    this.run = run;
     for (String legacy :
         new String[] {"OwnerId", "OwnerAccount", "ResourceOwnerId", "ResourceOwnerAccount"}) {
       ignored(legacy, LEGACY);
@@ -210,5 +215,13 @@ public final class ActionSpec {
 
   public Collection<ParameterRule> rules() {
     return Collections.unmodifiableCollection(rules.values());
+  }
+
+  /**
+   * Returns the fields of the response, without the request id. Throws {@link RpcException} to
+   * refuse the request.
+   */
+  CompletionStage<Fields> run(RpcCall call) {
+    return run.apply(call);
   }
 }

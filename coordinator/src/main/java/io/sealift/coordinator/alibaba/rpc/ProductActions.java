@@ -12,11 +12,14 @@ public record ProductActions(RpcActions all, Product product) {
   /** Adds an action that only reads, and answers at once. */
   public ActionSpec look(String name, Function<RpcCall, Fields> run) {
     return all.add(
-        new ActionSpec(product, name, ActionSpec.Access.LOOK),
-        run.andThen(CompletableFuture::completedFuture));
+        new ActionSpec(
+            product,
+            name,
+            ActionSpec.Access.LOOK,
+            run.andThen(CompletableFuture::completedFuture)));
   }
 
   public ActionSpec change(String name, Function<RpcCall, CompletionStage<Fields>> run) {
-    return all.add(new ActionSpec(product, name, ActionSpec.Access.CHANGE), run);
+    return all.add(new ActionSpec(product, name, ActionSpec.Access.CHANGE, run));
   }
 }

@@ -5,16 +5,14 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /** All actions of the interfaces. */
 public final class RpcActions {
-  private final Map<String, RpcAction> actions = new TreeMap<>();
+  private final Map<String, ActionSpec> actions = new TreeMap<>();
   private final Map<String, String> refusals = new TreeMap<>();
 
-  ActionSpec add(ActionSpec spec, Function<RpcCall, CompletionStage<Fields>> run) {
-    actions.put(key(spec.product(), spec.name()), new RpcAction(spec, run));
+  ActionSpec add(ActionSpec spec) {
+    actions.put(key(spec.product(), spec.name()), spec);
     return spec;
   }
 
@@ -24,7 +22,7 @@ public final class RpcActions {
   }
 
   /** Returns the action, or throws the error for one that is refused or unknown. */
-  RpcAction require(String version, String name) {
+  ActionSpec require(String version, String name) {
     Optional<String> key = Product.ofVersion(version).map(product -> key(product, name));
     return key.map(actions::get)
         .orElseThrow(
@@ -40,7 +38,6 @@ public final class RpcActions {
    */
   int maxBodyBytes(String name) {
     return actions.values().stream()
-        .map(RpcAction::spec)
         .filter(spec -> spec.name().equals(name))
         .mapToInt(ActionSpec::maxBodyBytes)
         .max()
@@ -48,7 +45,7 @@ public final class RpcActions {
   }
 
   /** Returns all actions, sorted by interface and name. */
-  public Collection<RpcAction> all() {
+  public Collection<ActionSpec> all() {
     return Collections.unmodifiableCollection(actions.values());
   }
 

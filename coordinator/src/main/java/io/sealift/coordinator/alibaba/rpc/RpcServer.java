@@ -91,8 +91,8 @@ public final class RpcServer implements Handler<HttpServerRequest> {
     audit.claims(request.claimedKey());
     Authentication caller =
         pipeline.authenticate(exchange, audit, now -> authenticator.authenticate(request, now));
-    RpcAction action = actions.require(request.version(), request.action());
-    ActionSpec spec = action.spec();
+    ActionSpec spec = actions.require(request.version(), request.action());
+
     RpcParameters parameters = RpcParameters.of(request.pairs()).without(RpcAuthenticator.COMMON);
     if (spec.access() != Access.LOOK) {
       audit.changes();
@@ -112,7 +112,7 @@ public final class RpcServer implements Handler<HttpServerRequest> {
             pipeline.services().commands());
     return pipeline
         .admit(caller, spec.effectOfRepeating(parameters), audit)
-        .thenComposeAsync(admitted -> action.run().apply(call), workers)
+        .thenComposeAsync(admitted -> spec.run(call), workers)
         .thenApply(fields -> success(exchange, request, spec.name(), fields.node(), audit));
   }
 

@@ -170,19 +170,12 @@ public record JobEvents(IdSource ids, Instant now) {
   }
 
   public JobEventMessage hold(String change, Hold hold) {
-    return event(
-        "hold." + change,
-        hold.imageId().value(),
-        new TreeMap<>(
-            Map.of(
-                "account",
-                hold.account().value(),
-                "region",
-                hold.region().value(),
-                "holdId",
-                hold.holdId(),
-                "diskId",
-                hold.diskId().toString())));
+    Map<String, Object> data = new TreeMap<>();
+    data.put("account", hold.account().value());
+    data.put("region", hold.region().value());
+    data.put("holdId", hold.holdId());
+    data.put("diskId", hold.diskId().toString());
+    return event("hold." + change, hold.imageId().value(), data);
   }
 
   private static Map<String, Object> shareData(FamilyId family, AccountId receiver) {

@@ -35,7 +35,6 @@ public final class CompatibilityPage {
       page.append("\n## %s %s%n".formatted(product.title(), product.version()));
       List<ActionSpec> specs =
           actions.all().stream()
-              .map(RpcAction::spec)
               .filter(spec -> spec.product() == product)
               .sorted(Comparator.comparing(ActionSpec::name))
               .toList();

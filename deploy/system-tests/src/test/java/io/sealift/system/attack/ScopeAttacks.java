@@ -3,7 +3,7 @@ package io.sealift.system.attack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.coordinator.alibaba.rpc.RpcAction;
+import io.sealift.coordinator.alibaba.rpc.ActionSpec;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.documentation.RegisteredActions;
 import java.io.IOException;
@@ -235,9 +235,9 @@ record ScopeAttacks(Scene scene) {
                   }
                 }));
     assertThat(uses).hasSizeGreaterThan(150);
-    for (RpcAction each : RegisteredActions.all().all()) {
-      String product = each.spec().product().name().toLowerCase(Locale.ROOT);
-      String name = each.spec().name();
+    for (ActionSpec each : RegisteredActions.all().all()) {
+      String product = each.product().name().toLowerCase(Locale.ROOT);
+      String name = each.name();
       uses.add(new Use(product + ":" + name, "signature", user.rpc(product, name, Map.of())));
       uses.add(
           new Use(product + ":" + name, "old signature", user.oldRpc(product, name, Map.of())));

@@ -7,7 +7,6 @@ import com.aliyun.tea.TeaModel;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec;
 import io.sealift.coordinator.alibaba.rpc.ParameterRule;
 import io.sealift.coordinator.alibaba.rpc.Product;
-import io.sealift.coordinator.alibaba.rpc.RpcAction;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
@@ -89,9 +88,7 @@ class DocumentedParametersTest {
           "InvalidRegionId.NotFound");
 
   static Stream<ActionSpec> actions() {
-    return RegisteredActions.all().all().stream()
-        .map(RpcAction::spec)
-        .filter(spec -> spec.product() != Product.ROS);
+    return RegisteredActions.all().all().stream().filter(spec -> spec.product() != Product.ROS);
   }
 
   @ParameterizedTest
