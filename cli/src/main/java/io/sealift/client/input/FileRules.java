@@ -115,21 +115,17 @@ public record FileRules(Optional<ImageFormat> format, boolean allowsTruncated) {
 
   InspectedImage inspect(DiskSource source, ImageFormat declared)
       throws IOException, ImageRefusedException {
-    return inspector().inspect(source, declared);
+    return new ImageInspector(allowsTruncated).inspect(source, declared);
   }
 
   /** Requires a raw disk, because an NBD export is read in place and cannot be converted. */
   void inspect(NbdSnapshot export) throws IOException, ImageRefusedException {
-    Optional<FileKind> kind = inspector().inspectRaw(export);
+    Optional<FileKind> kind = new ImageInspector(allowsTruncated).inspectRaw(export);
     if (kind.isPresent() && !isRaw()) {
       throw new ImageRefusedException(
           "it looks like %s; import the file itself, or add %s"
               .formatted(kind.get().label(), AS_RAW));
     }
-  }
-
-  private ImageInspector inspector() {
-    return allowsTruncated ? ImageInspector.allowingTruncated() : new ImageInspector();
   }
 
   private boolean isRaw() {

@@ -15,24 +15,15 @@ import java.util.Optional;
  * Decides whether an image file may be imported. Reads the file's headers and tables itself, before
  * any other program opens the file. A file is refused unless it is known to be harmless. The format
  * is declared by the caller, never guessed.
+ *
+ * @param allowsTruncated whether it does not look at partition tables
  */
-public final class ImageInspector {
-  private final boolean allowsTruncated;
-
+public record ImageInspector(boolean allowsTruncated) {
   /**
    * Creates an inspector that refuses a raw disk which is shorter than its partition table says.
    */
   public ImageInspector() {
     this(false);
-  }
-
-  private ImageInspector(boolean allowsTruncated) {
-    this.allowsTruncated = allowsTruncated;
-  }
-
-  /** Returns an inspector that does not look at partition tables. */
-  public static ImageInspector allowingTruncated() {
-    return new ImageInspector(true);
   }
 
   /**

@@ -219,7 +219,7 @@ public final class ImageImport extends FollowingCommand {
           return job;
         };
     UsedCluster cluster = UsedCluster.announce(client, clusterSource(), this::note);
-    return new UnchangedImport(client, cluster, id -> printId(id), follower, this::note)
+    return new UnchangedImport(client, cluster, this::printId, follower, this::note)
         .finish(request, same);
   }
 

@@ -3,7 +3,6 @@ package io.sealift.benchmark.limit;
 import io.sealift.benchmark.measure.Sample;
 import io.sealift.benchmark.measure.Stopwatch;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -11,9 +10,8 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -31,15 +29,8 @@ record LoopbackLimit(boolean usesSendfile, Path file, long bytes) {
     try (ServerSocketChannel server = ServerSocketChannel.open()) {
       server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       Stopwatch watch = Stopwatch.start();
-      CompletableFuture<Void> sent =
-          CompletableFuture.runAsync(
-              () -> {
-                try (SocketChannel socket = SocketChannel.open(server.getLocalAddress())) {
-                  send(socket);
-                } catch (IOException e) {
-                  throw new UncheckedIOException(e);
-                }
-              });
+      FutureTask<Long> sent = new FutureTask<>(() -> send(server));
+      new Thread(sent, "loopback-sender").start();
       try (SocketChannel socket = server.accept()) {
         drain(socket);
       }
@@ -52,22 +43,20 @@ record LoopbackLimit(boolean usesSendfile, Path file, long bytes) {
     }
   }
 
-  private void send(SocketChannel socket) throws IOException {
-    if (usesSendfile) {
-      try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-        for (long at = 0; at < bytes; ) {
-          at += channel.transferTo(at, bytes - at, socket);
-        }
-      }
-      return;
-    }
+  /** Returns the number of sent bytes. */
+  private long send(ServerSocketChannel server) throws IOException {
     ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER);
-    for (long at = 0; at < bytes; ) {
-      buffer.clear().limit((int) Math.min(BUFFER, bytes - at));
-      while (buffer.hasRemaining()) {
-        at += socket.write(buffer);
+    long at = 0;
+    try (SocketChannel socket = SocketChannel.open(server.getLocalAddress());
+        FileChannel channel = FileChannel.open(file)) {
+      while (at < bytes) {
+        at +=
+            usesSendfile
+                ? channel.transferTo(at, bytes - at, socket)
+                : socket.write(buffer.clear().limit((int) Math.min(BUFFER, bytes - at)));
       }
     }
+    return at;
   }
 
   private void drain(SocketChannel socket) throws IOException {
