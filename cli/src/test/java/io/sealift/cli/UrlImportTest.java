@@ -115,6 +115,9 @@ class UrlImportTest extends WithTransfers {
     key = MemoryCoordinator.ADMINISTRATOR;
     assertThat(json(disable).get("imported").findValuesAsText("repeats"))
         .containsExactly("debian-12:1");
+    assertEnded(run(disable), 0, "as account alice: sealift image delete debian-12:3");
+    key = MemoryCoordinator.ALICE;
+    assertThat(run("image delete debian-12:3").exitCode()).isZero();
   }
 
   @Test

@@ -77,8 +77,8 @@ record RegionChecks(ClusterState state, RegionJson region, List<Finding> found) 
     add(
         ProblemCode.AGENT_CLONED,
         "Region %s has two machines that run agent %s: the first at %s, and a clone at %s. Stop the"
-            + " clone, which takes no work. To keep the clone, stop the first, and restart the"
-            + " clone's agent.",
+            + " clone, which takes no work. To keep the clone, stop the first, and reboot the"
+            + " clone.",
         clone.agentId(),
         clone.heldAt().orElseThrow(),
         clone.address());

@@ -36,9 +36,14 @@ public record AccessKeyLegacy(ClusterState state, AccountId account, String acce
       case DISABLE ->
           request.successor().isPresent()
               ? holdsFor(request.successor().get())
-              : changed(AccessKeyLegacy::distrusted);
+              : distrustedVersions();
       case DELETE -> Stream.empty();
     };
+  }
+
+  /** Returns the versions that change when the key may be stolen. */
+  public Stream<Version> distrustedVersions() {
+    return changed(AccessKeyLegacy::distrusted);
   }
 
   private Stream<Version> changed(UnaryOperator<Version> change) {

@@ -114,6 +114,19 @@ class StolenKeyTest {
   }
 
   @Test
+  void aKeyThatIsLeftOutAfterARestoreCountsAsStolen() {
+    web.stores.backUp();
+    imports(CI, 3);
+    web.stores.restore();
+    web.work();
+
+    cluster.done(Account.FIRST_ADMINISTRATOR, new Command.ConfirmRestore(List.of(CI)));
+    web.pass(WEEK);
+
+    assertThat(web.availableIn(SOUTH)).containsExactly(1, 2, 3, 4, 5, 6);
+  }
+
+  @Test
   void sparedVersionsAreNotCopied() {
     imports(CI, 3);
     change(CI, KeyChange.DISABLE);

@@ -73,10 +73,7 @@ public abstract class AccessKeyAction extends ClientCommand {
         note("this key has imported these versions; retention now keeps the older ones:");
       }
       for (ImportedVersion each : imported) {
-        String repeats =
-            each.repeats()
-                .map("; it repeats %s, so delete it if it is unwanted"::formatted)
-                .orElse("");
+        String repeats = each.repeats().map("; the same build as "::concat).orElse("");
         note(
             "  %s, %s%s"
                 .formatted(each.version(), Amounts.age(each.importedAt(), Instant.now()), repeats));
@@ -87,11 +84,16 @@ public abstract class AccessKeyAction extends ClientCommand {
               .filter(each -> each.repeats().isEmpty())
               .map(ImportedVersion::version)
               .toArray();
+      String asOwner = "run as account " + account();
       if (builds.length > 0) {
-        String purpose =
-            "if it was stolen, leave out the versions that you trust, and run as account "
-                + account();
+        String purpose = "if it was stolen, leave out the versions that you trust, and " + asOwner;
         note(program().hint(Remedy.of(purpose, "image withdraw", builds)));
+      }
+      for (ImportedVersion each : imported) {
+        if (each.repeats().isPresent()) {
+          String purpose = "if hosts must not get that older build, " + asOwner;
+          note(program().hint(Remedy.of(purpose, "image delete", each.version())));
+        }
       }
     }
   }

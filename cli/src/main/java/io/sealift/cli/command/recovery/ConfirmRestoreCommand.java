@@ -145,8 +145,8 @@ public final class ConfirmRestoreCommand extends ClientCommand {
 
   private void printRules(List<HeldRule> rules) {
     printout.line(
-        "If the journal was lost, so are recent pins, rollbacks and changes of rules: repeat them"
-            + " first.");
+        "If the journal was lost, so are recent pins, rollbacks, withdrawals and changes of"
+            + " rules: repeat them first.");
     printout.line("Recent holds may be lost, too: pin the versions of such linked disks first.");
     printout.line("Without a rule, the newest version that came back is the latest already.");
     if (!rules.isEmpty()) {

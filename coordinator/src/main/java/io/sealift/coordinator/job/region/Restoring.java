@@ -6,6 +6,7 @@ import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.key.KeyCommands;
 import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.job.lifecycle.Rebuilding;
+import io.sealift.coordinator.rules.AccessKeyLegacy;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
@@ -115,6 +116,11 @@ public record Restoring(DecisionContext context) implements Decider {
         }
       } else if (except.contains(right.name())) {
         state().account(right.account()).ifPresent(weakened::add);
+        if (right instanceof Suspended.AccessKey) {
+          new AccessKeyLegacy(state(), right.account(), right.name())
+              .distrustedVersions()
+              .forEach(changes()::put);
+        }
       } else {
         giveBack(right);
       }

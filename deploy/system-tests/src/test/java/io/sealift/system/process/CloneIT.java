@@ -81,13 +81,18 @@ class CloneIT {
 
   @Test
   @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
-  void aRestartedCloneReplacesAnOriginalThatIsAwayAndTheOriginalThenYields() throws Exception {
+  void aRebootedCloneReplacesAnOriginalThatIsAwayAndTheOriginalThenYields() throws Exception {
     SealiftProcess original = startServer();
     SealiftProcess clone = startClone();
     original.signal("STOP");
     until(() -> status().contains("no running agent"));
     assertThat(clone.out()).doesNotContain(WORKS);
     sites.stop(CLONE, AGENT);
+    // To the agent, another lock file looks like a reboot. The old one keeps its inode in use.
+    for (Path lock :
+        FileTree.files(sites.directory(CLONE)).filter(f -> f.endsWith("north-1.lock")).toList()) {
+      Files.move(lock, work.resolve("old.lock"));
+    }
     SealiftProcess restarted = sites.launch(CLONE, AGENT);
     until(() -> restarted.out().contains(WORKS));
     original.signal("CONT");
