@@ -15,7 +15,7 @@ import io.netty.util.ReferenceCountUtil;
  * sees the messages of HTTP. Confined to its connection's event loop.
  */
 final class BacklogLimit extends ChannelDuplexHandler {
-  private static final int MAX_WAITING_REQUESTS = 256;
+  private static final int MAX_WAITING_REQUESTS = 64;
 
   private int waiting;
 
@@ -44,10 +44,10 @@ final class BacklogLimit extends ChannelDuplexHandler {
 
   private static boolean cutIf(boolean isBehind, ChannelHandlerContext context) {
     ConnectionGuard.Place place = ConnectionGuard.placeOf(context.channel());
-    boolean cuts = isBehind && place.isAnonymous();
-    if (cuts) {
+    if (isBehind && place.isAnonymous()) {
       place.cut();
     }
-    return cuts;
+    // The event loop closes it later, and would parse up to 1 MiB of requests until then.
+    return place.isCut();
   }
 }

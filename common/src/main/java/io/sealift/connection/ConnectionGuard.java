@@ -186,6 +186,7 @@ public final class ConnectionGuard {
     private final String client;
     private volatile boolean isAnonymous = true;
     private volatile boolean isWaiting = true;
+    private volatile boolean isCut;
     private int requests;
     private @Nullable Future<?> deadline;
 
@@ -204,6 +205,10 @@ public final class ConnectionGuard {
         channel.pipeline().addFirst(new BacklogLimit());
         var unused = channel.closeFuture().addListener(done -> closed(Place.this));
       }
+    }
+
+    boolean isCut() {
+      return isCut;
     }
 
     boolean isAnonymous() {
@@ -248,7 +253,10 @@ public final class ConnectionGuard {
 
     /** Closes at once. Vert.x would first wait until the client has read all that was written. */
     public void cut() {
-      channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise()));
+      if (!isCut) {
+        isCut = true;
+        channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise()));
+      }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The listener of the close does the rest.

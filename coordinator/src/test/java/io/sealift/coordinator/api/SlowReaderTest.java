@@ -34,7 +34,7 @@ final class SlowReaderTest {
   private static final int ANSWER_BYTES = 16 << 20;
   private static final int ANSWERS_AT_HAND = 2;
   private static final byte[] ASKS_OFTEN =
-      "GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n".repeat(100).getBytes(US_ASCII);
+      "GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n".repeat(50).getBytes(US_ASCII);
   // A server that stopped to read has long refused by then.
   private static final int MOST_WRITES = 20_000;
   private static final String LIVE =

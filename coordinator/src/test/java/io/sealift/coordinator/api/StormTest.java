@@ -102,9 +102,9 @@ final class StormTest extends UnwantedRequests {
     String unsigned = head("GET /v1/images HTTP/1.1", "Host: x");
     String last = head("GET /health/live HTTP/1.1", "Host: x", "Connection: close");
 
-    String answers = api.exchange(unsigned.repeat(249) + last);
+    String answers = api.exchange(unsigned.repeat(63) + last);
 
-    assertThat(answers.split("HTTP/1.1 401 ", -1)).hasSize(250);
+    assertThat(answers.split("HTTP/1.1 401 ", -1)).hasSize(64);
     assertThat(answers.split("HTTP/1.1 200 ", -1)).hasSize(2);
   }
 

@@ -2,7 +2,9 @@ package io.sealift.system.attack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.AccountApi;
 import io.sealift.authority.RoleCertificate;
+import io.sealift.client.ApiClient;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.StoreId;
@@ -47,11 +49,15 @@ class RecordFloodIT {
               "127.0.0.1:" + sites.kafkaPort(),
               RoleCertificate.clientProperties(sites.directory("shop").resolve("tls/agent")));
 
+      assertThat(client.createKey(JoinedSites.SERVER)).isNotEmpty();
       CompletableFuture<Void> flood = CompletableFuture.runAsync(() -> flood(stolen));
-      do {
-        assertThat(client.createKey(JoinedSites.SERVER)).isNotEmpty();
-      } while (!flood.isDone());
+      // Other clients repeat a request that fails, and would hide the failure.
+      ApiClient impatient = new ApiClient(sites.login(), Duration.ZERO);
+      for (int n = 0; !flood.isDone(); n++) {
+        change(impatient, "during-" + n);
+      }
       flood.get();
+      change(impatient, "after");
       assertThat(client.createKey(JoinedSites.SERVER)).isNotEmpty();
 
       assertThat(
@@ -63,6 +69,12 @@ class RecordFloodIT {
           .hasSizeLessThan(250);
       assertThat(bytesAboutShop(stolen)).as("of 500 KB of registrations").isBetween(1L, 10_000L);
     }
+  }
+
+  private static void change(ApiClient client, String name) throws Exception {
+    var group = new AccountApi.NewResourceGroup(name, Optional.empty());
+    String id = client.call(AccountApi.CREATE_RESOURCE_GROUP, group).resourceGroupId();
+    client.call(AccountApi.DELETE_RESOURCE_GROUP.of(id));
   }
 
   private static void flood(KafkaSettings stolen) {

@@ -104,9 +104,10 @@ class PortAttackIT {
     becomeKnown();
     byte[] hello = Arrays.copyOf(new byte[] {22, 3, 1, 64, 0, 1, 0, 63, -4}, 16_000);
     byte[] head = bytes("GET / HTTP/1.1\r\nX: " + "x".repeat(8000));
+    // Alone, because the other floods would slow it down. So many of them fill the heap.
+    survive(15_000, new Flood(api, null, hello, 15_000));
     survive(
-        10_000,
-        new Flood(api, null, hello, 10_000),
+        1000,
         new Flood(control, null, hello, 1000),
         new Flood(block, null, head, 1000),
         new Flood(management, null, hello, 1000),
