@@ -36,7 +36,8 @@ public record Build(
             platform.or(existing::platform)));
   }
 
-  private Build normal() {
+  /** Returns the form in which the same builds are equal. */
+  public Build normal() {
     return new Build(
         digest,
         Optional.of(bootMode.orElse(DEFAULT_BOOT_MODE)),

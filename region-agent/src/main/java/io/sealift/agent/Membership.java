@@ -59,7 +59,8 @@ final class Membership {
     for (int tries = 0; !isGranted; tries++) {
       if (heldAt.isPresent()) {
         String reason =
-            "this machine is a clone: agent %s runs at %s; stop one of the two"
+            ("this machine is a clone: agent %s runs at %s; stop this machine, or stop that one"
+                    + " and reboot this one")
                 .formatted(own.agentId(), heldAt.get());
         if (cloneAddress.isEmpty()) {
           cloneAddress = address.get();

@@ -74,6 +74,16 @@ record RegionChecks(ClusterState state, RegionJson region, List<Finding> found) 
   }
 
   private void cloned(AgentMessage.IdClaimed clone) {
+    if (clone.address().equals(clone.heldAt().orElseThrow().toString())) {
+      add(
+          ProblemCode.AGENT_CLONED,
+          "Region %s has two machines that run agent %s. The one at %s takes no work, because a"
+              + " copy with the same settings has started first. Stop that copy, and then reboot"
+              + " this machine.",
+          clone.agentId(),
+          clone.address());
+      return;
+    }
     add(
         ProblemCode.AGENT_CLONED,
         "Region %s has two machines that run agent %s: the first at %s, and a clone at %s. Stop the"

@@ -9,7 +9,9 @@ import io.sealift.digest.DiskDigest;
 import io.sealift.digest.ImageDigest;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -182,6 +184,20 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
                         .anyMatch(build -> own.stream().anyMatch(build::isSameAs)))
         .sorted(Comparator.comparing(Version::number))
         .toList();
+  }
+
+  /** Maps each version that has or claims the build of an earlier one to the earliest. */
+  public Map<VersionId, VersionId> repeats() {
+    Map<Build, VersionId> firsts = new HashMap<>();
+    Map<VersionId, VersionId> repeats = new HashMap<>();
+    for (VersionId version : newestFirst().map(Version::id).sorted().toList()) {
+      claimedBuilds(version)
+          .map(build -> firsts.computeIfAbsent(build.normal(), same -> version))
+          .filter(first -> !first.equals(version))
+          .min(Comparator.naturalOrder())
+          .ifPresent(first -> repeats.put(version, first));
+    }
+    return repeats;
   }
 
   /** Returns the versions with this digest. {@code NAME@DIGEST} means the first, the newest. */

@@ -6,6 +6,9 @@ import static io.sealift.coordinator.api.TestCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.problem.ProblemCode;
+import io.sealift.copy.AgentId;
+import io.sealift.protocol.AgentMessage;
+import io.sealift.protocol.Endpoint;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -44,5 +47,17 @@ final class CoordinatorProblemsTest extends ProblemsFixture {
 
     api.whyNotReady = Optional.empty();
     assertThat(listed(BOB_KEY)).isEmpty();
+  }
+
+  @Test
+  void aCopyThatStartedFirstIsNotMistakenForItsOriginal() throws Exception {
+    Endpoint shared = new Endpoint("10.0.0.2", 9102);
+    var refused =
+        new AgentMessage.IdClaimed(
+            new AgentId("a-" + EAST), EAST, "machine", shared.toString(), Optional.of(shared));
+    var unused = api.agents.answer(refused, api.now);
+
+    assertThat(problem(BOB_KEY, ProblemCode.AGENT_CLONED).path("message").asText())
+        .contains("The one at 10.0.0.2:9102 takes no work", "Stop that copy");
   }
 }

@@ -31,14 +31,18 @@ import io.sealift.coordinator.rules.AccessKeyLegacy;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.copy.AccountId;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -169,19 +173,22 @@ public record AccountsResource(
   }
 
   private static List<ImportedVersion> imported(ClusterState state, String account, String key) {
+    Map<FamilyId, Map<VersionId, VersionId>> repeats = new HashMap<>();
     return new AccessKeyLegacy(state, new AccountId(account), key)
         .versions()
         .filter(version -> !version.has(Version.Status.WITHDRAWN))
-        .map(version -> json(new FamilyVersions(state, version.id().family()), version))
+        .map(Version::id)
+        .map(
+            id -> {
+              FamilyVersions family = new FamilyVersions(state, id.family());
+              VersionId first =
+                  repeats.computeIfAbsent(id.family(), name -> family.repeats()).get(id);
+              return new ImportedVersion(
+                  id.toString(),
+                  family.createdAt(id),
+                  Optional.ofNullable(first).map(VersionId::toString));
+            })
         .toList();
-  }
-
-  private static ImportedVersion json(FamilyVersions family, Version version) {
-    Optional<String> repeats =
-        Optional.of(family.equalTo(version).get(0))
-            .filter(first -> first.number() < version.number())
-            .map(first -> first.id().toString());
-    return new ImportedVersion(version.id().toString(), family.createdAt(version.id()), repeats);
   }
 
   private RouteHandler changeAccessKey(KeyChange change) {
