@@ -4,7 +4,6 @@ import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.copy.TraceParent;
 import io.sealift.protocol.JobEventMessage;
 import io.sealift.telemetry.TraceScope;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -38,10 +37,17 @@ final class EventLog {
       // An agent wrote this reason. A repair deletes the damaged files, so only the log keeps it.
       line = line.addKeyValue("reason", event.data().get("reason"));
     }
-    for (String id : List.of("jobId", "snapshotId", "region")) {
-      if (event.data().containsKey(id)) {
-        line = line.addKeyValue(id, event.data().get(id));
-      }
+    Object jobId = event.data().get("jobId");
+    if (jobId != null) {
+      line = line.addKeyValue("jobId", jobId);
+    }
+    Object snapshotId = event.data().get("snapshotId");
+    if (snapshotId != null) {
+      line = line.addKeyValue("snapshotId", snapshotId);
+    }
+    Object region = event.data().get("region");
+    if (region != null) {
+      line = line.addKeyValue("region", region);
     }
     Object code = event.data().get("code");
     if (code != null) {
