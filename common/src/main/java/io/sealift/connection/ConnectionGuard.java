@@ -216,8 +216,8 @@ public final class ConnectionGuard {
     }
 
     /**
-     * Returns whether the server may work on a new request. For servers whose refusals cost as much
-     * as a handshake: each further request without credentials counts as a new connection.
+     * Returns whether the server may work on a new request. Use it where a refusal costs as much as
+     * a handshake: each further request without credentials counts as a new connection.
      */
     public boolean admitsRequest() {
       return !isAnonymous || requests++ == 0 || spendStart(this);

@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** A command with a result. It has the option {@code --json}, an environment and an input. */
+/** A command with a result, the option {@code --json}, an environment and an input. */
 public abstract class Subcommand implements Callable<Integer> {
   @Mixin protected final Printout printout = new Printout();
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -44,7 +44,7 @@ public abstract class Subcommand implements Callable<Integer> {
     return exitCode.value();
   }
 
-  /** For a command whose result may be a failure, such as a job that has failed. */
+  /** Sets the exit code if the result is a failure, such as a job that has failed. */
   protected final void exitWith(ExitCode code) {
     exitCode = code;
   }

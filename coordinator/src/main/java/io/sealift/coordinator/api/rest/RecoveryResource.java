@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 
 /**
  * Helps administrators recover after the journal or a region's store or key ring is lost. {@code
- * /v1/restore} has the steps after the restore of a backup.
+ * /v1/restore} lists the steps after the restore of a backup.
  */
 public final class RecoveryResource {
 

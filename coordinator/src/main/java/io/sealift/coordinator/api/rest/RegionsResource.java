@@ -74,7 +74,7 @@ public record RegionsResource(
     return Response.ok(new AgentsJson(regions.agents(call.now())));
   }
 
-  /** Lists what is wrong now, as far as the caller may see it. */
+  /** Lists the current problems that the caller may see. */
   private Response listProblems(Call call) {
     return Response.ok(new ProblemsJson(problems.seenBy(call.identity())));
   }

@@ -104,7 +104,7 @@ class PortAttackIT {
     becomeKnown();
     byte[] hello = Arrays.copyOf(new byte[] {22, 3, 1, 64, 0, 1, 0, 63, -4}, 16_000);
     byte[] head = bytes("GET / HTTP/1.1\r\nX: " + "x".repeat(8000));
-    // Alone, because the other floods would slow it down. So many of them fill the heap.
+    // Alone, because the other floods would slow it down. This number fills an unguarded heap.
     survive(15_000, new Flood(api, null, hello, 15_000));
     survive(
         1000,
