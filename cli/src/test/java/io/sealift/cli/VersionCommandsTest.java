@@ -10,11 +10,14 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.coordinator.api.MemoryCoordinator;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class VersionCommandsTest extends WithCoordinator {
   private String pausedJob() {
@@ -75,6 +78,16 @@ class VersionCommandsTest extends WithCoordinator {
     assertThat(notes).containsExactly("waiting for west: region west has no running agent");
     assertThat(waits.timedOut(Duration.ofSeconds(5)))
         .hasMessage("timed out after 5 s; waiting for west: region west has no running agent");
+  }
+
+  @Test
+  void anImportWithJsonSaysWhatItWaitsFor(@TempDir Path files) throws Exception {
+    engine.stop("west");
+    Path file = Files.writeString(files.resolve("web.raw"), "x".repeat(4096));
+
+    CliRun run = run("image import %s --region west --json --timeout 10s".formatted(file));
+
+    assertThat(run.err().lines()).contains("waiting for west: region west has no running agent");
   }
 
   @Test

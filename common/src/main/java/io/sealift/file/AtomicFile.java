@@ -93,7 +93,11 @@ public final class AtomicFile {
 
   private static void write(Path file, Set<PosixFilePermission> mode, byte[] bytes)
       throws IOException {
-    write(file, mode, output -> write(output, bytes));
+    try {
+      write(file, mode, output -> write(output, bytes));
+    } catch (IOException e) {
+      throw Directories.named(file, "write", e);
+    }
   }
 
   private static <T> T write(Path file, Set<PosixFilePermission> mode, Content<T> content)
@@ -103,7 +107,10 @@ public final class AtomicFile {
     try {
       // Other users can never read a private file, not even while it is written.
       T result = writeFresh(fresh, content, PosixFilePermissions.asFileAttribute(PRIVATE));
-      Files.setPosixFilePermissions(fresh, mode);
+      // Only if needed, because FAT and some shares refuse each change of the mode.
+      if (!mode.equals(PRIVATE)) {
+        Files.setPosixFilePermissions(fresh, mode);
+      }
       Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
       Directories.sync(Directories.of(file));
       return result;
@@ -118,7 +125,11 @@ public final class AtomicFile {
         FileChannel.open(
             fresh, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), attributes)) {
       T result = content.writeTo(Channels.newOutputStream(channel));
-      channel.force(true);
+      try {
+        channel.force(true);
+      } catch (IOException e) {
+        throw Directories.named(fresh, "sync", e);
+      }
       return result;
     }
   }

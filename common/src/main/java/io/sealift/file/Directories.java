@@ -2,6 +2,7 @@ package io.sealift.file;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -29,12 +30,36 @@ public final class Directories {
 
   /**
    * Makes the directory's entries durable: names that were added, replaced or removed. Also call
-   * this before you rely on an existing entry: its writer may have died before its own sync.
+   * this before you rely on an existing entry: its writer may have died before its own sync. Does
+   * nothing on a file system that has no such sync, like some network shares.
    */
   public static void sync(Path directory) throws IOException {
+    try {
+      syncStrictly(directory);
+    } catch (FileSystemException e) {
+      // Java gives no error number. This is the text of EINVAL.
+      if (!String.valueOf(e.getReason()).endsWith("Invalid argument")) {
+        throw e;
+      }
+    }
+  }
+
+  /** Like {@link #sync}, but fails without support. For the only copy of images or keys. */
+  public static void syncStrictly(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
+    } catch (IOException e) {
+      throw named(directory, "sync", e);
     }
+  }
+
+  /** Adds the path and the operation to a failure that has only the system's text. */
+  static IOException named(Path path, String operation, IOException failure) {
+    if (failure.getClass() != IOException.class) {
+      return failure;
+    }
+    String reason = "cannot %s it: %s".formatted(operation, failure.getMessage());
+    return (IOException) new FileSystemException(path.toString(), null, reason).initCause(failure);
   }
 
   /** Makes all files and directories below this one durable. */
@@ -46,7 +71,7 @@ public final class Directories {
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
               throws IOException {
             if (attributes.isRegularFile()) {
-              sync(file);
+              syncStrictly(file);
             }
             return FileVisitResult.CONTINUE;
           }

@@ -232,8 +232,8 @@ public record CoordinatorSettings(
   private static final List<ConfigCheck> CHECKS =
       List.of(
           TLS,
-          new ExposedPort(List.of(BIND), CERTIFICATE, CLEAR_TEXT),
-          new ExposedPort(List.of(MetricsAddress.BIND), CERTIFICATE, CLEAR_TEXT),
+          new ExposedPort(BIND, CERTIFICATE, CLEAR_TEXT),
+          new ExposedPort(MetricsAddress.BIND, CERTIFICATE, CLEAR_TEXT),
           MetricsAddress.differ(MetricsAddress.PORT, PORT),
           MetricsAddress.differ(LOOPBACK_PORT, PORT),
           MetricsAddress.differ(LOOPBACK_PORT, MetricsAddress.PORT),

@@ -88,10 +88,11 @@ public final class RegionAgentConfig {
           "0",
           "Port for metrics and health checks. 0 means any free port.");
   private static final ConfigKey<String> MANAGEMENT_BIND =
-      ConfigKey.optional(
+      ConfigKey.withDefault(
           "agent.management-bind-host",
           ConfigType.TEXT,
-          "Address or name on which the management port listens. Default: the bind host. If several"
+          "127.0.0.1",
+          "Address or name on which the management port listens. It needs no login. If several"
               + " machines share the name, the agent uses its own address.");
   private static final ConfigKey<Path> MANAGEMENT_CERTIFICATE =
       ConfigKey.optional(
@@ -161,8 +162,7 @@ public final class RegionAgentConfig {
   private static final List<ConfigCheck> CHECKS =
       List.of(
           MANAGEMENT_TLS,
-          new ExposedPort(
-              List.of(MANAGEMENT_BIND, BIND), MANAGEMENT_CERTIFICATE, MANAGEMENT_CLEAR_TEXT),
+          new ExposedPort(MANAGEMENT_BIND, MANAGEMENT_CERTIFICATE, MANAGEMENT_CLEAR_TEXT),
           BucketConfig.notIn(STORE),
           BucketConfig::problems,
           KeyConfig::problems,
@@ -207,7 +207,7 @@ public final class RegionAgentConfig {
             values.find(ADVERTISED_CONTROL_PORT)),
         defaults.withSlots(slots).withStoreReserve(values.get(STORE_RESERVE).bytes()),
         new RegionAgentSettings.Management(
-            values.find(MANAGEMENT_BIND).orElse(values.get(BIND)), MANAGEMENT_TLS.read(values)),
+            values.get(MANAGEMENT_BIND), MANAGEMENT_TLS.read(values)),
         AuditSettings.of(values));
   }
 }

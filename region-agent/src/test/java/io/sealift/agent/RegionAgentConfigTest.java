@@ -37,14 +37,17 @@ class RegionAgentConfigTest {
   @Test
   void unsafeSettingsAreToldTogetherEachWithItsWayOut() {
     assertThatThrownBy(
-            () -> read("kafka.bootstrap-servers = kafka-1:9092", "agent.bind-host = 10.1.0.5"))
+            () ->
+                read(
+                    "kafka.bootstrap-servers = kafka-1:9092",
+                    "agent.management-bind-host = 10.1.0.5"))
         .isInstanceOfSatisfying(
             ConfigException.class,
             refused ->
                 assertThat(refused.problems())
                     .containsExactly(
-                        "agent.bind-host: other machines can reach 10.1.0.5, so this port needs"
-                            + " TLS: set agent.management-certificate, or"
+                        "agent.management-bind-host: other machines can reach 10.1.0.5, so this"
+                            + " port needs TLS: set agent.management-certificate, or"
                             + " agent.management-clear-text = true",
                         "kafka.bootstrap-servers: connections to kafka-1:9092 need TLS: set"
                             + " kafka.client.security.protocol = SSL, or kafka.clear-text = true"));
@@ -56,19 +59,16 @@ class RegionAgentConfigTest {
         read(
             "kafka.bootstrap-servers = kafka-1:9092",
             "kafka.clear-text = true",
-            "agent.bind-host = 10.1.0.5",
+            "agent.management-bind-host = 10.1.0.5",
             "agent.management-clear-text = true");
 
     assertThat(settings.management().certificate()).isEmpty();
   }
 
   @Test
-  void aManagementPortThatOnlyThisMachineReachesNeedsNoCertificate() throws Exception {
+  void byDefaultOnlyThisMachineReachesTheManagementPortAndItNeedsNoCertificate() throws Exception {
     RegionAgentSettings settings =
-        read(
-            "kafka.bootstrap-servers = localhost:9092",
-            "agent.bind-host = 10.1.0.5",
-            "agent.management-bind-host = 127.0.0.1");
+        read("kafka.bootstrap-servers = localhost:9092", "agent.bind-host = 10.1.0.5");
 
     assertThat(settings.bindHost()).isEqualTo("10.1.0.5");
     assertThat(settings.management().bindHost()).isEqualTo("127.0.0.1");
@@ -83,7 +83,7 @@ class RegionAgentConfigTest {
     RegionAgentSettings settings =
         read(
             "kafka.bootstrap-servers = localhost:9092",
-            "agent.bind-host = 10.1.0.5",
+            "agent.management-bind-host = 10.1.0.5",
             "agent.management-certificate = " + certificate,
             "agent.management-key = " + key);
 

@@ -32,7 +32,7 @@ public abstract class TerminalCommand extends Subcommand {
   private static final String PROGRESS = "SEALIFT_PROGRESS";
   private static final String TERMINAL = "SEALIFT_TERMINAL";
 
-  private final Waits waits = new Waits(this::note);
+  private final Waits waits = new Waits(this::tell);
   private String advice = "";
   private ProgressDisplay display = ProgressDisplay.SILENT;
 
@@ -109,12 +109,17 @@ public abstract class TerminalCommand extends Subcommand {
   /** Prints a line for people on standard error; with --json, only a warning. */
   protected final void note(String line) {
     if (!printout.asJson() || line.startsWith("warning: ")) {
-      display.note(
-          () -> {
-            err().println(ForeignText.printable(line));
-            err().flush();
-          });
+      tell(line);
     }
+  }
+
+  /** Also with {@code --json}: the log of a CI job must say why it waits. */
+  private void tell(String line) {
+    display.note(
+        () -> {
+          err().println(ForeignText.printable(line));
+          err().flush();
+        });
   }
 
   /** Suggests the next command to a person at a terminal. */

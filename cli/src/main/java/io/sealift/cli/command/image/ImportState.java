@@ -8,6 +8,7 @@ import io.sealift.client.RestFailure;
 import io.sealift.digest.ImageDigest;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.CompanionFile;
+import io.sealift.file.Directories;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -59,9 +60,9 @@ final class ImportState {
     return fileOf(image, typed).filter(Files::isRegularFile).isPresent();
   }
 
-  /** A block device or standard input has no place for a file beside it. */
+  /** A block device, standard input or a read-only directory has no place for the file. */
   private static Optional<Path> fileOf(Path image, ImportRequest typed) throws IOException {
-    return Files.isRegularFile(image)
+    return Files.isRegularFile(image) && Files.isWritable(Directories.of(image))
         ? Optional.of(
             CompanionFile.of(
                 image, ".sealift-%08x".formatted(Arrays.hashCode(ApiJson.encode(typed)))))
@@ -93,11 +94,10 @@ final class ImportState {
     if (!Files.isRegularFile(file)) {
       return Optional.empty();
     }
-    byte[] content = Files.readAllBytes(file);
     try {
-      return Optional.of(ApiJson.decode(content, Saved.class));
+      return Optional.of(ApiJson.decode(Files.readAllBytes(file), Saved.class));
     } catch (IOException e) {
-      // Not a state file: replace it.
+      // Not a state file, or that of another user.
       return Optional.empty();
     }
   }
@@ -183,7 +183,8 @@ final class ImportState {
    * newest version.
    */
   void delete() throws IOException {
-    if (file.isPresent()) {
+    // A file that cannot be read continues no import, and may belong to another user.
+    if (file.filter(Files::isReadable).isPresent()) {
       Files.deleteIfExists(file.get());
     }
   }

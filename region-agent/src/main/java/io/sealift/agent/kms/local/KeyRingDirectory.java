@@ -65,7 +65,7 @@ final class KeyRingDirectory implements RingFiles {
       content = new Content(Files.readAllBytes(file), stamp);
       // The agent that wrote the file may have died before this step. If a power cut then removed a
       // new key, all data sealed under it would be lost.
-      Directories.sync(directory);
+      Directories.syncStrictly(directory);
       known.put(name, content);
     }
     return Optional.of(content);
@@ -94,7 +94,7 @@ final class KeyRingDirectory implements RingFiles {
   /** Removes a ring that is now in the bucket. */
   void removeRing() throws IOException {
     Files.deleteIfExists(directory.resolve(RING));
-    Directories.sync(directory);
+    Directories.syncStrictly(directory);
   }
 
   private FileChannel openLock() throws IOException {

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
+import io.sealift.config.Loopback;
 import io.sealift.http.LimitedBody;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.StrictJson;
@@ -31,6 +32,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +48,8 @@ final class VaultClient {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_ANSWER_BYTES = 64 << 10;
   private static final int MAX_TOKEN_BYTES = 8 << 10;
+  private static final Pattern SERVER =
+      Pattern.compile("(https?)://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+])(:\\d{1,5})?(?=/)");
 
   /** The data of a success, or Vault's reason for refusing the input. */
   record Answer(String value, Optional<String> refusal) {}
@@ -116,10 +121,31 @@ final class VaultClient {
     }
   }
 
+  /** A standby server answers 307 with the address of the active one. */
   private HttpResponse<String> send(String operation, JsonNode body, String token)
       throws IOException, InterruptedException {
+    String path = "/v1/" + settings.path(operation);
+    HttpResponse<String> response = send(URI.create(settings.url() + path), body, token);
+    if (response.statusCode() != 307) {
+      return response;
+    }
+    Matcher active = SERVER.matcher(response.headers().firstValue("Location").orElse(""));
+    // The token and the keys must not cross the network in clear text.
+    if (!active.lookingAt()
+        || !(active.group(1).equals("https") || isLocal(response.uri(), active.group(2)))) {
+      throw new IOException("is a standby, and names no active server with TLS: set its api_addr");
+    }
+    return send(URI.create(active.group() + path), body, token);
+  }
+
+  private static boolean isLocal(URI standby, String activeHost) {
+    return standby.getScheme().equals("http") && Loopback.isLoopback(activeHost);
+  }
+
+  private HttpResponse<String> send(URI address, JsonNode body, String token)
+      throws IOException, InterruptedException {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(settings.url() + "/v1/" + settings.path(operation)))
+        HttpRequest.newBuilder(address)
             .header("X-Vault-Token", token)
             .header("X-Vault-Request", "true")
             .POST(HttpRequest.BodyPublishers.ofString(body.toString()));

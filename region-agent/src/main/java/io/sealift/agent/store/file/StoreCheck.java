@@ -88,7 +88,7 @@ public final class StoreCheck {
                     StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING));
         needs("hard links", () -> Files.createLink(link, file));
-        needs("syncs of directories", () -> Directories.sync(root));
+        needs("syncs of directories", () -> Directories.syncStrictly(root));
       } finally {
         delete(file, link, renamed);
       }

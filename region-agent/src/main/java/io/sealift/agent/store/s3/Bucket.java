@@ -250,6 +250,28 @@ final class Bucket implements SharedFiles, AutoCloseable {
     }
   }
 
+  /**
+   * Returns the id of a lifecycle rule that deletes objects of the store. Empty also if the server
+   * does not tell, because the agent's access key needs no right to ask.
+   */
+  Optional<String> expiringRule() {
+    try {
+      return client
+          .getBucketLifecycleConfiguration(
+              request ->
+                  request
+                      .bucket(url.bucket())
+                      .overrideConfiguration(call -> call.apiCallTimeout(QUICK)))
+          .rules()
+          .stream()
+          .filter(rule -> LifecycleRules.deletesBelow(rule, url.key("")))
+          .findFirst()
+          .map(rule -> Objects.toString(rule.id(), ""));
+    } catch (SdkException e) {
+      return Optional.empty();
+    }
+  }
+
   /** Whether any object under the prefix has such a name. */
   boolean hasAny(String prefix, Predicate<String> name) throws StoreException {
     try {

@@ -9,6 +9,7 @@ import io.sealift.agent.store.StoreLocation;
 import io.sealift.agent.store.StoreMarker;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.FailureCode;
+import io.sealift.protocol.ForeignText;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +40,7 @@ public final class BucketLocation implements StoreLocation {
     try {
       // A list comes first, because some servers create a missing bucket at the first write.
       bucket.requireListable();
+      requireNoExpiry();
       StoreMarker.requireCurrentFormat(this);
       boolean unused = hasConditions();
     } catch (StoreException e) {
@@ -46,6 +48,16 @@ public final class BucketLocation implements StoreLocation {
         throw new StoreException(FailureCode.STORE_FAILED, String.valueOf(e.getMessage()), e);
       }
       throw e;
+    }
+  }
+
+  private void requireNoExpiry() throws StoreException {
+    Optional<String> rule = bucket.expiringRule();
+    if (rule.isPresent()) {
+      throw new StoreException(
+          FailureCode.STORE_FAILED,
+          "cannot use %s: its lifecycle rule \"%s\" would delete images and keys; remove the rule"
+              .formatted(this, ForeignText.of(rule.get())));
     }
   }
 

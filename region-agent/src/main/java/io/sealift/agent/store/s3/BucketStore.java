@@ -78,7 +78,9 @@ final class BucketStore implements SegmentStore {
     if (!isMounted()) {
       throw new StoreException(
           FailureCode.STORE_UNAVAILABLE,
-          "%s is empty or holds another store now".formatted(location));
+          ("%s has lost its object %s, or holds another store now; if a lifecycle rule deletes"
+                  + " objects, remove it at once")
+              .formatted(location, StoreLayout.MARKER));
     }
   }
 

@@ -3,6 +3,8 @@ package io.sealift.agent.kms.vault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.kms.CachedKeys;
@@ -19,14 +21,19 @@ import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.agent.testing.VaultServer;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.KeyReference;
+import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.WrappedKey;
 import io.sealift.telemetry.MetricNames;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -184,5 +191,39 @@ class VaultKmsIT extends KeyVersionContract {
     KeyRingPlace wrong = KeyRingPlace.of(vault.keys("wrong", home), Optional::empty);
     assertThatThrownBy(() -> older.restoreTo(wrong, NOW))
         .hasMessageContaining("check keys.vault.key");
+  }
+
+  @Test
+  void aStandbyLeadsToTheActiveServerButNeverToClearText() throws Exception {
+    VaultSettings active = vault.key("contract");
+    AtomicReference<String> target = new AtomicReference<>(active.url().toString());
+    HttpServer standby =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    standby.createContext(
+        "/",
+        exchange -> {
+          exchange.getResponseHeaders().add("Location", target.get() + exchange.getRequestURI());
+          exchange.sendResponseHeaders(307, -1);
+          exchange.close();
+        });
+    standby.start();
+    try {
+      URI url = URI.create("http://127.0.0.1:" + standby.getAddress().getPort());
+      VaultClient client =
+          new VaultClient(
+              new VaultSettings(
+                  url, active.key(), active.tokenFile(), active.authorities(), Optional.empty()),
+              meters,
+              clock);
+      JsonNode body = StrictJson.mapper().createObjectNode().put("plaintext", "AAAA");
+
+      assertThat(client.call("encrypt", body, "ciphertext").value()).startsWith("vault:v");
+
+      target.set("http://vault.example:8200");
+      assertThatThrownBy(() -> client.call("encrypt", body, "ciphertext"))
+          .hasMessageContaining("names no active server with TLS");
+    } finally {
+      standby.stop(0);
+    }
   }
 }

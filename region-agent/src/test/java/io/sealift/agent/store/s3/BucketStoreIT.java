@@ -41,6 +41,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.ExpirationStatus;
+import software.amazon.awssdk.services.s3.model.LifecycleRule;
 
 /** The store's contract, and what is special about a bucket, against SeaweedFS. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -154,7 +156,10 @@ class BucketStoreIT extends SegmentStoreContract {
             () -> store.open(SNAPSHOT, FILE),
             () -> store.prepare(SNAPSHOT),
             () -> store.delete(SNAPSHOT))) {
-      assertFails(call, FailureCode.STORE_UNAVAILABLE, "is empty or holds another store");
+      assertFails(
+          call,
+          FailureCode.STORE_UNAVAILABLE,
+          "has lost its object store.json, or holds another store");
     }
   }
 
@@ -307,5 +312,26 @@ class BucketStoreIT extends SegmentStoreContract {
           .hasMessageStartingWith("the store %s has an older data format", settings.url());
       assertThat(objects.names("")).containsExactly(manifest);
     }
+  }
+
+  @Test
+  void aLifecycleRuleThatWouldDeleteTheStoreIsRefusedAtTheStart() throws Exception {
+    LifecycleRule rule =
+        LifecycleRule.builder()
+            .id("tidy-up")
+            .status(ExpirationStatus.ENABLED)
+            .filter(filter -> filter.prefix(settings().url().key("")))
+            .expiration(expiry -> expiry.days(30))
+            .build();
+    try (S3Client client = server.client()) {
+      client.putBucketLifecycleConfiguration(
+          request ->
+              request.bucket(S3Server.BUCKET).lifecycleConfiguration(all -> all.rules(rule)));
+    }
+
+    assertFails(
+        () -> location(settings()).check(AGENT),
+        FailureCode.STORE_FAILED,
+        "its lifecycle rule \"tidy-up\" would delete images and keys");
   }
 }

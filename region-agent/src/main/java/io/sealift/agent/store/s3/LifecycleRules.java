@@ -1,0 +1,28 @@
+package io.sealift.agent.store.s3;
+
+import java.util.Objects;
+import software.amazon.awssdk.services.s3.model.ExpirationStatus;
+import software.amazon.awssdk.services.s3.model.LifecycleRule;
+import software.amazon.awssdk.services.s3.model.LifecycleRuleFilter;
+
+/** Reads a bucket's lifecycle rules. The oldest objects of a store are its marker and key ring. */
+final class LifecycleRules {
+  private LifecycleRules() {}
+
+  /** Whether the rule deletes current objects whose keys start with the prefix. */
+  @SuppressWarnings("deprecation") // Older servers give the prefix without a filter.
+  static boolean deletesBelow(LifecycleRule rule, String prefix) {
+    LifecycleRuleFilter filter =
+        Objects.requireNonNullElse(
+            rule.filter(), LifecycleRuleFilter.builder().prefix(rule.prefix()).build());
+    // Sealift's objects have no tags.
+    boolean needsTags = filter.tag() != null || (filter.and() != null && filter.and().hasTags());
+    String covered =
+        Objects.toString(filter.and() == null ? filter.prefix() : filter.and().prefix(), "");
+    return rule.status() == ExpirationStatus.ENABLED
+        && rule.expiration() != null
+        && (rule.expiration().days() != null || rule.expiration().date() != null)
+        && !needsTags
+        && (prefix.startsWith(covered) || covered.startsWith(prefix));
+  }
+}
