@@ -75,7 +75,7 @@ class_path() {
   local IFS=: jars=("$library"/{sealift,picocli,jackson,slf4j,logback,jna}-*.jar)
   local ciphers=("$library"/*-native-ciphers.jar "$library"/bcprov-*.jar)
   case "${1-}" in
-    image | disk | job | operation | snapshot | key | status | region | agent | account | resource-group | \
+    image | disk | job | operation | snapshot | key | status | region | agent | account | notify | resource-group | \
       context | login | version)
       # These compare and compress blocks, and unpack files.
       case "${2-}" in

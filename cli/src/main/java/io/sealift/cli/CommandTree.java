@@ -1,5 +1,8 @@
 package io.sealift.cli;
 
+import static io.sealift.api.AccountApi.REMOVE_WEBHOOK;
+import static io.sealift.api.AccountApi.TEST_WEBHOOK;
+
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.command.account.AccessKeyAction;
@@ -8,6 +11,8 @@ import io.sealift.cli.command.account.AccessKeyRotate;
 import io.sealift.cli.command.account.AccountCreate;
 import io.sealift.cli.command.account.AccountList;
 import io.sealift.cli.command.account.AccountQuota;
+import io.sealift.cli.command.account.NotifyAction;
+import io.sealift.cli.command.account.NotifyAdd;
 import io.sealift.cli.command.account.ResourceGroupCreate;
 import io.sealift.cli.command.account.ResourceGroupDelete;
 import io.sealift.cli.command.catalog.Listing;
@@ -59,7 +64,8 @@ public final class CommandTree {
           new CommandHelp.Group("Images", "image", "disk", "job", "operation", "snapshot", "key"),
           new CommandHelp.Group(
               "Clusters", "demo", "up", "server", "join", "login", "context", "status", "console"),
-          new CommandHelp.Group("Administration", "region", "agent", "account", "resource-group"),
+          new CommandHelp.Group(
+              "Administration", "region", "agent", "account", "notify", "resource-group"),
           new CommandHelp.Group("Recovery", "backup", "restore", "confirm-restore", "rebuild"),
           new CommandHelp.Group("Services", "init", "kafka", "coordinator", "region-agent"),
           new CommandHelp.Group("More", "request", "completion", "version", "help"));
@@ -137,6 +143,7 @@ public final class CommandTree {
         "agent",
         () -> listGroup("agent", "Show the agents.", Listing.agents(), "List the agents."));
     program.add("account", this::account);
+    program.add("notify", this::notifications);
     program.add("resource-group", this::resourceGroup);
     program.add("confirm-restore", ConfirmRestoreCommand::new);
     program.add("rebuild", RebuildCommand::new);
@@ -188,6 +195,15 @@ public final class CommandTree {
     account.add("key-disable", AccessKeyAction.Disable::new);
     account.add("key-delete", AccessKeyAction.Delete::new);
     return account;
+  }
+
+  private CommandGroup notifications() {
+    CommandGroup notify =
+        listGroup("notify", "Get messages in a chat.", Listing.webhooks(), "List the URLs.");
+    notify.add("add", NotifyAdd::new);
+    notify.add("test", () -> new NotifyAction(TEST_WEBHOOK, "reached"), "Send a test message.");
+    notify.add("remove", () -> new NotifyAction(REMOVE_WEBHOOK, "removed"), "Remove a URL.");
+    return notify;
   }
 
   private CommandGroup resourceGroup() {

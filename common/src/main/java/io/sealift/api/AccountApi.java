@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Accounts, access keys, sessions, quotas and resource groups. */
+/** Accounts, access keys, sessions, quotas, resource groups and webhooks. */
 @SuppressWarnings("MissingSummary") // The routes say what each record is for.
 public final class AccountApi {
   public static final ApiRoute<Empty, AccountsJson> LIST_ACCOUNTS =
@@ -46,6 +46,21 @@ public final class AccountApi {
       ApiRoute.delete("/v1/resource-groups/:resourceGroupId", Empty.class);
   public static final ApiRoute<AuditReader.Question, AuditReader.Found> LIST_AUDIT =
       ApiRoute.get("/v1/audit", AuditReader.Found.class);
+  public static final ApiRoute<ListFilter, WebhooksJson> LIST_WEBHOOKS =
+      ApiRoute.get("/v1/webhooks", WebhooksJson.class);
+  public static final ApiRoute<NewWebhook, WebhookJson> ADD_WEBHOOK =
+      ApiRoute.postOnce("/v1/webhooks", WebhookJson.class);
+  public static final ApiRoute<Empty, Empty> TEST_WEBHOOK =
+      ApiRoute.postOnce("/v1/webhooks/:webhookId/test", Empty.class);
+  public static final ApiRoute<Empty, Empty> REMOVE_WEBHOOK =
+      ApiRoute.delete("/v1/webhooks/:webhookId", Empty.class);
+
+  public record NewWebhook(String url) {}
+
+  public record WebhooksJson(List<WebhookJson> webhooks) {}
+
+  public record WebhookJson(
+      String webhookId, String origin, int pendingEvents, Optional<String> failure) {}
 
   public record AccountsJson(List<AccountJson> accounts) {}
 

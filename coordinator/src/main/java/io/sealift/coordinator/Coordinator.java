@@ -318,6 +318,7 @@ public final class Coordinator implements AutoCloseable {
     CoordinatorHealth health = new CoordinatorHealth(kafka, failure, disks::shortage);
     ApiServices services =
         new ApiServices(
+            coordinatorId,
             new RoomForCommands(health.watching(sender), disks::shortage, clock),
             view,
             archive,

@@ -38,6 +38,8 @@ import io.sealift.coordinator.api.rest.SessionsResource;
 import io.sealift.coordinator.api.rest.SharesResource;
 import io.sealift.coordinator.api.rest.SnapshotsResource;
 import io.sealift.coordinator.api.rest.TransferOffers;
+import io.sealift.coordinator.api.rest.WebhooksResource;
+import io.sealift.coordinator.problem.Notifier;
 import io.sealift.coordinator.problem.ProblemList;
 import io.sealift.coordinator.view.CatalogReader;
 import io.sealift.coordinator.view.FamilyReader;
@@ -134,6 +136,8 @@ public final class ApiServer implements AutoCloseable {
         MetricsRoute.addTo(newRoutes.apply(cookie), services, problems).handler();
     this.metrics = server(vertx, ListenerOptions.of(settings)).requestHandler(page);
     this.plainMetrics = server(vertx, ListenerOptions.plain(settings)).requestHandler(page);
+    problems.start(
+        new Notifier(services.webhooks(), services.commands()), services.coordinatorId());
   }
 
   public static Vertx newVertx(ApiSettings settings) {
@@ -216,6 +220,7 @@ public final class ApiServer implements AutoCloseable {
             services.clock())
         .addTo(routes);
     new ResourceGroupsResource(services.ids()).addTo(routes);
+    new WebhooksResource(services.webhooks()).addTo(routes);
     new AuditResource(services.auditLog()).addTo(routes);
     new RegionsResource(regions, services.maxTargets(), problems, signingKeys).addTo(routes);
     new RegionChangesResource(services.regionTopics()).addTo(routes);
@@ -275,7 +280,6 @@ public final class ApiServer implements AutoCloseable {
    * @throws IOException if the address is in use or does not belong to this machine
    */
   public int start() throws IOException, InterruptedException {
-    problems.start();
     return listen(server, settings.bindHost(), settings.port());
   }
 

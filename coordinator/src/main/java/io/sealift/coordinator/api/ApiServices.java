@@ -9,6 +9,7 @@ import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.problem.CoordinatorHealth;
 import io.sealift.coordinator.problem.ProblemList;
+import io.sealift.coordinator.problem.WebhookClient;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.region.RegionTopics;
@@ -29,6 +30,7 @@ import java.util.Optional;
  * @param auditLog reads the audit log, if it is written to a file
  */
 public record ApiServices(
+    String coordinatorId,
     CommandSender commands,
     ClusterView view,
     Archive archive,
@@ -49,6 +51,10 @@ public record ApiServices(
     ClusterCertificates certificates,
     IdSource ids,
     InstantSource clock) {
+  WebhookClient webhooks() {
+    return new WebhookClient(accessKeys.sealer(), ids);
+  }
+
   ProblemList newProblemList() {
     return new ProblemList(
         view, new RegionReader(agents, progress), catalogPolicy, certificates, health, clock);

@@ -3,13 +3,13 @@ package io.sealift.coordinator.command;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.api.AccountRole;
 import io.sealift.coordinator.state.AccessScope;
+import io.sealift.coordinator.state.Webhook;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * A change of accounts, access keys or resource groups. It contains secrets only in sealed form.
- */
+/** A change of accounts, access keys, resource groups or webhooks. Its secrets are sealed. */
 public sealed interface AccountCommand extends Command {
   /** Creates an account with its first key. Only for administrators. Outcome: the account's id. */
   record CreateAccount(String accountId, AccountRole role, NewKey key) implements AccountCommand {}
@@ -50,6 +50,19 @@ public sealed interface AccountCommand extends Command {
   /** Deletes an empty resource group. Outcome: the group's id. */
   @JsonTypeName("delete-resource-group")
   record DeleteGroup(String groupId) implements AccountCommand {}
+
+  /** Only for administrators. Outcome of this and the next two commands: the webhook's id. */
+  record AddWebhook(Webhook webhook) implements AccountCommand {}
+
+  /** Only for administrators. */
+  record RemoveWebhook(String webhookId) implements AccountCommand {}
+
+  /** Stores the notifier's copy of a webhook. Releases that were queued meanwhile stay. */
+  record SaveWebhook(Webhook webhook, List<Webhook.Event> done) implements AccountCommand {
+    public Webhook appliedTo(Webhook stored) {
+      return webhook.withPending(stored.pending()).queue(webhook.pending(), done);
+    }
+  }
 
   /** A new key. The coordinators' shared key seals its secret. */
   record NewKey(String id, String sealedSecret) {}

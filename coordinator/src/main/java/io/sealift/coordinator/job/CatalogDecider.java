@@ -10,6 +10,7 @@ import io.sealift.coordinator.job.lifecycle.HoldDecider;
 import io.sealift.coordinator.job.lifecycle.ImageRemoval;
 import io.sealift.coordinator.job.lifecycle.ShareDecider;
 import io.sealift.coordinator.job.version.Releases;
+import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.AccountRules;
 import io.sealift.coordinator.rules.CatalogChange;
 import io.sealift.coordinator.rules.CreateImageRules;
@@ -25,9 +26,11 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.Webhook;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RequestToken;
+import java.util.List;
 import java.util.Optional;
 
 /** Decides commands about images, snapshots, tags, aliases and accounts. */
@@ -90,6 +93,16 @@ record CatalogDecider(DecisionContext context) implements Decider {
       return AccountRules.recordUses(state(), uses);
     } else if (command instanceof AccountCommand.ChangeAccessKey change) {
       return new AccountRules(state(), caller).changeKey(change);
+    } else if (command instanceof AccountCommand.AddWebhook add) {
+      new AccountResources(state(), caller).requireAdministrator();
+      return new CatalogChange(add.webhook().webhookId(), List.of(add.webhook()), List.of());
+    } else if (command instanceof AccountCommand.RemoveWebhook remove) {
+      new AccountResources(state(), caller).requireAdministrator();
+      String key = Webhook.require(state(), remove.webhookId()).key();
+      return new CatalogChange(remove.webhookId(), List.of(), List.of(key));
+    } else if (command instanceof AccountCommand.SaveWebhook save) {
+      Webhook saved = save.appliedTo(Webhook.require(state(), save.webhook().webhookId()));
+      return new CatalogChange(saved.webhookId(), List.of(saved), List.of());
     } else if (command instanceof AccountCommand.CreateGroup create) {
       return new AccountRules(state(), caller).createGroup(create, now());
     }

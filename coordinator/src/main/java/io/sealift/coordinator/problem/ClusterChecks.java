@@ -9,6 +9,7 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.Webhook;
 import io.sealift.coordinator.view.RegionReader;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.Counted;
@@ -122,6 +123,16 @@ final class ClusterChecks {
       String message =
           "There is no backup of the key ring of %s.".formatted(String.join(", ", never));
       found.add(new Finding(ProblemCode.BACKUP_MISSING, CLUSTER, message).warning().remedy(BACKUP));
+    }
+  }
+
+  static void webhooks(ClusterState state, List<Finding> found) {
+    for (Webhook hook : Webhook.all(state)) {
+      Remedy test = Remedy.of("to test it", "notify test", hook.webhookId());
+      hook.failure()
+          .map(why -> "Messages to %s fail: %s.".formatted(hook.origin(), why))
+          .map(message -> new Finding(ProblemCode.WEBHOOK_FAILING, hook.webhookId(), message))
+          .ifPresent(finding -> found.add(finding.warning().remedy(test)));
     }
   }
 

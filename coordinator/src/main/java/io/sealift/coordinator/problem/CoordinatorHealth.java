@@ -1,5 +1,6 @@
 package io.sealift.coordinator.problem;
 
+import io.sealift.api.Problem;
 import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.kafka.KafkaHealth;
 import java.time.Duration;
@@ -69,6 +70,11 @@ public final class CoordinatorHealth {
         .get()
         .map("Kafka's disk is full, so no copy or import starts: %s. Free some space."::formatted)
         .ifPresent(message -> found.add(0, finding(ProblemCode.KAFKA_DISK_FULL, message)));
+  }
+
+  /** Whether other problems may be missing from a list that has this one. */
+  static boolean blinds(Problem problem) {
+    return problem.code().matches("KAFKA_UNAVAILABLE|COORDINATOR_NOT_READY");
   }
 
   private static Finding finding(ProblemCode code, String message) {

@@ -5,10 +5,12 @@ import io.sealift.api.RegionJson;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.state.Webhook;
 import io.sealift.coordinator.view.ClusterView;
 import io.sealift.coordinator.view.RegionReader;
 import io.sealift.coordinator.view.RuleScan;
 import io.sealift.schedule.Schedule;
+import io.sealift.schedule.SteadyClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -17,6 +19,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Runs all checks, and remembers since when each problem has lasted. Thread-safe; has a thread. */
 public final class ProblemList implements AutoCloseable {
@@ -48,8 +51,12 @@ public final class ProblemList implements AutoCloseable {
     this.clock = clock;
   }
 
-  public void start() {
-    timer.repeat(INTERVAL, INTERVAL, this::check);
+  /** Starts the regular checks, and passes their results to the notifier. */
+  public void start(Notifier notifier, String coordinatorId) {
+    InstantSource steady = new SteadyClock();
+    Supplier<List<Webhook>> own = () -> view.read(state -> Webhook.servedBy(state, coordinatorId));
+    Schedule.Work round = () -> notifier.run(own.get(), all(), steady.instant(), clock.instant());
+    timer.repeat(INTERVAL, INTERVAL, round);
   }
 
   /** Returns the problems that the caller may see. Those that need a person are first. */
@@ -81,6 +88,7 @@ public final class ProblemList implements AutoCloseable {
           ClusterChecks.clocks(state, regions.agents(), now, found);
           ClusterChecks.restore(state, found);
           ClusterChecks.backups(all, found);
+          ClusterChecks.webhooks(state, found);
         });
     ClusterChecks.certificates(certificates.list(), now, found);
     health.check(now, found);

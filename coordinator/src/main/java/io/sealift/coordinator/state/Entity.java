@@ -16,6 +16,7 @@ public sealed interface Entity
         Account,
         AccessKeyUse,
         Quota,
+        Webhook,
         Image,
         Snapshot,
         SealedSegment,

@@ -161,6 +161,7 @@ final class ApiFixture implements AutoCloseable {
             vertx,
             settings,
             new ApiServices(
+                "test",
                 engine,
                 view,
                 archive,

@@ -100,6 +100,7 @@ final class RolesTest {
         boolean administers =
             path.startsWith("/v1/accounts")
                 || path.equals("/v1/audit")
+                || path.startsWith("/v1/webhooks")
                 || path.startsWith("/v1/restore")
                 || path.equals("/v1/certificates")
                 || (path.startsWith("/v1/region") && !name.equals("GET /v1/regions"));

@@ -4,6 +4,9 @@ import io.sealift.api.AccountRole;
 import io.sealift.api.BandwidthCalendar;
 import io.sealift.api.KeyPermission;
 import io.sealift.api.KeyRingCondition;
+import io.sealift.api.Open;
+import io.sealift.api.Problem;
+import io.sealift.api.Remedy;
 import io.sealift.api.WeeklyHours;
 import io.sealift.coordinator.state.AccessKeyUse;
 import io.sealift.coordinator.state.AccessScope;
@@ -30,6 +33,7 @@ import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.coordinator.state.Webhook;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.ClusterId;
@@ -132,6 +136,31 @@ final class TestRecovery {
   }
 
   private static void addAccessKeys(Map<String, Entity> all, AccountId account) {
+    var release =
+        new Webhook.Event(
+            Webhook.EventType.VERSION_RELEASED,
+            TestEntities.AT,
+            Optional.empty(),
+            Optional.of("acme/web:7"));
+    Problem problem =
+        new Problem(
+            "NO_AGENT",
+            "south",
+            Open.of(Problem.Severity.NEEDS_PERSON),
+            "Region south has no running agent.",
+            TestEntities.AT,
+            Optional.of(Remedy.of("to join it", "region add", "south")),
+            Optional.of(TestEntities.SOUTH),
+            Optional.empty());
+    all.put(
+        "webhook",
+        new Webhook(
+            "wh-1",
+            "https://chat.example",
+            "sealed",
+            List.of(problem),
+            List.of(release),
+            Optional.of("no answer")));
     all.put("quota", new Quota(account, new RegionId("south-1"), 1L << 40));
     all.put("access-key-use", new AccessKeyUse("ak-host", TestEntities.AT));
     all.put(

@@ -5,6 +5,8 @@ import io.sealift.api.AccountApi.ResourceGroupJson;
 import io.sealift.api.AccountApi.ResourceGroupsJson;
 import io.sealift.api.AccountApi.StorageUsage;
 import io.sealift.api.AccountApi.UsageListJson;
+import io.sealift.api.AccountApi.WebhookJson;
+import io.sealift.api.AccountApi.WebhooksJson;
 import io.sealift.api.AgentJson;
 import io.sealift.api.ApiRoute;
 import io.sealift.api.ImageApi;
@@ -158,6 +160,18 @@ public record Listing<A, T>(
             new Column<>("NAME", ResourceGroupJson::name),
             created(ResourceGroupJson::createdAt),
             new Column<>("ID", ResourceGroupJson::resourceGroupId)));
+  }
+
+  public static Listing<WebhooksJson, WebhookJson> webhooks() {
+    return new Listing<>(
+        AccountApi.LIST_WEBHOOKS,
+        WebhooksJson::webhooks,
+        List.of(),
+        List.of(
+            new Column<>("TO", WebhookJson::origin),
+            new Column<>("PENDING", WebhookJson::pendingEvents),
+            new Column<>("FAILURE", hook -> hook.failure().orElse("-")),
+            new Column<>("ID", WebhookJson::webhookId)));
   }
 
   public static Listing<RegionsJson, RegionJson> regions() {

@@ -32,6 +32,7 @@ final class ConsoleFiles {
           "html.js",
           "texts.js",
           "accounts/accounts.js",
+          "accounts/notifications.js",
           "accounts/scope.js",
           "audit/audit.js",
           "copy/check.js",

@@ -8,6 +8,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.Webhook;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -152,6 +153,12 @@ public record VersionLedger(DecisionContext context) implements Decider {
   }
 
   private void tell(String change, Version version, Optional<Image> lastImage) {
+    if (change.equals("released")) {
+      var name = Optional.of(version.id().family() + ":" + version.number());
+      var event =
+          new Webhook.Event(Webhook.EventType.VERSION_RELEASED, now(), Optional.empty(), name);
+      Webhook.all(state()).forEach(hook -> changes().put(hook.queue(List.of(event), List.of())));
+    }
     changes()
         .tell(
             events()

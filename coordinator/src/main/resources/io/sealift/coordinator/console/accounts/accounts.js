@@ -7,6 +7,7 @@ import { Asking, Dialog } from '../parts/dialog.js';
 import { Menu } from '../parts/menu.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
+import { Notifications } from './notifications.js';
 import { NewKey, scopeText } from './scope.js';
 
 const PAUSE = 5000;
@@ -54,7 +55,8 @@ export function Accounts() {
     ${found.value && html`<div class="section"><${Table} caption=${t('nav.accounts')} columns=${columns} rows=${found.value.accounts} rowKey=${(account) => account.accountId} /></div>
       <section class="section"><h2>${t('accounts.keys')}</h2>
         <${Table} caption=${t('accounts.keys')} columns=${keyColumns(change, setOpen)} rowKey=${(key) => key.accessKeyId}
-          rows=${found.value.accounts.flatMap(({ accountId, accessKeys }) => accessKeys.map((key) => ({ ...key, accountId })))} /></section>`}
+          rows=${found.value.accounts.flatMap(({ accountId, accessKeys }) => accessKeys.map((key) => ({ ...key, accountId })))} /></section>
+      <${Notifications} />`}
     ${open && open.action === 'create' && html`<${Create} onClose=${close} onCreate=${(form) => create('/v1/accounts', { accountId: form.get('accountId').trim(), role: form.get('role') })} />`}
     ${open && open.action === 'key' && html`<${NewKey} account=${open.account} onClose=${close} onCreate=${(request) => create(keysOf(open.account), request)} />`}
     ${open && open.path && html`<${EndKey} ...${open} onClose=${close} onDone=${() => {

@@ -1,0 +1,32 @@
+package io.sealift.cli.command.account;
+
+import io.sealift.api.ApiRoute;
+import io.sealift.api.Empty;
+import io.sealift.cli.argument.PathSteps;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.client.ApiClient;
+import io.sealift.client.report.CommandFailure;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code notify test} and {@code notify remove}. */
+@Command
+public final class NotifyAction extends ClientCommand {
+  private final ApiRoute<Empty, Empty> route;
+  private final String result;
+
+  @Parameters(paramLabel = "ID", description = "The id from notify list.")
+  private String id = "";
+
+  public NotifyAction(ApiRoute<Empty, Empty> route, String result) {
+    this.route = route;
+    this.result = result;
+  }
+
+  @Override
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+    printout.result(client.call(route.of(PathSteps.require("ID", id))));
+    printout.line(result + " " + id);
+  }
+}

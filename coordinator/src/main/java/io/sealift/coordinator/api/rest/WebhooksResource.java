@@ -1,0 +1,69 @@
+package io.sealift.coordinator.api.rest;
+
+import io.sealift.api.AccountApi;
+import io.sealift.api.AccountApi.WebhookJson;
+import io.sealift.api.RefusedException;
+import io.sealift.coordinator.api.http.Call;
+import io.sealift.coordinator.api.http.Response;
+import io.sealift.coordinator.api.http.Routes;
+import io.sealift.coordinator.command.AccountCommand;
+import io.sealift.coordinator.problem.WebhookClient;
+import io.sealift.coordinator.state.Webhook;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** {@code /v1/webhooks}. No answer and no refusal repeats a URL, because it is a secret. */
+public record WebhooksResource(WebhookClient client) {
+  private static final int MOST = 10;
+
+  public void addTo(Routes routes) {
+    routes
+        .get(AccountApi.LIST_WEBHOOKS, this::listWebhooks)
+        .post(AccountApi.ADD_WEBHOOK, this::addWebhook)
+        .post(AccountApi.TEST_WEBHOOK, this::testWebhook)
+        .delete(AccountApi.REMOVE_WEBHOOK, this::removeWebhook);
+  }
+
+  private Response listWebhooks(Call call) {
+    call.requireAdministrator();
+    var all = call.read(Webhook::all).stream().map(WebhooksResource::json).toList();
+    return Response.ok(new AccountApi.WebhooksJson(all));
+  }
+
+  private CompletionStage<Response> addWebhook(Call call) {
+    call.requireAdministrator();
+    if (call.read(Webhook::all).size() >= MOST) {
+      throw RefusedException.forbidden("url", "there are %d already; remove one".formatted(MOST));
+    }
+    Webhook hook = client.create(call.body(AccountApi.NewWebhook.class).url());
+    call.audit().sets("origin", hook.origin());
+    return call.send(new AccountCommand.AddWebhook(hook), id -> Response.ok(json(hook)));
+  }
+
+  /** Sends a test message. */
+  private CompletionStage<Response> testWebhook(Call call) {
+    call.requireAdministrator();
+    Webhook hook = call.read(state -> Webhook.require(state, call.id("webhookId", id -> id)));
+    var test =
+        new Webhook.Event(Webhook.EventType.TEST, call.now(), Optional.empty(), Optional.empty());
+    return client.post(hook, List.of(test)).thenApply(WebhooksResource::tested);
+  }
+
+  private static Response tested(Optional<String> failure) {
+    if (failure.isPresent()) {
+      throw RefusedException.conflict("", "the test message failed: " + failure.get());
+    }
+    return Response.empty();
+  }
+
+  private CompletionStage<Response> removeWebhook(Call call) {
+    call.requireAdministrator();
+    var removal = new AccountCommand.RemoveWebhook(call.id("webhookId", id -> id));
+    return call.send(removal, id -> Response.empty());
+  }
+
+  private static WebhookJson json(Webhook hook) {
+    return new WebhookJson(hook.webhookId(), hook.origin(), hook.pending().size(), hook.failure());
+  }
+}

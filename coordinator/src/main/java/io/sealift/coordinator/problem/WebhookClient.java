@@ -1,0 +1,97 @@
+package io.sealift.coordinator.problem;
+
+import static java.util.stream.Collectors.joining;
+
+import io.sealift.api.Problem;
+import io.sealift.api.RefusedException;
+import io.sealift.coordinator.account.SecretSealer;
+import io.sealift.coordinator.state.Webhook;
+import io.sealift.coordinator.state.Webhook.Event;
+import io.sealift.copy.IdSource;
+import io.sealift.protocol.StrictJson;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
+
+/** Seals URLs, and posts messages to them. No other class sees a whole URL. Thread-safe. */
+public record WebhookClient(SecretSealer sealer, IdSource ids) {
+  /** Shorter than the command line waits for the result of a test. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(6);
+
+  private static final int MOST_LINES = 10;
+
+  /** It follows no redirect, which is the default. */
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  /** The JDK would silently drop a user and a password. */
+  private static final Pattern URL =
+      Pattern.compile("(https?://[^/?#@]{1,255})([/?][!-~]{0,2000})?");
+
+  public Webhook create(String url) {
+    Matcher parts = URL.matcher(url);
+    try {
+      if (parts.matches() && new URI(url).parseServerAuthority().getPort() < 1 << 16) {
+        String id = "wh-" + ids.next();
+        return new Webhook(
+            id, parts.group(1), sealer.seal(id, url), List.of(), List.of(), Optional.empty());
+      }
+    } catch (URISyntaxException e) {
+      // Its message contains the secret.
+    }
+    throw RefusedException.invalid("url", "must be http(s)://HOST/PATH, without user or password");
+  }
+
+  /** Returns the reason if the message has not arrived. */
+  public CompletableFuture<Optional<String>> post(Webhook hook, List<Event> events) {
+    Optional<URI> url = sealer.unseal(hook.webhookId(), hook.sealedUrl()).map(URI::create);
+    if (url.isEmpty()) {
+      return CompletableFuture.completedFuture(Optional.of("secrets.key cannot decrypt its URL"));
+    }
+    String body = StrictJson.text(Map.of("text", text(events), "events", events));
+    HttpRequest request =
+        HttpRequest.newBuilder(url.get())
+            .header("content-type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString(body))
+            .build();
+    var sent = HTTP.sendAsync(request, HttpResponse.BodyHandlers.discarding());
+    // A timeout of the request would not end an endless answer.
+    CompletableFuture.delayedExecutor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+        .execute(() -> sent.cancel(true));
+    return sent.thenApply(HttpResponse::statusCode)
+        .thenApply(status -> Optional.of("HTTP status " + status).filter(any -> status / 100 != 2))
+        // The exception's own message may repeat the URL.
+        .exceptionally(
+            e -> Optional.of(e.getCause() instanceof SSLException ? "TLS failed" : "no answer"));
+  }
+
+  private static String text(List<Event> events) {
+    String lines =
+        events.stream().limit(MOST_LINES).map(WebhookClient::line).collect(joining("\n"));
+    int more = events.size() - MOST_LINES;
+    // Agents write parts of these lines. They must not mention people or hide links in a chat.
+    return lines.replace("&", "&amp;").replace("<", "&lt;").replaceAll("[@\\]]", "$0\u200b")
+        + (more > 0 ? "\nSealift: %d more events. See sealift status.".formatted(more) : "");
+  }
+
+  private static String line(Event event) {
+    String problem = event.problem().map(Problem::message).orElse("");
+    return switch (event.type()) {
+      case PROBLEM_BEGAN -> "Sealift has a problem: " + problem;
+      case PROBLEM_ENDED -> "Sealift: this problem has ended: " + problem;
+      case VERSION_RELEASED -> "Sealift has released %s.".formatted(event.version().orElseThrow());
+      case TEST -> "Sealift: this is a test message.";
+    };
+  }
+}

@@ -1,0 +1,75 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.api.Problem;
+import io.sealift.api.RefusedException;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A URL that gets messages, with its queue.
+ *
+ * @param origin the URL's scheme, host and port; the rest is a secret
+ * @param announced the problems whose start was queued, and whose end was not
+ * @param failure why the last try failed, while events are pending
+ */
+@RecordBuilder
+public record Webhook(
+    String webhookId,
+    String origin,
+    String sealedUrl,
+    List<Problem> announced,
+    List<Event> pending,
+    Optional<String> failure)
+    implements Entity, WebhookBuilder.With {
+  public static final String KIND = "webhook/";
+
+  /** Limits both lists, so that the record fits into a message. The oldest events are dropped. */
+  public static final int MOST = 200;
+
+  /** One line of a message. Receivers get these fields. */
+  public record Event(
+      EventType type, Instant at, Optional<Problem> problem, Optional<String> version) {}
+
+  /** What has happened. */
+  public enum EventType {
+    PROBLEM_BEGAN,
+    PROBLEM_ENDED,
+    VERSION_RELEASED,
+    TEST
+  }
+
+  public static List<Webhook> all(ClusterState state) {
+    return List.copyOf(state.all(Webhook.class, KIND));
+  }
+
+  /**
+   * The webhooks that a coordinator serves. The last owner of the engine goes on while Kafka is
+   * down. A backup may hold URLs that were removed later, so a restore needs its confirmation.
+   */
+  public static List<Webhook> servedBy(ClusterState state, String coordinatorId) {
+    var owner = state.find(EngineClaim.class, EngineClaim.KEY).map(EngineClaim::coordinatorId);
+    boolean sends = owner.equals(Optional.of(coordinatorId)) && !Restore.isUnconfirmed(state);
+    return sends ? all(state) : List.of();
+  }
+
+  public static Webhook require(ClusterState state, String id) {
+    return state
+        .find(Webhook.class, KIND + id)
+        .orElseThrow(() -> RefusedException.notFound("webhookId", "there is no " + id));
+  }
+
+  @Override
+  public String key() {
+    return KIND + webhookId;
+  }
+
+  /** Adds the events that are not pending yet, and removes those that are done. */
+  public Webhook queue(List<Event> added, List<Event> done) {
+    var all = Stream.concat(pending.stream(), added.stream()).distinct();
+    List<Event> open = all.filter(event -> !done.contains(event)).toList();
+    return withPending(open.subList(Math.max(0, open.size() - MOST), open.size()));
+  }
+}

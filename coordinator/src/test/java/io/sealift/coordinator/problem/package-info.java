@@ -1,0 +1,2 @@
+/** Tests of the messages about problems and releases. */
+package io.sealift.coordinator.problem;
