@@ -28,6 +28,7 @@ jobs:
           - LargeBaseIT
           - LongLinkIT
           - SiteTrafficIT
+          - IdleSiteIT
           - ComposeReplaceIT
           - ComposeRotationIT
           - BucketSpeedIT -Dtests.jvm=-Xmx1g

@@ -5,6 +5,7 @@ import io.sealift.config.ConfigKey;
 import io.sealift.config.ConfigType;
 import io.sealift.config.Loopback;
 import io.sealift.config.OpenKeys;
+import io.sealift.protocol.AgentMessage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -237,6 +238,17 @@ public final class KafkaSettings {
   private static boolean hasTls(Map<String, String> client) {
     String protocol = client.getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "");
     return WITH_TLS.contains(protocol.toUpperCase(Locale.ROOT));
+  }
+
+  /**
+   * Settings for a reader at a site, which pays for each fetch. New records still arrive at once.
+   */
+  public KafkaSettings withLongFetches() {
+    Map<String, String> properties = new HashMap<>(extra);
+    long waitMillis = AgentMessage.REST.toMillis();
+    properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, Long.toString(waitMillis));
+    properties.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, Long.toString(waitMillis + 20_000));
+    return new KafkaSettings(bootstrapServers, properties);
   }
 
   public KafkaSettings at(String servers) {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
@@ -32,6 +33,9 @@ public final class TopicMonitor implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(2);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+  /** 90 seconds: often enough that a NAT router keeps the connection. */
+  private static final int RESTING_INTERVALS = 45;
+
   private final KafkaHealth health;
   private final Supplier<Map<String, Set<AclOperation>>> wanted;
   private Map<String, Set<AclOperation>> topics = Map.of();
@@ -40,6 +44,8 @@ public final class TopicMonitor implements AutoCloseable {
   private final Map<String, Long> underreplicated = new ConcurrentHashMap<>();
   private final SteadyClient<Admin> admin;
   private final Schedule repeating = new Schedule("topic-monitor");
+  private volatile BooleanSupplier isResting = () -> false;
+  private int skipped;
 
   private TopicMonitor(
       KafkaSettings settings,
@@ -73,7 +79,16 @@ public final class TopicMonitor implements AutoCloseable {
     return watch;
   }
 
+  /** Checks only rarely while the condition is true. */
+  public void restWhen(BooleanSupplier condition) {
+    isResting = condition;
+  }
+
   private void look() throws InterruptedException {
+    if (isResting.getAsBoolean() && ++skipped < RESTING_INTERVALS) {
+      return;
+    }
+    skipped = 0;
     topics = wanted.get();
     ids.keySet().retainAll(topics.keySet());
     underreplicated.keySet().retainAll(topics.keySet());

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AgentName;
 import io.sealift.copy.RegionId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -17,11 +18,17 @@ import java.util.stream.Stream;
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 public sealed interface AgentMessage extends RegionMessage {
-  /**
-   * An agent counts as gone when it was silent for this many seconds. Agents send a message every
-   * two seconds.
-   */
-  int SILENCE_SECONDS = 8;
+  /** A busy agent registers every two seconds, and counts as gone after this silence. */
+  Duration SILENCE = Duration.ofSeconds(8);
+
+  /** The period of a resting agent's messages. NAT routers drop connections after two minutes. */
+  Duration REST = Duration.ofMinutes(1);
+
+  /** A resting agent counts as gone after this silence, so one lost message does no harm. */
+  Duration RESTING_SILENCE = Duration.ofSeconds(150);
+
+  /** A resting agent repeats an unchanged report after this time. */
+  Duration RESTING_REPEAT = Duration.ofHours(1);
 
   /**
    * Other agents count an agent as gone after this many seconds, so a short outage costs nothing.
@@ -37,7 +44,7 @@ public sealed interface AgentMessage extends RegionMessage {
   AgentId agentId();
 
   /**
-   * The agent is running. Sent when the agent starts, and then every two seconds.
+   * The agent is running. Sent at its start, then every two seconds, and each minute at rest.
    *
    * @param store the agent's store, which a coordinator has accepted
    * @param blockEndpoint serves sealed segments to other agents, and carries users' transfers
@@ -49,9 +56,11 @@ public sealed interface AgentMessage extends RegionMessage {
    * @param signingPublicKey Ed25519 key for the agent's signatures, X.509 encoding in base64
    * @param slots how many attempts can run at once
    * @param freeSlots how many of the slots are idle now
+   * @param resting whether the agent takes tasks only after a roll call
    * @param storeTotalBytes 0 if the agent cannot tell; see also {@link StoreStatus#UNLIMITED_BYTES}
    * @param sealBytesPerSecond measured by the self-test at start
    */
+  @RecordBuilder
   record AgentRegistered(
       AgentId agentId,
       RegionId region,
@@ -64,6 +73,7 @@ public sealed interface AgentMessage extends RegionMessage {
       String signingPublicKey,
       int slots,
       int freeSlots,
+      boolean resting,
       long storeFreeBytes,
       long storeTotalBytes,
       String sealEngine,
@@ -71,7 +81,7 @@ public sealed interface AgentMessage extends RegionMessage {
       StoreStatus storeStatus,
       KeyProtection keyProtection,
       Instant at)
-      implements AgentMessage {
+      implements AgentMessage, AgentMessageAgentRegisteredBuilder.With {
     private static final int MAX_CHARACTERS = 200;
 
     public AgentRegistered {
@@ -82,6 +92,11 @@ public sealed interface AgentMessage extends RegionMessage {
                 throw new IllegalArgumentException(
                     "an agent's keys and versions have at most 200 characters each, all printable");
               });
+    }
+
+    /** The agent counts as gone if no further registration follows within this time. */
+    public Duration silence() {
+      return resting ? RESTING_SILENCE : SILENCE;
     }
 
     public AgentName name() {
@@ -127,7 +142,7 @@ public sealed interface AgentMessage extends RegionMessage {
    */
   record CertificateHeld(AgentId agentId, RegionId region, String certificate)
       implements AgentMessage {
-    /** The longest time between two of these messages. */
+    /** The time between two of these messages, unless the agent rests. */
     public static final Duration INTERVAL = Duration.ofMinutes(1);
 
     private static final int MAX_CHARACTERS = 16 << 10;

@@ -32,11 +32,15 @@ public class AgentRegistry {
   /** For a region that was removed, registrations count only after this time. */
   private final Map<RegionId, Instant> admitted = new HashMap<>();
 
-  /** An agent's last registration, and its time. */
-  public record Heard(AgentRegistered agent, Instant at) {
+  /** An agent's last registration, its time, and how long the agent may be silent after it. */
+  public record Heard(AgentRegistered agent, Instant at, Duration silence) {
+    public boolean isAlive(Instant now) {
+      return isWithin(silence, now);
+    }
+
     /**
      * Whether the agent was heard within this time. A time in the future means that the clock was
-     * set back. If the agent is alive, its next registration arrives within two seconds.
+     * set back. If the agent is alive, its next registration corrects the time.
      */
     public boolean isWithin(Duration lately, Instant now) {
       return Duration.between(at, now).abs().compareTo(lately) <= 0;
@@ -48,7 +52,7 @@ public class AgentRegistry {
         regions.computeIfAbsent(agent.region(), region -> new LinkedHashMap<>());
     boolean isKnown = known.remove(agent.agentId()) != null;
     if (isKnown || hasRoom(known, at)) {
-      known.put(agent.agentId(), new Heard(agent, at));
+      known.put(agent.agentId(), new Heard(agent, at, agent.silence()));
     }
   }
 
@@ -57,7 +61,7 @@ public class AgentRegistry {
       return true;
     }
     Heard longestSilent = known.values().iterator().next();
-    boolean isGone = !longestSilent.isWithin(SILENCE, now);
+    boolean isGone = !longestSilent.isWithin(SILENCE, now) && !longestSilent.isAlive(now);
     if (isGone) {
       known.remove(longestSilent.agent().agentId());
     }
@@ -69,7 +73,28 @@ public class AgentRegistry {
     Map<AgentId, Heard> known = regions.getOrDefault(agent.region(), new HashMap<>());
     known.computeIfPresent(
         agent.agentId(),
-        (id, heard) -> heard.at().isAfter(time) ? new Heard(heard.agent(), time) : heard);
+        (id, heard) ->
+            heard.at().isAfter(time) ? new Heard(heard.agent(), time, heard.silence()) : heard);
+  }
+
+  /**
+   * Expects the region's resting agents to register as soon as busy ones would.
+   *
+   * @return whether there are any that were not called yet
+   */
+  public synchronized boolean call(RegionId region, Instant now) {
+    List<Heard> resting =
+        of(region).stream()
+            .filter(
+                heard -> heard.silence().equals(AgentMessage.RESTING_SILENCE) && heard.isAlive(now))
+            .toList();
+    for (Heard heard : resting) {
+      Duration silence = Duration.between(heard.at(), now).plus(AgentMessage.SILENCE);
+      regions
+          .getOrDefault(region, new HashMap<>())
+          .replace(heard.agent().agentId(), new Heard(heard.agent(), heard.at(), silence));
+    }
+    return !resting.isEmpty();
   }
 
   /** From now on, the region has no agents. */

@@ -39,9 +39,9 @@ public sealed interface DirectiveMessage {
   }
 
   /**
-   * A coordinator's public key for tickets, and its current time. Repeated every ten seconds, so
-   * that agents need not trust their own clocks. A coordinator has only one key: after a restart,
-   * its new key replaces the old one.
+   * A coordinator's public key for tickets, and its current time. Repeated each minute, so that
+   * agents need not trust their own clocks. A coordinator has only one key: after a restart, its
+   * new key replaces the old one.
    *
    * @param publicKey Ed25519, X.509 encoding in base64
    * @param at the time for tickets, which never jumps

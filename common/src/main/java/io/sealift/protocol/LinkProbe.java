@@ -21,7 +21,7 @@ public record LinkProbe(
     Optional<String> problem,
     long roundTripMicros,
     Optional<Long> bytesPerSecond) {
-  /** The time between two probes of an open link. */
+  /** The time between two probes of an open link that copies use. */
   public static final Duration INTERVAL = Duration.ofSeconds(30);
 
   public LinkProbe {

@@ -38,6 +38,7 @@ public final class TicketVerifier {
   private final Map<String, TrustedKey> byCoordinator = new ConcurrentHashMap<>();
   private final Set<Right> withdrawn = ConcurrentHashMap.newKeySet();
   private final InstantSource clock;
+  private volatile Runnable observer = () -> {};
 
   public TicketVerifier() {
     this(new SteadyClock());
@@ -68,6 +69,11 @@ public final class TicketVerifier {
    */
   public void forget(String coordinatorId) {
     byCoordinator.remove(coordinatorId);
+  }
+
+  /** Runs the observer whenever a transfer starts or continues with a valid ticket. */
+  public void onUse(Runnable other) {
+    observer = other;
   }
 
   public void withdraw(Right right) {
@@ -146,6 +152,7 @@ public final class TicketVerifier {
         throw new TicketRefusedException("ticket needs %s, which was withdrawn".formatted(right));
       }
     }
+    observer.run();
   }
 
   private TrustedKey requireSigner(String ticket) throws TicketRefusedException {

@@ -5,6 +5,7 @@ import io.sealift.api.KeyJson;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentId;
 import io.sealift.protocol.Endpoint;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +51,14 @@ public sealed interface ViewMessage {
     @Override
     public String key() {
       return (heldAt.isEmpty() ? "grant/" : "refusal/") + (agentId.value().hashCode() & 0xfff);
+    }
+  }
+
+  /** Wakes the region's resting agents. Like a claim's answer, it is no part of the view. */
+  record RollCall(Instant at) implements ViewMessage {
+    @Override
+    public String key() {
+      return "roll-call";
     }
   }
 

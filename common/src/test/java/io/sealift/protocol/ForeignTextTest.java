@@ -119,6 +119,7 @@ class ForeignTextTest {
                     "cd",
                     1,
                     1,
+                    false,
                     1,
                     1,
                     "native",

@@ -218,6 +218,7 @@ final class TestMessages {
             "c2lnbg==",
             4,
             3,
+            false,
             1L << 40,
             2L << 40,
             "bc-lts-native",
@@ -273,6 +274,7 @@ final class TestMessages {
                     Optional.empty(),
                     Optional.of(acme))),
             List.of(new ViewMessage.SharedText(List.of(acme), new SignedImage("{}", "c2lnbmVk")))),
+        new ViewMessage.RollCall(NOON),
         new ViewMessage.ClaimAnswered(AGENT, "boot-2", Optional.of(new Endpoint("10.0.0.7", 7102))),
         new ViewMessage.ViewHead("journal-1", 42, "ab12", Map.of(7, "cd34"), Optional.of(3600L)));
   }

@@ -211,7 +211,7 @@ public final class Coordinator implements AutoCloseable {
     checks.awaitAccounts(accounts, engine, regions.get());
     regionTopics.start();
     certificates.start(announcer::publish);
-    views.start(policy.catalog(), sealer, agents.views(), clock);
+    views.start(policy.catalog(), sealer, agents, clock);
     opened(new Schedule("last-uses"))
         .repeat(LastUses.INTERVAL, LastUses.INTERVAL, () -> lastUses.record(view, sender));
     startApi(sender, archive, nonceLog, tickets, health, failure);
@@ -266,7 +266,7 @@ public final class Coordinator implements AutoCloseable {
 
   private void heard(AgentMessage message, Instant at) {
     certificates.heard(message);
-    agents.links().heard(message, at);
+    agents.links().heard(message);
     agents.views().heard(message, at);
     lastUses.heard(view, message, at);
   }
@@ -278,6 +278,7 @@ public final class Coordinator implements AutoCloseable {
     }
     if (entity instanceof EngineClaim claim) {
       mark.saw(claim.generation());
+      agents.engineClaimed(clock.instant());
     }
     if (entity instanceof Region region) {
       agents.follow(region, clock.instant());

@@ -353,6 +353,7 @@ final class AgentServices implements AutoCloseable {
         signer.publicKey(),
         memory.slots(),
         freeSlots,
+        false,
         space.freeBytes(),
         space.totalBytes(),
         selfTest.engineName(),

@@ -19,6 +19,7 @@ import io.sealift.copy.AgentName;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaHealth;
 import io.sealift.kafka.KafkaRoute;
+import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Principals;
 import io.sealift.kafka.RecordHandler;
 import io.sealift.kafka.TopicMonitor;
@@ -32,6 +33,7 @@ import io.sealift.schedule.Retries;
 import io.sealift.schedule.Schedule;
 import io.sealift.ticket.CoordinatorTime;
 import io.sealift.tls.OwnCertificate;
+import io.sealift.view.ViewMessage;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -105,9 +107,11 @@ final class ClusterSession {
             new TaskConsumer.Capacity(
                 services.slots(),
                 job -> job.equals(SnapshotCheck.SCRUB) || services.directives().isLimited(job),
-                services.runner().running()::hangsAt),
+                services.runner().running()::hangsAt,
+                reporter.pace()),
             health,
             meters);
+    services.tickets().onUse(reporter.pace()::wake);
     AgentName name = new AgentName(settings.region(), settings.agentId());
     this.probes = services.linkProbes(name);
     this.renewal =
@@ -159,19 +163,21 @@ final class ClusterSession {
             topic -> {
               readers.forEach(reader -> reader.recreated(topic));
               tasks.recreated(topic);
+              reporter.pace().wake();
             });
+    watch.restWhen(reporter.pace()::isResting);
     if (services.admission().verdict() == StoreAdmission.Verdict.UNKNOWN) {
       status.waiting("no coordinator has accepted the store yet");
     }
     site.entry().await(services.admission());
     // A clone waits here. It follows the view, so that withdrawn rights also end for its hosts.
-    read(Topics.views(region), site.hosts().listener(membership::heard));
+    read(Topics.views(region), site.hosts().listener(this::heard));
     membership.awaitId(this::address, reporter::claim, status::waiting);
     site.knownKeys().holdBack(false);
     site.keyRingWatch().start();
     site.hosts().joined();
     heartbeat.start();
-    probes.start(reporter::report);
+    probes.start(reporter::report, reporter.pace()::isResting);
     renewal.ifPresent(CertificateRenewal::start);
     damage.repeat(Duration.ZERO, Duration.ofMillis(1), reporter::sendDamage);
     checks.repeat(CHECK, CHECK, this::checkMembership);
@@ -187,6 +193,14 @@ final class ClusterSession {
         .addKeyValue("management", services.managementEndpoint())
         .log("region agent ready");
     status.tookTasks();
+  }
+
+  private void heard(ViewMessage message) {
+    if (message instanceof ViewMessage.ClaimAnswered answer) {
+      membership.heard(answer);
+    } else if (message instanceof ViewMessage.RollCall) {
+      reporter.pace().wake();
+    }
   }
 
   private void readDirectivesAndAddresses() throws InterruptedException {
@@ -217,7 +231,8 @@ final class ClusterSession {
 
   /** Returns when the handler has got the topic's old records. */
   private void read(String topic, RecordHandler handler) throws InterruptedException {
-    var reader = TopicReader.fromBeginning(settings.kafka(), List.of(topic), health, handler);
+    KafkaSettings kafka = settings.kafka().withLongFetches();
+    var reader = TopicReader.fromBeginning(kafka, List.of(topic), health, handler);
     readers.add(reader);
     while (true) {
       try {
@@ -248,6 +263,7 @@ final class ClusterSession {
   }
 
   private void checkMembership() {
+    health.problem().ifPresent(any -> reporter.pace().wake());
     if (!membership.isRemoved()) {
       if (!membership.hasId()) {
         // Not even unregister: the registration is the other machine's now.

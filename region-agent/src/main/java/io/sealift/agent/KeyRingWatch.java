@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +50,7 @@ final class KeyRingWatch implements AutoCloseable {
   private final BooleanSupplier storeIsEmpty;
   private final Schedule timer = new Schedule("key-ring");
   private Optional<String> logged = Optional.empty();
-  private Optional<BackupCoverage> reportedBackup = Optional.empty();
+  private @Nullable KeyRingChecked reported;
   private long checks;
   private volatile Optional<String> outage = Optional.empty();
 
@@ -144,23 +145,14 @@ final class KeyRingWatch implements AutoCloseable {
                         .ring()
                         .filter(found -> !found.missing().isEmpty())
                         .map(found -> "it lacks keys or versions that the journal knows"));
-    boolean hasNews =
-        report
-            .ring()
-            .filter(
-                found ->
-                    !found.destroyed().isEmpty()
-                        || found.newer().stream().anyMatch(key -> key.owner().isPresent()))
-            .isPresent();
     checks++;
     if (problem.isPresent()
-        || hasNews
-        || !report.backup().equals(reportedBackup)
+        || !report.equals(reported)
         || !accepted.inOrder()
         || accepted.ringId().isEmpty()
         || checks % QUIET_CHECKS == 0) {
       send(report);
-      reportedBackup = report.backup();
+      reported = report;
     }
     if (!problem.equals(logged)) {
       problem.ifPresentOrElse(

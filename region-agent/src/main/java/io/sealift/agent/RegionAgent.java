@@ -102,6 +102,7 @@ public final class RegionAgent implements AutoCloseable {
         new KeyRingWatch(settings, keyRing, knownKeys, reporter::hint, entry::isEmpty);
 
     HostAccess access = new HostAccess(settings.region(), time, new SteadyClock());
+    access.cutOffWhen(status.health()::isUnreachable);
     this.services = servicesOrClose(settings, telemetry, reports.apply(reporter), access);
     this.hosts =
         new HostService(

@@ -82,6 +82,7 @@ class GrantCertificateTest {
         signer.publicKey(),
         south.slots(),
         south.freeSlots(),
+        false,
         south.storeFreeBytes(),
         south.storeTotalBytes(),
         south.sealEngine(),

@@ -42,6 +42,7 @@ final class PlainSource implements AutoCloseable {
         agent.signingPublicKey(),
         agent.slots(),
         agent.freeSlots(),
+        false,
         agent.storeFreeBytes(),
         agent.storeTotalBytes(),
         agent.sealEngine(),

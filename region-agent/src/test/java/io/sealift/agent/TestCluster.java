@@ -353,6 +353,7 @@ final class TestCluster implements AutoCloseable {
             real.signingPublicKey(),
             real.slots(),
             real.freeSlots(),
+            false,
             real.storeFreeBytes(),
             real.storeTotalBytes(),
             real.sealEngine(),

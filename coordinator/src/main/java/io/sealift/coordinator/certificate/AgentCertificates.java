@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * region can neither fill the memory nor keep the authority busy. Thread-safe.
  */
 final class AgentCertificates {
-  private static final Duration SILENCE = AgentMessage.CertificateHeld.INTERVAL.multipliedBy(2);
+  private static final Duration SILENCE = AgentMessage.RESTING_REPEAT.multipliedBy(2);
 
   record Held(AgentName agent, X509Certificate certificate, Instant heardAt) {}
 

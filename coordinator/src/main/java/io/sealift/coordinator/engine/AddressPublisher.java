@@ -113,7 +113,9 @@ final class AddressPublisher implements RecordHandler {
                 .filter(heard -> heard.isWithin(TicketVerifier.MOST_VALIDITY, now))
                 .map(
                     heard ->
-                        new AgentAddress(address(heard.agent()), !heard.isWithin(SILENCE, now)));
+                        new AgentAddress(
+                            address(heard.agent()),
+                            !heard.isWithin(SILENCE, now) && !heard.isAlive(now)));
         if (wanted.filter(address -> !address.silent()).isPresent()) {
           seen.add(name);
         }
@@ -156,6 +158,7 @@ final class AddressPublisher implements RecordHandler {
         agent.signingPublicKey(),
         0,
         0,
+        false,
         0,
         Long.signum(agent.storeTotalBytes()),
         "",

@@ -26,6 +26,7 @@ final class DirectiveLeftovers extends AgeAwareHandler {
   private final Map<String, Long> keysHeardAt = new HashMap<>();
   private final Map<String, Long> withdrawnAtNanos = new HashMap<>();
   private long ownAnnouncements;
+  private boolean hasNews;
 
   DirectiveLeftovers(String ownKey, InstantSource clock) {
     super(clock);
@@ -35,6 +36,7 @@ final class DirectiveLeftovers extends AgeAwareHandler {
   @Override
   public synchronized void handle(ConsumerRecord<String, byte[]> record) {
     String key = String.valueOf(record.key());
+    hasNews |= !key.startsWith(TicketKey.KIND);
     if (record.value() == null) {
       keysHeardAt.remove(key);
       withdrawnAtNanos.remove(key);
@@ -45,6 +47,13 @@ final class DirectiveLeftovers extends AgeAwareHandler {
     } else if (key.startsWith(RightWithdrawn.KIND)) {
       withdrawnAtNanos.put(key, System.nanoTime() - ageOf(record).toNanos());
     }
+  }
+
+  /** Whether a directive other than a ticket key has arrived since the last call. */
+  synchronized boolean takeNews() {
+    boolean had = hasNews;
+    hasNews = false;
+    return had;
   }
 
   synchronized List<String> find() {

@@ -273,7 +273,7 @@ final class EngineInputs {
     } else if (message instanceof AgentMessage.AgentRegistered registered
         // Old registrations are skipped: after a pause, the topic contains those of agents that
         // stopped long ago.
-        && recordAge.toSeconds() <= AgentMessage.SILENCE_SECONDS
+        && recordAge.compareTo(registered.silence()) <= 0
         && decider.acceptsStore(changes, registered, now)
         // Each agent that joins changes the directives with the region's rate limits.
         && (decider.roster().has(registered.name(), changes.time())

@@ -35,14 +35,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Announces this coordinator's ticket key and clock to agents, before the first ticket and then
- * every ten seconds. Agents need them to verify tickets and their expiry. Standby coordinators also
- * sign tickets, for imports and exports, so every coordinator announces its key. Also removes old
+ * each minute. Agents need them to verify tickets and their expiry. Standby coordinators also sign
+ * tickets, for imports and exports, so every coordinator announces its key. Also removes old
  * directives, such as keys that no coordinator announces any more and forged keys.
  */
 public final class TicketKeyAnnouncer implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TicketKeyAnnouncer.class);
 
   public static final Duration INTERVAL = Duration.ofSeconds(10);
+
+  /** Every site pays for each announcement, so a quiet cluster gets one in this many intervals. */
+  private static final int QUIET_INTERVALS = 6;
 
   private static final int TIMEOUT_MILLIS = 30_000;
 
@@ -55,6 +58,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   private final List<TopicReader> readers;
   private final Schedule repeating = new Schedule("ticket-key-announcer");
 
+  private long intervals;
   private volatile BooleanSupplier replaced = () -> false;
 
   private TicketKeyAnnouncer(
@@ -155,7 +159,11 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   }
 
   private void repeat() throws InterruptedException {
-    announceAgain();
+    // After the address of a new agent, for example, which waits to hear the time.
+    if (leftovers.takeNews() || ++intervals >= QUIET_INTERVALS) {
+      intervals = 0;
+      announceAgain();
+    }
     removeLeftovers();
   }
 

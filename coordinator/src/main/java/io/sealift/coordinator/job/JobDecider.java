@@ -60,6 +60,7 @@ import java.util.stream.Stream;
  * of a target, never an outcome. Confined to the engine's thread.
  */
 public final class JobDecider {
+  private static final Duration ROUND_INTERVAL = Duration.ofSeconds(2);
   private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
   private final Policy policy;
   private final IdSource ids;
@@ -71,6 +72,7 @@ public final class JobDecider {
   private final FamilyVisits families = new FamilyVisits();
   private final DamagedInTurn damaged = new DamagedInTurn();
   private Instant lastExpiry = Instant.EPOCH;
+  private Instant lastRound = Instant.EPOCH;
 
   public JobDecider(Policy policy, IdSource ids, TextVerifier signatures) {
     this.policy = policy;
@@ -281,6 +283,10 @@ public final class JobDecider {
    */
   public List<Decision> due(Changes changes, Instant now, Predicate<String> isSkipped) {
     TaskClock clock = new TaskClock(context(changes, now));
+    if (lastRound.plus(ROUND_INTERVAL).isBefore(changes.time())) {
+      lastRound = changes.time();
+      roster.regions().forEach(visits::add);
+    }
     List<RegionId> regions = visits.next(changes.state());
     List<Decision> due = new ArrayList<>(clock.checks(regions));
     if (lastExpiry.plus(EXPIRY_INTERVAL).isBefore(changes.time())) {

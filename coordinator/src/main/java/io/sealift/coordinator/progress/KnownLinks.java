@@ -3,7 +3,6 @@ package io.sealift.coordinator.progress;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.LinkProbe;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -12,40 +11,33 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * The last probes of each region. A probe counts only while it is recent, and both of its agents
- * run. Thread-safe.
+ * The last probes of each region. A probe counts only while both of its agents run. Thread-safe.
  */
 public final class KnownLinks {
-  private static final Duration VALID = LinkProbe.INTERVAL.multipliedBy(3);
-
-  private record Report(Map<RegionId, LinkProbe> bySource, Instant at) {}
 
   private final LiveAgents agents;
-  private final Map<RegionId, Report> reports = new ConcurrentHashMap<>();
+  private final Map<RegionId, Map<RegionId, LinkProbe>> reports = new ConcurrentHashMap<>();
 
   KnownLinks(LiveAgents agents) {
     this.agents = agents;
   }
 
   /** Takes every message of an agent, and ignores all but probes. */
-  public void heard(AgentMessage message, Instant at) {
+  public void heard(AgentMessage message) {
     if (message instanceof AgentMessage.LinksProbed probed) {
       reports.put(
           probed.region(),
-          new Report(
-              probed.links().stream()
-                  .collect(
-                      Collectors.toMap(
-                          LinkProbe::source, probe -> probe, (first, second) -> first)),
-              at));
+          probed.links().stream()
+              .collect(
+                  Collectors.toMap(LinkProbe::source, probe -> probe, (first, second) -> first)));
     }
   }
 
   /** Whether the target reaches the source; empty if that is unknown. */
   public Optional<LinkProbe> between(RegionId source, RegionId target, Instant now) {
     return Optional.ofNullable(reports.get(target))
-        .filter(report -> report.at().plus(VALID).isAfter(now) && agents.isAlive(target, now))
-        .map(report -> report.bySource().get(source))
+        .filter(report -> agents.isAlive(target, now))
+        .map(report -> report.get(source))
         .filter(
             probe ->
                 agents.aliveIn(source, now).stream()

@@ -169,6 +169,10 @@ public final class KnownViews {
                         || !report.view().viewId().equals(view.viewId()));
   }
 
+  boolean isOverdue(RegionId region, Instant now) {
+    return isAwaited(region, now) && !isWorthWaiting(region, now);
+  }
+
   /** A site that never confirms must not delay every command. */
   private synchronized boolean isWorthWaiting(RegionId region, Instant now) {
     return isAwaited(region, now)

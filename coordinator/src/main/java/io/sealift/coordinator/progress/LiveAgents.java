@@ -1,5 +1,7 @@
 package io.sealift.coordinator.progress;
 
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Region;
 import io.sealift.copy.AgentName;
 import io.sealift.copy.RegionId;
@@ -16,18 +18,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The agents that were heard recently, and which of them should answer a call. */
 public final class LiveAgents extends AgentRegistry {
-  private static final Duration SILENCE = Duration.ofSeconds(AgentMessage.SILENCE_SECONDS);
 
   /** Longer than a restart of an agent or of this coordinator takes. */
   private static final Duration ABSENCE = Duration.ofMinutes(1);
 
   private record Claim(IdClaimed message, Instant at, boolean isGranted) {
     boolean isRecent(Instant now) {
-      return Duration.between(at, now).abs().compareTo(SILENCE) <= 0;
+      return Duration.between(at, now).abs().compareTo(AgentMessage.SILENCE) <= 0;
     }
   }
 
@@ -36,6 +39,7 @@ public final class LiveAgents extends AgentRegistry {
   private final KnownLinks links = new KnownLinks(this);
   private final KnownViews views = new KnownViews(this);
   private @Nullable Instant firstHeard;
+  private Instant ownedSince = Instant.MIN;
 
   public KnownViews views() {
     return views;
@@ -81,6 +85,33 @@ public final class LiveAgents extends AgentRegistry {
         .filter(any -> isGranted || heldAt.isPresent());
   }
 
+  /**
+   * Returns the regions that need a roll call now. A lost call is repeated after the agent's next
+   * registration. Every coordinator calls by itself, because each must know who does not answer.
+   */
+  public List<RegionId> callNeeded(ClusterState state, Instant now) {
+    List<CopyTask> tasks = state.tasks().publishedSince(Instant.MIN);
+    Set<RegionId> withTasks = tasks.stream().map(CopyTask::region).collect(Collectors.toSet());
+    return regions().stream()
+        .filter(
+            region ->
+                withTasks.contains(region)
+                    || views.isOverdue(region, now)
+                    || isInDoubt(region, now))
+        .filter(region -> call(region, now))
+        .toList();
+  }
+
+  /** A new owner of the engine knows only the agents that register from now on. */
+  public synchronized void engineClaimed(Instant now) {
+    ownedSince = now;
+  }
+
+  private synchronized boolean isInDoubt(RegionId region, Instant now) {
+    return claims.getOrDefault(region, Map.of()).values().stream().anyMatch(it -> it.isRecent(now))
+        || of(region).stream().anyMatch(it -> it.at().isBefore(ownedSince) && it.isAlive(now));
+  }
+
   /** Returns a refused machine that still claims an id. */
   public synchronized Optional<IdClaimed> cloneIn(RegionId region, Instant now) {
     return claims.getOrDefault(region, Map.of()).values().stream()
@@ -92,7 +123,7 @@ public final class LiveAgents extends AgentRegistry {
   /** Whether the region has had no agent for a minute. False until any agent was heard. */
   public synchronized boolean isAway(RegionId region, Instant now) {
     @Nullable Instant last = lastHeard.getOrDefault(region, firstHeard);
-    return last != null && last.plus(ABSENCE).isBefore(now);
+    return last != null && last.plus(ABSENCE).isBefore(now) && !isAlive(region, now);
   }
 
   /** Empty if this coordinator has heard no agent of the region since its start. */
@@ -110,16 +141,20 @@ public final class LiveAgents extends AgentRegistry {
   }
 
   public boolean isAlive(AgentName agent, Instant now) {
-    return find(agent).filter(heard -> heard.isWithin(SILENCE, now)).isPresent();
+    return find(agent).filter(heard -> heard.isAlive(now)).isPresent();
   }
 
   public boolean isAlive(RegionId region, Instant now) {
-    return of(region).stream().anyMatch(heard -> heard.isWithin(SILENCE, now));
+    return of(region).stream().anyMatch(heard -> heard.isAlive(now));
   }
 
   /** Returns the agents of a region that were heard recently, ordered by id. */
   public List<AgentRegistered> aliveIn(RegionId region, Instant now) {
-    return heardWithin(SILENCE, region, now);
+    return of(region).stream()
+        .filter(heard -> heard.isAlive(now))
+        .map(Heard::agent)
+        .sorted(Comparator.comparing(AgentRegistered::agentId))
+        .toList();
   }
 
   /**
@@ -128,7 +163,7 @@ public final class LiveAgents extends AgentRegistry {
    */
   public Optional<AgentRegistered> latestIn(RegionId region, Instant now) {
     return of(region).stream()
-        .filter(heard -> heard.isWithin(SILENCE, now))
+        .filter(heard -> heard.isAlive(now))
         .max(Comparator.comparing(Heard::at))
         .map(Heard::agent);
   }

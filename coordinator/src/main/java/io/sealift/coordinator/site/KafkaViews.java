@@ -3,7 +3,6 @@ package io.sealift.coordinator.site;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.engine.JobEngine;
 import io.sealift.coordinator.engine.JournalFollower;
-import io.sealift.coordinator.progress.KnownViews;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.ClusterState;
@@ -30,10 +29,12 @@ import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the {@link ViewPublisher} on its own thread, and writes its messages to Kafka. */
+/** Runs the {@link ViewPublisher} and the roll calls, and writes their messages to Kafka. */
 public final class KafkaViews implements ViewPublisher.Journal, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaViews.class);
   private static final Duration STEP = Duration.ofMillis(50);
+
+  private static final Duration CALL_STEP = Duration.ofMillis(200);
 
   /** With many images, a step is followed by a longer pause, so that the engine stays fast. */
   private static final int PAUSE_FACTOR = 4;
@@ -43,6 +44,7 @@ public final class KafkaViews implements ViewPublisher.Journal, AutoCloseable {
 
   private final JsonMessageCodec<ViewMessage> codec = JsonMessageCodec.of(ViewMessage.class);
   private final Schedule thread = new Schedule("site-views");
+  private final Schedule calling = new Schedule("roll-calls");
   private final SteadyClient<KafkaProducer<String, byte[]>> producer;
   private final JournalFollower followed;
   private final JobEngine engine;
@@ -56,8 +58,15 @@ public final class KafkaViews implements ViewPublisher.Journal, AutoCloseable {
     this.engine = engine;
   }
 
-  public void start(CatalogPolicy policy, SecretSealer sealer, KnownViews known, Clock clock) {
-    ViewPublisher publisher = new ViewPublisher(this, policy, sealer, this::send, known);
+  public void start(CatalogPolicy policy, SecretSealer sealer, LiveAgents agents, Clock clock) {
+
+    calling.repeat(
+        CALL_STEP,
+        CALL_STEP,
+        () ->
+            read((state, revision) -> agents.callNeeded(state, clock.instant()))
+                .forEach(region -> send(region, new ViewMessage.RollCall(clock.instant()))));
+    ViewPublisher publisher = new ViewPublisher(this, policy, sealer, this::send, agents.views());
     thread.repeat(
         Duration.ZERO,
         STEP,
@@ -119,6 +128,7 @@ public final class KafkaViews implements ViewPublisher.Journal, AutoCloseable {
   @Override
   public void close() {
     thread.close();
+    calling.close();
     producer.close(Duration.ofSeconds(1));
   }
 }

@@ -100,6 +100,7 @@ final class ConsoleUploadTest extends WithApi {
             other.signingPublicKey(),
             1,
             1,
+            false,
             1,
             1,
             other.sealEngine(),

@@ -330,7 +330,7 @@ final class ProblemsTest extends ProblemsFixture {
         new LinkProbe(WEST, port.certificateSha256(), port.endpoint(), problem, 0, empty());
     api.agents
         .links()
-        .heard(new AgentMessage.LinksProbed(new AgentId("a-east"), EAST, List.of(probe)), NOW);
+        .heard(new AgentMessage.LinksProbed(new AgentId("a-east"), EAST, List.of(probe)));
   }
 
   @Test

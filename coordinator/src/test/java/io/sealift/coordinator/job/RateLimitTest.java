@@ -106,7 +106,7 @@ class RateLimitTest {
   void theOthersGetTheShareOfASilentAgent() {
     List<CopyJobId> jobs = limitedCopies(1);
     cluster.agent(SOUTH, "agent-2", 4, 0);
-    cluster.pass(Duration.ofSeconds(AgentMessage.SILENCE_SECONDS + 1));
+    cluster.pass(AgentMessage.SILENCE.plusSeconds(1));
 
     cluster.agent(SOUTH, "agent-1", 4, 0);
 
@@ -118,7 +118,7 @@ class RateLimitTest {
   void agentsThatReturnTogetherGetTheirSharesAgain() {
     List<CopyJobId> jobs = limitedCopies(1);
     cluster.agent(SOUTH, "agent-2", 4, 0);
-    cluster.pass(Duration.ofSeconds(AgentMessage.SILENCE_SECONDS + 1));
+    cluster.pass(AgentMessage.SILENCE.plusSeconds(1));
     assertThat(share(cluster.target(jobs.get(0), SOUTH))).contains(8L << 20);
 
     cluster.decider().agent(TestAgents.agent("agent-1", SOUTH, 4, 0, cluster.now), cluster.now);

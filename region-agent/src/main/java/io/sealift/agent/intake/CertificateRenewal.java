@@ -53,7 +53,11 @@ public final class CertificateRenewal implements AutoCloseable {
     Instant now = clock.instant();
     Instant end = own.expiresAt();
     boolean isTurn = checks % AgentMessage.CertificateHeld.INTERVAL.dividedBy(CHECK) == 0;
-    if (isTurn || end.isBefore(now.plus(URGENT_BEFORE_EXPIRY))) {
+    boolean isUrgent = end.isBefore(now.plus(URGENT_BEFORE_EXPIRY));
+    if (isUrgent) {
+      reporter.pace().wake();
+    }
+    if (isTurn || isUrgent) {
       show();
     }
     // Not at the start, when a renewal may be on its way.

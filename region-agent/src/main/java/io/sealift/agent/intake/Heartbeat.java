@@ -6,17 +6,18 @@ import io.sealift.copy.AgentName;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.schedule.Schedule;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers the agent and names its running attempts, every two seconds. Removes the registration
- * when it is closed.
+ * Registers the agent and names its running attempts, as often as its {@link Pace} says. Removes
+ * the registration when it is closed.
  */
 public final class Heartbeat implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(Heartbeat.class);
-  private static final Duration PERIOD = Duration.ofSeconds(2);
 
   private final AgentName agent;
   private final KafkaReporter reporter;
@@ -24,6 +25,7 @@ public final class Heartbeat implements AutoCloseable {
   private final Supplier<AgentRegistered> registration;
   private final Schedule timer = new Schedule("heartbeat");
 
+  private Optional<AgentRegistered> last = Optional.empty();
   private volatile boolean started;
   private volatile boolean closed;
 
@@ -39,18 +41,29 @@ public final class Heartbeat implements AutoCloseable {
     this.registration = registration;
   }
 
-  /** Registers at once, and then every two seconds. */
+  /** Registers at once. */
   public void start() {
     started = true;
-    timer.repeat(Duration.ZERO, PERIOD, this::speak);
+    timer.repeat(Duration.ZERO, Pace.TICK, this::speak);
   }
 
   private void speak() {
     attempts.message(agent.agentId(), agent.region()).ifPresent(reporter::hint);
     AgentRegistered agent = registration.get();
+    // Only the time and the space may change at rest. On ZFS, the total space changes, too.
+    var steady =
+        Optional.of(
+            agent
+                .withAt(Instant.EPOCH)
+                .withStoreFreeBytes(0)
+                .withStoreTotalBytes(Long.signum(agent.storeTotalBytes())));
+    if (!steady.equals(last)) {
+      reporter.pace().wake();
+      last = steady;
+    }
     // The store may have taken long to answer.
-    if (!closed) {
-      reporter.register(agent);
+    if (reporter.pace().tick() && !closed) {
+      reporter.register(agent.withResting(reporter.pace().isResting()));
     }
   }
 

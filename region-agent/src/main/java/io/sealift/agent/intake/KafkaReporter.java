@@ -44,6 +44,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   private final JsonMessageCodec<AgentMessage> agents = JsonMessageCodec.of(AgentMessage.class);
   private final BlockingQueue<ReportMessage> damage = new LinkedBlockingQueue<>(MAX_DAMAGE_REPORTS);
   private final Set<String> failingTopics = ConcurrentHashMap.newKeySet();
+  private final Pace pace = new Pace();
   private final String reportsTopic;
   private final String agentsTopic;
 
@@ -61,9 +62,20 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     this.producer = SteadyClient.lazyProducer(properties);
   }
 
+  /** Reports about work and lost reports wake the agent. */
+  public Pace pace() {
+    return pace;
+  }
+
   @Override
   public void hint(ReportMessage message) {
-    if (!(message instanceof ReportMessage.DamageSuspected)) {
+    if (message instanceof ReportMessage.StoreInventory
+        || message instanceof ReportMessage.KeyRingChecked) {
+      if (pace.isDue(message.getClass().getName(), message)) {
+        sendAndForget(record(message));
+      }
+    } else if (!(message instanceof ReportMessage.DamageSuspected)) {
+      pace.wake();
       sendAndForget(record(message));
     } else if (!damage.contains(message)) {
       // It may come from a host's read, which must not wait for Kafka.
@@ -127,7 +139,9 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   }
 
   private void replace(String key, AgentMessage message) {
-    sendAndForget(new ProducerRecord<>(agentsTopic, key, agents.encode(message)));
+    if (pace.isDue(key, message)) {
+      sendAndForget(new ProducerRecord<>(agentsTopic, key, agents.encode(message)));
+    }
   }
 
   public void unregister(AgentId agentId) throws ReportFailedException {
@@ -155,12 +169,16 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   private void sent(String topic, @Nullable Exception problem) {
     if (problem == null) {
       failingTopics.remove(topic);
-    } else if (failingTopics.add(topic)) {
+      return;
+    }
+    pace.wake();
+    if (failingTopics.add(topic)) {
       LOGGER.atWarn().addKeyValue("topic", topic).setCause(problem).log("report lost");
     }
   }
 
   private void await(ProducerRecord<String, byte[]> record) throws ReportFailedException {
+    pace.wake();
     try {
       producer.get().send(record).get(PUBLISH_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException | KafkaException | IllegalStateException e) {

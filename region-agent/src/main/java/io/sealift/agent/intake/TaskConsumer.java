@@ -75,8 +75,10 @@ public final class TaskConsumer implements AutoCloseable {
    *
    * @param isLimited whether a job has a rate limit now. Some of these tasks need no slot
    * @param hangsAt whether an earlier attempt at a task hangs in this agent
+   * @param pace a resting agent takes no tasks
    */
-  public record Capacity(int slots, Predicate<CopyJobId> isLimited, Predicate<TaskId> hangsAt) {}
+  public record Capacity(
+      int slots, Predicate<CopyJobId> isLimited, Predicate<TaskId> hangsAt, Pace pace) {}
 
   /** The group must be configured before the consumer starts. */
   public TaskConsumer(
@@ -96,7 +98,7 @@ public final class TaskConsumer implements AutoCloseable {
     AtomicInteger number = new AtomicInteger();
     this.workers =
         Executors.newCachedThreadPool(task -> new Thread(task, "slot-" + number.getAndIncrement()));
-    this.fetching = new TaskFetcher(kafka, group, new Places(), stopped, health);
+    this.fetching = new TaskFetcher(kafka, group, new Places(), stopped, health, capacity.pace());
     this.fetcher = new Thread(fetching, "task-fetcher");
   }
 

@@ -29,7 +29,7 @@ public final class TaskFetcher implements Runnable {
   // How often a busy agent checks its connections. A free place ends the wait.
   private static final Duration BUSY = Duration.ofSeconds(1);
   // How long a broker waits for tasks; a new task is sent at once. These requests are most of the
-  // work of an idle agent. But an agent can stop only when its last request is answered.
+  // work of an agent without tasks. But an agent can stop only when its last request is answered.
   private static final Duration FETCH = Duration.ofSeconds(1);
   private static final int FETCH_BYTES = 32 << 10;
   private static final long HEALTH_CHECK_MILLIS = 500;
@@ -42,6 +42,7 @@ public final class TaskFetcher implements Runnable {
   private final Workers workers;
   private final CountDownLatch stopped;
   private final KafkaHealth health;
+  private final Pace pace;
   private volatile boolean isTopicNew;
 
   /** Run the tasks. */
@@ -62,7 +63,9 @@ public final class TaskFetcher implements Runnable {
       ShareGroup group,
       Workers workers,
       CountDownLatch stopped,
-      KafkaHealth health) {
+      KafkaHealth health,
+      Pace pace) {
+    this.pace = pace;
     this.kafka = kafka;
     this.group = group;
     this.workers = workers;
@@ -74,7 +77,10 @@ public final class TaskFetcher implements Runnable {
   public void run() {
     try {
       while (stopped.getCount() > 0) {
-        consume();
+        // A member of a share group sends a heartbeat every 5 s, so a resting agent is no member.
+        if (pace.awaitBusy(FETCH)) {
+          consume();
+        }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -122,7 +128,7 @@ public final class TaskFetcher implements Runnable {
       consumer.subscribe(List.of(group.topic()));
       BrokerReachability brokers = new BrokerReachability(consumer);
       boolean mustCommit = false;
-      while (stopped.getCount() > 0 && !brokers.isLost() && !isTopicNew) {
+      while (stopped.getCount() > 0 && !brokers.isLost() && !isTopicNew && !pace.isResting()) {
         if (workers.awaitPlace(mustCommit ? ACKNOWLEDGE : BUSY) && stopped.getCount() > 0) {
           for (ConsumerRecord<String, byte[]> record : clock.poll(() -> consumer.poll(FETCH))) {
             handle(consumer, record);
@@ -154,6 +160,7 @@ public final class TaskFetcher implements Runnable {
       KafkaShareConsumer<String, byte[]> consumer, ConsumerRecord<String, byte[]> record)
       throws InterruptedException {
     health.resolved(PART);
+    pace.wake();
     AcknowledgeType outcome =
         stopped.getCount() > 0 ? workers.start(record) : AcknowledgeType.RELEASE;
     consumer.acknowledge(record, outcome);

@@ -20,6 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -27,13 +28,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Probes the regions that this one fetches from: a new agent at once, and otherwise every 30
- * seconds. Only the first agent of a region does this, and tries at most three agents of each other
- * region. So more agents cause no more probes. Has threads, because a closed port takes seconds.
+ * Probes the regions that this one fetches from: a new agent at once, and a link that copies use
+ * every 30 seconds. Other links are probed rarely, because both sides pay. Only the first agent of
+ * a region does this, and tries at most three agents of each other region. So more agents cause no
+ * more probes. Has threads, because a closed port takes seconds.
  */
 public final class LinkProbes implements AutoCloseable {
   private static final Duration CHECK = Duration.ofSeconds(2);
   private static final Duration AFTER_PROBLEM = Duration.ofSeconds(10);
+  private static final Duration UNUSED = Duration.ofDays(1);
   private static final int AGENTS_TRIED = 3;
   private static final int THREADS = 16;
 
@@ -78,14 +81,17 @@ public final class LinkProbes implements AutoCloseable {
     threads.allowCoreThreadTimeOut(true);
   }
 
-  /** Reports the links after each change. */
-  public void start(Consumer<AgentMessage.LinksProbed> reporter) {
-    timer.repeat(CHECK, CHECK, () -> check(PortProbe::of, threads).ifPresent(reporter));
+  /** Reports the links after each change, and every 30 seconds for a new owner of the engine. */
+  public void start(Consumer<AgentMessage.LinksProbed> reporter, BooleanSupplier isResting) {
+    timer.repeat(
+        CHECK,
+        CHECK,
+        () -> check(PortProbe::of, threads, isResting.getAsBoolean()).ifPresent(reporter));
   }
 
   /** Starts the probes that are due. Returns a report if there is something new. */
   Optional<AgentMessage.LinksProbed> check(
-      Function<AgentRegistered, LinkProbe> probe, Executor executor) {
+      Function<AgentRegistered, LinkProbe> probe, Executor executor, boolean isResting) {
     if (!sources.isFirst(own)) {
       results.clear();
       return Optional.empty();
@@ -98,28 +104,39 @@ public final class LinkProbes implements AutoCloseable {
     results.keySet().retainAll(needed.keySet());
     needed.forEach(
         (region, agents) -> {
-          if (isDue(results.get(region), agents) && running.add(region)) {
+          if (isDue(results.get(region), agents, isResting) && running.add(region)) {
             executor.execute(() -> probe(region, agents, probe));
           }
         });
-    List<Result> known = List.copyOf(results.values());
+
     List<LinkProbe> links =
-        known.stream()
+        results.values().stream()
             .map(result -> result.probe().with(rates.apply(result.probe().source())))
             .toList();
     List<Object> before = reported;
-    reported = List.of(known, links);
+    reported = List.of(links, sources.clock().millis() / LinkProbe.INTERVAL.toMillis());
     return Optional.of(new AgentMessage.LinksProbed(own.agentId(), own.region(), links))
         .filter(report -> !reported.equals(before));
   }
 
-  private boolean isDue(@Nullable Result last, List<AgentRegistered> agents) {
+  private boolean isDue(@Nullable Result last, List<AgentRegistered> agents, boolean isResting) {
     return last == null
         || agents.stream()
-            .noneMatch(agent -> agent.certificateSha256().equals(last.probe().certificateSha256()))
-        || !last.at()
-            .plus(last.probe().problem().isPresent() ? AFTER_PROBLEM : LinkProbe.INTERVAL)
-            .isAfter(sources.clock().instant());
+            .noneMatch(
+                agent ->
+                    agent.certificateSha256().equals(last.probe().certificateSha256())
+                        && agent.controlEndpoint().host().equals(last.probe().address().host()))
+        || !last.at().plus(interval(last.probe(), isResting)).isAfter(sources.clock().instant());
+  }
+
+  private Duration interval(LinkProbe last, boolean isResting) {
+    if (last.problem().isPresent()) {
+      return isResting ? AgentMessage.RESTING_REPEAT : AFTER_PROBLEM;
+    }
+    // After a failed call, the source's agents do not count as live.
+    boolean isUsed =
+        rates.apply(last.source()).isPresent() || sources.live(last.source()).isEmpty();
+    return isUsed && !isResting ? LinkProbe.INTERVAL : UNUSED;
   }
 
   private void probe(

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * Decides from the newest view what a host may do. Each method refuses with a {@link
@@ -29,8 +30,10 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class HostAccess {
 
-  /** Coordinators announce their time every ten seconds. */
-  private static final Duration ALONE_AFTER = Duration.ofSeconds(25);
+  /**
+   * Coordinators announce their time only each minute, so this needs a second sign of an outage.
+   */
+  private static final Duration CUT_OFF_AFTER = Duration.ofSeconds(25);
 
   private final RegionId region;
   private final CoordinatorTime time;
@@ -42,6 +45,7 @@ public final class HostAccess {
   private volatile Optional<TextSigner> signer = Optional.empty();
   private volatile Optional<Instant> joinedAt = Optional.empty();
   private volatile boolean isCaughtUp;
+  private volatile BooleanSupplier isCutOff = () -> false;
 
   /** {@code steady} must not jump. */
   public HostAccess(RegionId region, CoordinatorTime time, InstantSource steady) {
@@ -49,6 +53,15 @@ public final class HostAccess {
     this.time = time;
     this.steady = steady;
     this.challenges = new Challenges(steady);
+  }
+
+  /** While Kafka does not answer, the site counts as alone sooner. */
+  public void cutOffWhen(BooleanSupplier isKafkaUnreachable) {
+    isCutOff = isKafkaUnreachable;
+  }
+
+  private Duration aloneAfter() {
+    return isCutOff.getAsBoolean() ? CUT_OFF_AFTER : AgentMessage.RESTING_SILENCE;
   }
 
   public RegionId region() {
@@ -108,7 +121,7 @@ public final class HostAccess {
           "region %s has a --max-offline limit, and has not reached the head office since its agent started"
               .formatted(region));
     }
-    if (silence.get().compareTo(ALONE_AFTER) > 0 && silence.get().toSeconds() >= maxSeconds) {
+    if (silence.get().compareTo(aloneAfter()) > 0 && silence.get().toSeconds() >= maxSeconds) {
       throw RefusedException.unavailable(
           "",
           "region %s has not reached the head office since %s, which is longer than its --max-offline limit"
@@ -132,7 +145,7 @@ public final class HostAccess {
     boolean hasContact =
         time.silence()
             .or(() -> joinedAt.map(at -> Duration.between(at, steady.instant())))
-            .filter(silence -> silence.compareTo(ALONE_AFTER) <= 0)
+            .filter(silence -> silence.compareTo(aloneAfter()) <= 0)
             .isPresent();
     return hasContact ? Optional.empty() : Optional.of(new Alone(lastHeard()));
   }

@@ -137,9 +137,9 @@ public final class HostService implements AutoCloseable {
     return access.awaitsCoordinator();
   }
 
-  /** Handles the records of the region's view topic, and passes on the answers to claims. */
-  public RecordHandler listener(Consumer<ViewMessage.ClaimAnswered> answers) {
-    listener.answers = answers;
+  /** Handles the records of the region's view topic, and passes on each message. */
+  public RecordHandler listener(Consumer<ViewMessage> observer) {
+    listener.observer = observer;
     return listener;
   }
 

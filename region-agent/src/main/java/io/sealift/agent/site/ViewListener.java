@@ -21,7 +21,7 @@ final class ViewListener implements RecordHandler {
   private final HostAccess access;
   private final Runnable report;
   private boolean isCaughtUp;
-  volatile Consumer<ViewMessage.ClaimAnswered> answers = answer -> {};
+  volatile Consumer<ViewMessage> observer = message -> {};
 
   /** {@code report} runs after each new view. It must not wait. */
   ViewListener(HostAccess access, Runnable report) {
@@ -39,9 +39,7 @@ final class ViewListener implements RecordHandler {
     try {
       ViewMessage message = codec.decode(Objects.requireNonNullElse(record.value(), new byte[0]));
       assembler.add(message);
-      if (message instanceof ViewMessage.ClaimAnswered answer) {
-        answers.accept(answer);
-      }
+      observer.accept(message);
     } catch (MessageFormatException e) {
       LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("part of the view skipped");
     }

@@ -42,6 +42,7 @@ class AddressListenerTest {
           "",
           0,
           0,
+          false,
           0,
           1,
           "",

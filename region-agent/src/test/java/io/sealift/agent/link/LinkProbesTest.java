@@ -29,6 +29,8 @@ class LinkProbesTest {
   private final AgentRegistry agents = new AgentRegistry();
   private final List<AgentRegistered> probed = new ArrayList<>();
   private Instant now = Instant.EPOCH;
+  private boolean isResting;
+  private Optional<Long> rate = Optional.of(1L);
 
   private AgentRegistered heard(RegionId region, int number, int port) {
     Endpoint endpoint = new Endpoint("127.0.0.1", port);
@@ -45,6 +47,7 @@ class LinkProbesTest {
             "",
             1,
             1,
+            false,
             1,
             1,
             "none",
@@ -67,7 +70,7 @@ class LinkProbesTest {
               heard(SOUTH, number, 1).name(),
               new SourceAgents(agents, () -> now),
               NORTH::equals,
-              region -> Optional.empty()));
+              region -> rate));
     }
     for (int second = 0; second < 60; second += 2) {
       all.forEach(
@@ -83,7 +86,8 @@ class LinkProbesTest {
                         0,
                         Optional.empty());
                   },
-                  Runnable::run));
+                  Runnable::run,
+                  isResting));
       now = now.plusSeconds(2);
     }
     return probed.size();
@@ -111,6 +115,22 @@ class LinkProbesTest {
 
     assertThat(agents.find(old)).isEmpty();
     assertThat(agents.find(heard(NORTH, 2, 1).name())).isPresent();
+  }
+
+  @Test
+  void aLinkThatNoCopyUsesIsProbedOnce() {
+    rate = Optional.empty();
+
+    assertThat(probesOf(1, Optional.empty())).isEqualTo(1);
+  }
+
+  @Test
+  void aRestingAgentProbesOpenAndClosedLinksOnce() {
+    isResting = true;
+
+    assertThat(probesOf(1, Optional.empty())).isEqualTo(1);
+    probed.clear();
+    assertThat(probesOf(1, Optional.of("no answer"))).isEqualTo(1);
   }
 
   @Test

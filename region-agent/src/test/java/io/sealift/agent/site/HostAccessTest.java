@@ -41,7 +41,21 @@ class HostAccessTest extends WithHostService {
   }
 
   @Test
-  void aSiteIsAloneAfter25SecondsAndRefusesAfterItsLimit() {
+  void aSiteThatReachesKafkaIsAloneWhenTwoAnnouncementsAreMissing() {
+    maxOffline = Optional.of(60L);
+    apply(1, KEYS, IMAGES);
+
+    steady = steady.plusSeconds(150);
+    assertThat(access.alone()).isEmpty();
+    assertThat(read()).isEqualTo(DIGEST);
+    steady = steady.plusSeconds(1);
+    assertThat(access.alone()).isPresent();
+    isRefused(Reason.UNAVAILABLE, this::read);
+  }
+
+  @Test
+  void aSiteWithoutKafkaIsAloneAfter25SecondsAndRefusesAfterItsLimit() {
+    access.cutOffWhen(() -> true);
     maxOffline = Optional.of(60L);
     apply(1, KEYS, IMAGES);
 

@@ -42,6 +42,7 @@ class SourceAgentsTest {
             "",
             1,
             1,
+            false,
             0,
             0,
             "none",

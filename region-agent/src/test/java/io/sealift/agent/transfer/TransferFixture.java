@@ -135,6 +135,7 @@ final class TransferFixture implements AutoCloseable {
         agentSigner.publicKey(),
         1,
         1,
+        false,
         1,
         1,
         "",

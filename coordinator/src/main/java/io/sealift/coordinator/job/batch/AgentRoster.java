@@ -17,15 +17,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The number of agents and slots in each region. Counts only agents that were heard recently. Not
- * journaled, because agents repeat their registration every two seconds. All times are {@link
- * EngineTime}. Confined to the engine's thread.
+ * journaled, because agents repeat their registration. All times are {@link EngineTime}. Confined
+ * to the engine's thread.
  */
 public final class AgentRoster {
-  private static final Duration SILENCE = Duration.ofSeconds(AgentMessage.SILENCE_SECONDS);
+  private static final Duration SILENCE = AgentMessage.SILENCE;
 
   /** The largest region: as many agents as possible, each with 16 slots. */
   private static final int MOST_SLOTS = 16 * AgentRegistry.MOST_OF_REGION;
@@ -33,7 +34,7 @@ public final class AgentRoster {
   /** A period in which the agents of a region were heard without a break. */
   private record Contact(Instant since, Instant last) {}
 
-  /** An agent's last registration. */
+  /** An agent's last registration, with the time at which it expires. */
   private record Heard(Timed<AgentId> agent, int slots, int freeSlots) {}
 
   private static final class Region {
@@ -74,12 +75,20 @@ public final class AgentRoster {
   private final Map<RegionId, Contact> contacts = new HashMap<>();
   private final Map<RegionId, Set<RegionId>> closed = new HashMap<>();
 
+  /** The regions that had agents at the last look. */
+  public Stream<RegionId> regions() {
+    return regions.keySet().stream()
+        .filter(id -> !regions.getOrDefault(id, new Region()).agents.isEmpty())
+        .sorted();
+  }
+
   public void heard(AgentRegistered agent, Instant time) {
     Region region = at(agent.region(), time);
     int known = region.agents.size();
     region.remove(agent.agentId());
     if (region.agents.size() < AgentRegistry.MOST_OF_REGION) {
-      region.add(new Heard(new Timed<>(time, agent.agentId()), agent.slots(), agent.freeSlots()));
+      Instant expiry = time.plus(agent.silence());
+      region.add(new Heard(new Timed<>(expiry, agent.agentId()), agent.slots(), agent.freeSlots()));
     }
     region.moves += region.agents.size() - known;
     if (region.freeSlots <= 0) {
@@ -95,7 +104,7 @@ public final class AgentRoster {
   /** Returns the region without the agents that are silent at this time. */
   private Region at(RegionId id, Instant time) {
     Region region = regions.computeIfAbsent(id, key -> new Region());
-    while (!region.byTime.isEmpty() && region.byTime.first().at().plus(SILENCE).isBefore(time)) {
+    while (!region.byTime.isEmpty() && region.byTime.first().at().isBefore(time)) {
       region.leave(region.byTime.first().id());
     }
     return region;
@@ -103,7 +112,7 @@ public final class AgentRoster {
 
   /**
    * Returns since when the region's agents have been heard without a break, or empty while none is
-   * heard. Only a task that was silent during this period counts as silent.
+   * heard. A rest is a break. Only a task that was silent during this period counts as silent.
    */
   public Optional<Instant> heardSince(RegionId region, Instant time) {
     return Optional.ofNullable(contacts.get(region))

@@ -8,9 +8,9 @@ import java.util.Set;
 
 /**
  * The regions that the engine must look at, in the order in which they became due. A region is due
- * when its work changes, and when one of its agents registers or leaves. Agents register every two
- * seconds, so this also notices silent tasks and silent agents. A region without agents needs no
- * such check. Confined to the engine's thread.
+ * when its work changes, and when one of its agents registers or leaves. A region with agents is
+ * also due every two seconds, for its calendar and for silent tasks. A region without agents needs
+ * no such check. Confined to the engine's thread.
  */
 public final class RegionVisits {
   /** The most regions in one turn. The others are the first ones of the next turn. */

@@ -1,6 +1,7 @@
 package io.sealift.benchmark.scale;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.agent.intake.Pace;
 import io.sealift.agent.intake.ShareGroup;
 import io.sealift.agent.intake.TaskFetcher;
 import io.sealift.benchmark.product.BenchCluster;
@@ -92,7 +93,8 @@ final class AgentIntake {
               () -> longest.accumulateAndGet(System.nanoTime() - start, Math::max),
               joining::release);
       KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry());
-      new Thread(new TaskFetcher(kafka, group, places, never, health), "task-fetcher").start();
+      new Thread(new TaskFetcher(kafka, group, places, never, health, new Pace()), "task-fetcher")
+          .start();
     }
     return joining.tryAcquire(JOINING, TIMEOUT_SECONDS, TimeUnit.SECONDS)
         ? new Waits(longest.get() / 1e9, (System.nanoTime() - first) / 1e9)

@@ -41,6 +41,7 @@ final class InstantAgents {
         "c2lnbg==",
         slots,
         freeSlots,
+        false,
         1L << 40,
         1L << 41,
         "native",

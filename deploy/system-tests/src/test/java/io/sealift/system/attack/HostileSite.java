@@ -81,6 +81,7 @@ final class HostileSite implements AutoCloseable {
               signer.publicKey(),
               0,
               0,
+              false,
               0,
               0,
               "none",

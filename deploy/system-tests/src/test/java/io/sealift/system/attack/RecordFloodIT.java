@@ -108,6 +108,7 @@ class RecordFloodIT {
                 "",
                 1,
                 1,
+                false,
                 number,
                 1,
                 "",

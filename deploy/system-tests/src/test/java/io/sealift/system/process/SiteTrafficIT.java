@@ -1,10 +1,8 @@
 package io.sealift.system.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.client.ClientSettings;
-import io.sealift.protocol.StrictJson;
 import io.sealift.system.cluster.ClusterClient;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,7 +15,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -37,13 +34,11 @@ import org.junit.jupiter.api.io.TempDir;
     disabledReason = "runs with -Dsealift.long=true")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SiteTrafficIT {
-  private static final long OWN = ProcessHandle.current().pid();
-  private static final String BRIDGE = "sl" + OWN;
-  private static final String NET = "198.19.%d.".formatted(OWN % 256);
   private static final List<String> REGIONS =
       List.of("source", "hub", "shop-1", "shop-2", "shop-3", "shop-4");
   private static final int MIB = 1 << 20;
 
+  private final SiteNetwork network = new SiteNetwork();
   private Path work;
   private JoinedSites sites;
 
@@ -53,67 +48,21 @@ class SiteTrafficIT {
     }
   }
 
-  private static String port(String region) {
-    return BRIDGE + "-" + REGIONS.indexOf(region);
-  }
-
   @BeforeAll
   void start(@TempDir Path directory) throws IOException {
-    assumeTrue(Shell.exitCode("ip", "netns", "add", BRIDGE) == 0, "only root can create networks");
     work = directory;
-    // The bridge has its own network, because Docker lets this machine forward nothing.
-    Shell.run(
-        "sh",
-        "-ec",
-"""
-ip -n $0 link add switch up type bridge
-ip link add $0 up type veth peer server netns $0
-ip -n $0 link set server up master switch
-ip address add $1/24 dev $0
-""",
-        BRIDGE,
-        NET + 1);
-    sites = new JoinedSites(work, NET + 1, "365d");
-    sites.start(JoinedSites.SERVER, "kafka", "coordinator");
-    for (String region : REGIONS) {
-      String address = NET + (REGIONS.indexOf(region) + 2);
-      Shell.run(
-          "sh",
-          "-ec",
-"""
-ip netns add $0
-ip -n $1 link add $0 up master switch type veth peer eth0 netns $0
-ip -n $0 address add $2/24 dev eth0
-ip -n $0 link set eth0 up gso_max_segs 1
-ip -n $0 link set lo up
-""",
-          port(region),
-          BRIDGE,
-          address);
-      sites.terminal().here(sites.on(region, sites.add(region) + " --host " + address));
-      sites
-          .launch(region, "region-agent", "ip", "netns", "exec", port(region))
-          .awaitLine(SealiftProcess.READY);
-    }
+    network.open(work);
+    sites = network.sites();
+    REGIONS.forEach(network::start);
   }
 
   @AfterAll
   void stop() {
-    Optional.ofNullable(sites).ifPresent(JoinedSites::close);
-    REGIONS.forEach(region -> Shell.exitCode("ip", "netns", "delete", port(region)));
-    Shell.exitCode("ip", "netns", "delete", BRIDGE);
+    network.close();
   }
 
-  /** The bridge's side of the cable: its "rx" is what the region has sent. */
-  private static Sample count(String region, String direction) throws IOException {
-    Process reader =
-        new ProcessBuilder("ip", "-n", BRIDGE, "-json", "-stats", "link", "show", port(region))
-            .start();
-    long bytes =
-        StrictJson.mapper()
-            .readTree(reader.getInputStream())
-            .requiredAt("/0/stats64/%s/bytes".formatted(direction))
-            .asLong();
+  private Sample count(String region, String direction) throws IOException {
+    long bytes = network.bytes(region, direction);
     return new Sample(System.nanoTime(), bytes);
   }
 
@@ -189,7 +138,7 @@ ip -n $0 link set lo up
     return jobs;
   }
 
-  private static List<Sample> samplesUntil(ZonedDateTime end) {
+  private List<Sample> samplesUntil(ZonedDateTime end) {
     List<Sample> samples = new CopyOnWriteArrayList<>();
     Awaitility.await()
         .forever()

@@ -1,0 +1,54 @@
+package io.sealift.agent.intake;
+
+import io.sealift.protocol.AgentMessage;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Whether an agent is busy or rests. After two minutes without work or trouble, it rests: it leaves
+ * its share group, and uses the link as little as it can, because some sites pay for each megabyte.
+ * Counts heartbeats, so no clock matters. Thread-safe.
+ */
+public final class Pace {
+  /** The time between two calls of {@link #tick}. */
+  static final Duration TICK = Duration.ofSeconds(2);
+
+  private static final long BUSY_TICKS = Duration.ofMinutes(2).dividedBy(TICK);
+
+  private final Map<String, Object> sent = new HashMap<>();
+  private long quietTicks;
+
+  public synchronized void wake() {
+    quietTicks = 0;
+    notifyAll();
+  }
+
+  public synchronized boolean isResting() {
+    return quietTicks >= BUSY_TICKS;
+  }
+
+  /** Returns whether a registration is due. The first tick of a rest has one, to announce it. */
+  synchronized boolean tick() {
+    long rested = ++quietTicks - BUSY_TICKS;
+    if (rested > 0 && rested % AgentMessage.RESTING_REPEAT.dividedBy(TICK) == 0) {
+      sent.clear();
+    }
+    return rested < 0 || rested % AgentMessage.REST.dividedBy(TICK) == 0;
+  }
+
+  /** Whether to send a periodic report. A resting agent sends an unchanged one once an hour. */
+  synchronized boolean isDue(String kind, Object report) {
+    return !report.equals(sent.put(kind, report)) || !isResting();
+  }
+
+  /** Returns false if the agent still rests after the timeout. */
+  synchronized boolean awaitBusy(Duration timeout) throws InterruptedException {
+    long end = System.nanoTime() + timeout.toNanos();
+    while (isResting() && end - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+    }
+    return !isResting();
+  }
+}
