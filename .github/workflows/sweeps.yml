@@ -17,6 +17,7 @@ jobs:
           - CopySimulationTest
           - RepairSimulationTest
           - RestoreSimulationTest
+          - YearSimulationTest
           - VersionSimulationTest
           - OlderVersionTest
           - FaultSweepIT

@@ -126,6 +126,40 @@ class VersionCommandsTest extends WithCoordinator {
   }
 
   @Test
+  void aRuleNamesItsNumbersItsWaitAndTheRegionsThatDelete() {
+    imported("web");
+    imported("web");
+
+    assertThat(run("image replicate web --to south --keep 12,north=1 --max-wait forever").out())
+        .contains(
+            "keeps 12,north=1, deletes",
+            "waits forever for an absent region",
+            "will delete web:1 in north");
+    assertThat(run("image replicate web --keep all --max-wait 24h").out())
+        .contains("web goes to south; keeps all versions\n");
+  }
+
+  @Test
+  void badNumbersToKeepAreRefused() {
+    imported("web");
+
+    assertEnded(run("image replicate web --to south --keep south=2"), 2, "as 3 or 12,shop-1=2");
+    assertEnded(run("image replicate web --to south --keep 3,south=2,south=1"), 2, "south twice");
+    assertThat(run("image replicate web --to south --keep 3,moon=2").err()).contains("moon");
+    assertThat(run("image replicate web --to south --keep 3,south=0").err())
+        .contains("must be 1 to");
+  }
+
+  @Test
+  void theListNamesTheRegionsThatAreBehind() {
+    imported("web");
+    engine.stop("south");
+    json("image replicate web --to south");
+
+    assertThat(run("image list").out()).contains("web is behind in south (1 version)");
+  }
+
+  @Test
   void statusFailsWhileAVersionNeedsItsUser() {
     imported("web");
     engine.hold("south");

@@ -5,6 +5,7 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -29,6 +30,8 @@ public record FamilyJson(
    *
    * @param allRegions whether it also covers regions that are added later
    * @param keep how many released versions stay; absent if nothing is deleted
+   * @param keepIn the regions that keep another number
+   * @param maxWaitSeconds how long releases wait for an absent region; absent for no limit
    * @param graceSeconds the time from the expiry of a version to its deletion
    * @param manual whether a complete version waits for its release
    * @param transfer {@code plain}, {@code compact} or {@code full}; absent if the cluster's
@@ -39,17 +42,28 @@ public record FamilyJson(
       boolean allRegions,
       List<RuleRegion> regions,
       Optional<Integer> keep,
+      Map<String, Integer> keepIn,
+      Optional<Long> maxWaitSeconds,
       long graceSeconds,
       boolean manual,
       Optional<String> transfer,
-      boolean held) {}
+      boolean held) {
+    public static final long USUAL_WAIT_SECONDS = 24 * 3600;
+  }
 
   /**
    * A region of a rule.
    *
    * @param keyId absent for the default key
    * @param optional whether a release does not wait for it
+   * @param leftOut whether it, or its hub, has been absent for longer than releases wait
+   * @param versionsBehind how many released versions are newer than its newest one
    */
   public record RuleRegion(
-      RegionId region, Optional<Open<KeyReference>> keyId, String keyName, boolean optional) {}
+      RegionId region,
+      Optional<Open<KeyReference>> keyId,
+      String keyName,
+      boolean optional,
+      boolean leftOut,
+      int versionsBehind) {}
 }

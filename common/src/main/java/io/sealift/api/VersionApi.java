@@ -2,6 +2,7 @@ package io.sealift.api;
 
 import io.sealift.copy.RegionId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Names, their versions, replication rules and shares. */
@@ -42,12 +43,14 @@ public final class VersionApi {
    * @param copies the copies that the rule still has to make, in each region's order
    * @param releases the complete versions that it releases at once
    * @param deletions the versions that it deletes after these releases and their grace period
+   * @param regionDeletions the copies that it deletes only in regions that keep fewer versions
    */
   public record ReplicationPlan(
       FamilyJson family,
       List<PlannedCopy> copies,
       List<Integer> releases,
-      List<Integer> deletions) {}
+      List<Integer> deletions,
+      List<PlannedCopy> regionDeletions) {}
 
   /**
    * The rule of a name. Absent fields keep their values.
@@ -58,6 +61,10 @@ public final class VersionApi {
    * @param optional the regions that a release does not wait for
    * @param keep 1 to 10000 released versions stay; older ones are deleted
    * @param keepAll true to delete nothing, as a new rule does
+   * @param keepIn the regions that keep another number of versions; replaces all earlier ones
+   * @param maxWaitSeconds 0 to 31622400 seconds that releases wait after the last contact with a
+   *     region; at first one day
+   * @param waitForever true if releases never leave an absent region out
    * @param graceSeconds 0 to 31622400 seconds from the expiry of a version to its deletion; at
    *     first one day
    * @param manual true if a complete version waits for its release
@@ -72,6 +79,9 @@ public final class VersionApi {
       Optional<List<String>> optional,
       Optional<Integer> keep,
       Optional<Boolean> keepAll,
+      Optional<Map<String, Integer>> keepIn,
+      Optional<Long> maxWaitSeconds,
+      Optional<Boolean> waitForever,
       Optional<Long> graceSeconds,
       Optional<Boolean> manual,
       Optional<String> transfer,

@@ -16,7 +16,7 @@ import java.util.Optional;
  *     import has ended, only the importer claims it
  * @param sizeBytes the size of all its disks
  * @param deleteAt when retention deletes it, unless it is pinned before
- * @param waitsFor the required regions that do not have it yet
+ * @param waitsFor the required regions that do not have it yet, unless they are left out
  * @param needsUser whether it will not reach all of them by itself
  * @param rollbackObstacles the regions that keep a rollback from going to it
  */

@@ -168,10 +168,10 @@ public final class ClusterGauges {
 
   private static Optional<Map<RegionId, Instant>> missing(
       FamilyVersions family, KeptVersions kept) {
-    List<RegionId> covered = family.rule().orElseThrow().regions(family.state().regions());
+
     Map<RegionId, Instant> oldest = new HashMap<>();
     for (VersionId version : kept.wanted()) {
-      for (RegionId region : family.lacking(version, covered)) {
+      for (RegionId region : family.lacking(version, kept.regions(version))) {
         family
             .images(version)
             .forEach(

@@ -34,6 +34,7 @@ import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.AgentName;
@@ -70,6 +71,7 @@ public final class JobDecider {
   private final RegionVisits visits = new RegionVisits();
   private final RateShares shares = new RateShares(roster, visits);
   private final FamilyVisits families = new FamilyVisits();
+  private final AbsenceWatch absences = new AbsenceWatch();
   private final DamagedInTurn damaged = new DamagedInTurn();
   private Instant lastExpiry = Instant.EPOCH;
   private Instant lastRound = Instant.EPOCH;
@@ -253,6 +255,7 @@ public final class JobDecider {
    */
   public void agent(AgentMessage.AgentRegistered agent, Instant heardAt) {
     roster.heard(agent, heardAt);
+    absences.heard(agent.region(), heardAt);
     visits.add(agent.region());
   }
 
@@ -294,6 +297,7 @@ public final class JobDecider {
         lastExpiry = changes.time();
       }
       due.addAll(clock.expiries(isSkipped));
+      due.add(Decision.repeated("absent regions", () -> absences.look(changes, roster, now)));
     }
     due.addAll(new Dispatcher(context(changes, now), visits).dispatches(regions));
     due.addAll(shares.decisions(changes, regions));
@@ -316,8 +320,11 @@ public final class JobDecider {
   }
 
   private void maintain(Changes changes, RegionId region, Instant now) {
-    if (roster.agents(region, changes.time()) > 0
-        && SnapshotChecks.mayRun(changes.state(), region)) {
+    if (roster.agents(region, changes.time()) == 0) {
+      return;
+    }
+    changes.remove(RegionAbsence.KIND + region);
+    if (SnapshotChecks.mayRun(changes.state(), region)) {
       new Scrubs(context(changes, now)).advance(region);
       new Repairs(context(changes, now)).startDue(damaged.next(changes.state(), region));
     }

@@ -3,10 +3,13 @@ package io.sealift.coordinator.job;
 import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.job.lifecycle.Decider;
+import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionRate;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.Version;
 import io.sealift.copy.FailureCode;
 import io.sealift.schedule.Backoff;
 import java.time.Instant;
@@ -53,11 +56,22 @@ record TaskWaits(DecisionContext context) implements Decider {
         && holds(task, code, reason);
   }
 
+  /** Such a copy keeps its progress, because no other version can reach the region meanwhile. */
+  private boolean isRuleBehindAbsentHub(CopyTask task) {
+    return RegionAbsence.onRouteTo(state(), task.region()).findAny().isPresent()
+        && state()
+            .job(task.jobId())
+            .flatMap(CopyJob::imageVersion)
+            .flatMap(version -> Version.of(state(), version).copyTo(task.region()))
+            .filter(copy -> copy.jobId().equals(task.jobId()))
+            .isPresent();
+  }
+
   /** Returns false if the outage has lasted too long. */
   private boolean holds(CopyTask task, FailureCode code, String reason) {
     // Time in which the calendar is off does not count as an outage, because the link may be down
     // on purpose.
-    boolean isOff = RegionRate.of(state(), task.region()).isOff();
+    boolean isOff = RegionRate.of(state(), task.region()).isOff() || isRuleBehindAbsentHub(task);
     Instant since =
         task.outage().filter(outage -> !isOff).map(CopyTask.Outage::since).orElse(engineTime());
     if (since.plus(Policy.OUTAGE_TIMEOUT).isAfter(engineTime())) {

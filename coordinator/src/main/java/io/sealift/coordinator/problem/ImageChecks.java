@@ -18,6 +18,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.view.FamilyReader;
 import io.sealift.copy.AccountId;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The problems of an account's images and rules. Other accounts do not see them. */
@@ -178,31 +180,65 @@ record ImageChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, 
         .shownTo(caller -> caller.account().equals(owner) && caller.scope().isEmpty());
   }
 
-  /** Names the newest version that a required region will not get unless a user acts. */
+  /** Names the newest version that needs a user, or else a release that is held up. */
   Optional<Finding> stuckRule(FamilyVersions family, KeptVersions kept) {
     RuleCopies copies =
         FamilyReader.copies(family, family.rule().orElseThrow(), policy, agents, now);
+    for (VersionId version : kept.wanted().stream().sorted(Comparator.reverseOrder()).toList()) {
+      var stuck = copies.stuckRegions(version, kept.awaited(version));
+      if (!stuck.isEmpty()) {
+        return Optional.of(stuckRule(version, stuck));
+      }
+    }
     return kept.wanted().stream()
-        .sorted(Comparator.reverseOrder())
-        .filter(copies::needsUser)
+        .filter(version -> Version.of(state, version).has(Version.Status.CANDIDATE))
         .findFirst()
-        .map(version -> stuckRule(version, copies.stuckRegions(version)));
+        .flatMap(candidate -> blockedRelease(candidate, copies));
+  }
+
+  private Optional<Finding> blockedRelease(VersionId version, RuleCopies copies) {
+    Map<RegionId, RuleCopies.Blocked> late = new TreeMap<>();
+    for (RegionId region : copies.family().lacking(version, copies.rule().awaited(state))) {
+      copies.holdUp(version, region).ifPresent(why -> late.put(region, why));
+    }
+    if (late.isEmpty()) {
+      return Optional.empty();
+    }
+    String optional =
+        Stream.concat(copies.rule().optional().stream(), late.keySet().stream())
+            .map(RegionId::value)
+            .collect(Collectors.joining(","));
+    return Optional.of(
+        ofRule(ProblemCode.RELEASE_BLOCKED, "The release of %s waits for", version, late)
+            .remedy(
+                Remedy.of(
+                    "to release without waiting, now and later",
+                    "image replicate",
+                    version.family().name(),
+                    "--optional",
+                    optional)));
   }
 
   private static Finding stuckRule(VersionId version, Map<RegionId, RuleCopies.Blocked> stuck) {
+    Remedy seeAll = Remedy.of("to see all regions", "image list", version.family().name());
+    return ofRule(ProblemCode.RULE_STUCK, "The rule cannot bring %s to", version, stuck)
+        .remedy(stuck.values().iterator().next().remedy().orElse(seeAll));
+  }
+
+  private static Finding ofRule(
+      ProblemCode code, String start, VersionId version, Map<RegionId, RuleCopies.Blocked> stuck) {
     FamilyId family = version.family();
     Map.Entry<RegionId, RuleCopies.Blocked> first = stuck.entrySet().iterator().next();
     String message =
-        "The rule cannot bring %s to %s%s: %s."
+        "%s %s%s: %s."
             .formatted(
-                version,
+                start.formatted(version),
                 first.getKey(),
                 stuck.size() > 1 ? " (and %d more)".formatted(stuck.size() - 1) : "",
                 first.getValue().reason());
-    Remedy seeAll = Remedy.of("to see all regions", "image list", family.name());
-    return new Finding(ProblemCode.RULE_STUCK, family, message)
+    return new Finding(code, family, message)
         .ownedBy(family.account(), Optional.of(family.name()))
-        .remedy(first.getValue().remedy().orElse(seeAll))
+
         // A key that pushes waits for releases. A key that pulls sees only its own regions.
         .shownTo(
             caller ->

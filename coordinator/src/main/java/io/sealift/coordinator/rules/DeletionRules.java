@@ -84,7 +84,7 @@ public final class DeletionRules {
         image.status() == ImageStatus.AVAILABLE
             && rule.get().covers(image.region())
             && family.in(image.version(), image.region()).equals(Optional.of(image))
-            && KeptVersions.of(family, rule.get()).wanted().contains(image.version());
+            && KeptVersions.of(family, rule.get()).wants(image.version(), image.region());
     boolean isLastOfLatest =
         isLast && family.latest().map(Version::id).equals(Optional.of(image.version()));
     if (wouldReturn || isLastOfLatest) {

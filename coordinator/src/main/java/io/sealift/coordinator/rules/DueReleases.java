@@ -5,6 +5,7 @@ import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
+import io.sealift.copy.RegionId;
 import java.util.List;
 
 /** The versions that a rule can release without a further copy. The engine and dry runs ask it. */
@@ -13,11 +14,12 @@ public record DueReleases(FamilyVersions family, ReplicationRule rule) {
    * Returns the unreleased versions after the latest that all required regions have, newest first.
    */
   public List<Version> complete() {
+    List<RegionId> awaited = rule.awaited(family.state());
     return family
         .newestFirst()
         .takeWhile(version -> !family.isReleased(version))
         .filter(version -> !version.has(Status.WITHDRAWN) && !version.has(Status.SKIPPED))
-        .filter(version -> family.isComplete(version.id(), rule.required(family.state().regions())))
+        .filter(version -> family.isComplete(version.id(), awaited))
         .toList();
   }
 

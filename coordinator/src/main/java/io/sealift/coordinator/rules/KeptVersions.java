@@ -4,34 +4,41 @@ import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.copy.RegionId;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * The versions that a rule keeps and copies, at one moment.
+ * The versions that a rule keeps and copies in each region, at one moment.
  *
- * @param wanted the versions that each region of the rule should have, in the order of their
- *     copies: the latest, the candidate, then from new to old
- * @param expired the versions that the rule does not keep, newest first
- * @param spared the versions that would be expired, but for newer ones from a key that may be
- *     stolen. They are neither copied nor deleted
+ * @param choices one for each number of versions that the rule names
  */
-public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired, Set<VersionId> spared) {
-
-  private static final Set<Status> COPIED =
-      EnumSet.of(Status.CANDIDATE, Status.READY, Status.RELEASED);
+public record KeptVersions(
+    FamilyVersions family, ReplicationRule rule, Map<Optional<Integer>, Choice> choices) {
+  /**
+   * The versions of the regions that keep the same number.
+   *
+   * @param wanted in the order of their copies: the latest, the candidate, then from new to old
+   * @param spared the versions that would be expired, but for newer ones from a key that may be
+   *     stolen. They are neither copied nor deleted
+   */
+  public record Choice(Set<VersionId> wanted, Set<VersionId> expired, Set<VersionId> spared) {}
 
   /** Keeps the newest released versions, all that are newer than the latest, and pinned ones. */
   public static KeptVersions of(FamilyVersions family, ReplicationRule rule) {
@@ -43,8 +50,17 @@ public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired, Set<V
    */
   public static KeptVersions of(
       FamilyVersions family, ReplicationRule rule, Predicate<Version> isReleased) {
+    Map<Optional<Integer>, Choice> choices = new HashMap<>();
+    Stream.concat(Stream.of(rule.keep()), rule.keepIn().values().stream().map(Optional::of))
+        .distinct()
+        .forEach(keep -> choices.put(keep, choose(family, keep, isReleased)));
+    return new KeptVersions(family, rule, choices);
+  }
+
+  private static Choice choose(
+      FamilyVersions family, Optional<Integer> keep, Predicate<Version> isReleased) {
     int latest = family.newestFirst().filter(isReleased).findFirst().map(Version::number).orElse(0);
-    int room = rule.keep().orElse(Integer.MAX_VALUE);
+    int room = keep.orElse(Integer.MAX_VALUE);
     int roomForTrusted = room;
     Set<VersionId> spared = new LinkedHashSet<>();
     List<Version> copied = new ArrayList<>();
@@ -59,16 +75,63 @@ public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired, Set<V
         room = Math.max(0, room - 1);
         roomForTrusted -= version.importer().map(Version.Importer::trusted).orElse(true) ? 1 : 0;
       }
-      if (!counts && rule.keep().isPresent() && version.number() < latest && !version.pinned()) {
+      if (!counts && keep.isPresent() && version.number() < latest && !version.pinned()) {
         (isSpared ? spared : expired).add(version.id());
-      } else if (COPIED.contains(version.status()) && family.isFinished(version)) {
+      } else if ((version.status().isOpen() || version.has(Status.RELEASED))
+          && family.isFinished(version)) {
         copied.add(version);
       }
     }
     copied.sort(
         Comparator.<Version, Boolean>comparing(version -> version.number() != latest)
             .thenComparing(version -> !version.has(Status.CANDIDATE)));
-    return new KeptVersions(copied.stream().map(Version::id).toList(), expired, spared);
+    return new Choice(
+        new LinkedHashSet<>(copied.stream().map(Version::id).toList()), expired, spared);
+  }
+
+  public Choice in(RegionId region) {
+    return Objects.requireNonNull(choices.get(rule.keep(region)));
+  }
+
+  /** Returns the versions that some region keeps, in the order of their copies. */
+  public Set<VersionId> wanted() {
+    return choices.values().stream()
+        .map(Choice::wanted)
+        .max(Comparator.comparing(Set::size))
+        .orElseThrow();
+  }
+
+  /** Whether the rule copies the version to the region if it is not there. */
+  public boolean wants(VersionId version, RegionId region) {
+    return (rule.covers(region) || family.isRefilled(version, region))
+        && isKeptOnRoute(version, region);
+  }
+
+  private boolean isKeptOnRoute(VersionId version, RegionId region) {
+    return in(region).wanted().contains(version)
+        && RegionSettings.of(family.state(), region)
+            .via()
+            .map(hub -> isKeptOnRoute(version, hub))
+            .orElse(true);
+  }
+
+  /** Returns the regions that want the version, in order. */
+  public List<RegionId> regions(VersionId version) {
+    return family.state().regions().stream().filter(region -> wants(version, region)).toList();
+  }
+
+  /** Returns the regions that want the version, and that a release waits for. */
+  public List<RegionId> awaited(VersionId version) {
+    return rule.awaited(family.state()).stream().filter(region -> wants(version, region)).toList();
+  }
+
+  public boolean isExpired(Image image) {
+    return in(image.region()).expired().contains(image.version());
+  }
+
+  /** Whether the version has expired in all regions that have it. */
+  public boolean isExpired(VersionId version) {
+    return family.images(version).allMatch(this::isExpired);
   }
 
   /** Returns why retention must not delete an image of an expired version now. */
@@ -77,7 +140,7 @@ public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired, Set<V
       return Optional.of("the region is not compared with its storage yet");
     }
     if (isNewestOfRegion(family, image)) {
-      return Optional.of("it is the newest released version in this region");
+      return Optional.of("this region has no newer released version");
     }
     // All copies of a held version stay, because a repair of the held image needs them.
     if (Hold.keeps(family, image.version())) {
@@ -99,15 +162,27 @@ public record KeptVersions(List<VersionId> wanted, Set<VersionId> expired, Set<V
     }
   }
 
-  /** Whether the image is released, and its region has no newer released one that is usable. */
+  /** Whether the region's hosts need the image, or its next copy needs it as the older version. */
   public static boolean isNewestOfRegion(FamilyVersions family, Image image) {
-    return image.isFinished()
-        && !FamilyVersions.isVacant(image)
-        && Version.of(family.state(), image.version()).has(Status.RELEASED)
+    return image.isFinished() && !FamilyVersions.isVacant(image) && advancesRegion(family, image);
+  }
+
+  /**
+   * Whether the image's region has nothing newer that is usable. Only a released version replaces a
+   * released one. An unreleased one counts only in a region of the rule, and a withdrawn one never.
+   */
+  public static boolean advancesRegion(FamilyVersions family, Image image) {
+    Version own = Version.of(family.state(), image.version());
+    boolean isCovered = family.rule().filter(rule -> rule.covers(image.region())).isPresent();
+    Predicate<Version> counts =
+        version ->
+            version.has(Status.RELEASED)
+                || (isCovered && !own.has(Status.RELEASED) && !version.has(Status.WITHDRAWN));
+    return counts.test(own)
         && family
             .newestFirst()
-            .takeWhile(version -> version.number() > image.version().number())
-            .filter(version -> version.has(Status.RELEASED))
+            .takeWhile(version -> version.number() > own.number())
+            .filter(counts)
             .flatMap(version -> family.in(version.id(), image.region()).stream())
             .noneMatch(family::isUsable);
   }

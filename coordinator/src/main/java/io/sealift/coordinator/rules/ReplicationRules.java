@@ -28,7 +28,7 @@ import java.util.function.Predicate;
 public record ReplicationRules(ClusterState state, CatalogPolicy policy, AccountId account) {
 
   private static final int MAX_KEEP = 10_000;
-  private static final Duration MAX_GRACE = Duration.ofDays(366);
+  private static final Duration MAX_TIME = Duration.ofDays(366);
 
   /** Returns the family with its new rule. Fields that the request leaves out keep their values. */
   public Family check(RuleChange request) {
@@ -86,7 +86,9 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
             targets,
             optional,
             keep(request, old),
-            grace(request, old),
+            request.keepIn().map(this::keepIn).orElse(old.keepIn()),
+            maxWait(request, old),
+            seconds("graceSeconds", request.graceSeconds().orElse(old.graceSeconds())),
             request.manual().orElse(old.manual()),
             request
                 .transfer()
@@ -166,10 +168,7 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
   }
 
   private static Optional<Integer> keep(RuleChange request, ReplicationRule old) {
-    if (request.keep().filter(keep -> keep < 1 || keep > MAX_KEEP).isPresent()) {
-      throw RefusedException.invalid(
-          "keep", "must be 1 to %d, not %d".formatted(MAX_KEEP, request.keep().get()));
-    }
+    request.keep().ifPresent(keep -> requireCount("keep", keep));
     boolean keepsAll = request.keepAll().orElse(false);
     if (keepsAll && request.keep().isPresent()) {
       throw RefusedException.invalid("keep", "must not be given with keepAll");
@@ -177,11 +176,38 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
     return keepsAll ? Optional.empty() : request.keep().or(old::keep);
   }
 
-  private static long grace(RuleChange request, ReplicationRule old) {
-    long seconds = request.graceSeconds().orElse(old.graceSeconds());
-    if (seconds < 0 || seconds > MAX_GRACE.toSeconds()) {
-      throw RefusedException.invalid(
-          "graceSeconds", "must be 0 to %d days".formatted(MAX_GRACE.toDays()));
+  private Map<RegionId, Integer> keepIn(Map<String, Integer> named) {
+    Map<RegionId, Integer> numbers = new TreeMap<>();
+    named.forEach(
+        (region, keep) -> {
+          requireCount("keepIn", keep);
+          numbers.put(FieldRules.region("keepIn", region, state.regions()), keep);
+        });
+    return numbers;
+  }
+
+  private static void requireCount(String field, int keep) {
+    if (keep < 1 || keep > MAX_KEEP) {
+      throw RefusedException.invalid(field, "must be 1 to %d, not %d".formatted(MAX_KEEP, keep));
+    }
+  }
+
+  private static Optional<Long> maxWait(RuleChange request, ReplicationRule old) {
+    boolean forever = request.waitForever().orElse(false);
+    if (forever && request.maxWaitSeconds().isPresent()) {
+      throw RefusedException.invalid("maxWaitSeconds", "must not be given with waitForever");
+    }
+    return forever
+        ? Optional.empty()
+        : request
+            .maxWaitSeconds()
+            .map(wait -> seconds("maxWaitSeconds", wait))
+            .or(old::maxWaitSeconds);
+  }
+
+  private static long seconds(String field, long seconds) {
+    if (seconds < 0 || seconds > MAX_TIME.toSeconds()) {
+      throw RefusedException.invalid(field, "must be 0 to %d days".formatted(MAX_TIME.toDays()));
     }
     return seconds;
   }

@@ -5,11 +5,13 @@ import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.api.Remedy;
 import io.sealift.coordinator.command.CopyOption;
+import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageStatuses;
 import io.sealift.coordinator.state.Mismatch;
+import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
@@ -28,6 +30,7 @@ import io.sealift.protocol.KeyState;
 import io.sealift.protocol.Transfer;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -88,20 +91,47 @@ public record RuleCopies(
     return family.state();
   }
 
-  /** Whether a required region will not get the version unless a user acts. */
-  public boolean needsUser(VersionId version) {
-    return !stuckRegions(version).isEmpty();
-  }
-
-  /** Returns these regions, in order. */
-  public Map<RegionId, Blocked> stuckRegions(VersionId version) {
+  /** Returns those of the regions that will not get the version unless a user acts, in order. */
+  public Map<RegionId, Blocked> stuckRegions(VersionId version, List<RegionId> regions) {
     Map<RegionId, Blocked> stuck = new TreeMap<>();
-    for (RegionId region : rule.required(state().regions())) {
+    for (RegionId region : regions) {
       if (step(version, region) instanceof Blocked blocked && blocked.needsUser()) {
         stuck.put(region, blocked);
       }
     }
     return stuck;
+  }
+
+  /** Says that a required region or its hub is absent, and what follows for releases. */
+  public Optional<Blocked> absence(RegionId region) {
+    return RegionAbsence.onRouteTo(state(), region)
+        .filter(any -> rule.covers(region) && !rule.optional().contains(region))
+        .min(Comparator.comparing(RegionAbsence::since))
+        .map(absence -> new Blocked(words(absence, region), false));
+  }
+
+  private String words(RegionAbsence absence, RegionId region) {
+    String who = absence.region().equals(region) ? "the region" : "its hub " + absence.region();
+    if (rule.leavesOut(state(), region)) {
+      return who + " has no running agent; releases leave it out";
+    }
+    Instant since =
+        ClockReading.timeOfDay(state(), absence.since()).truncatedTo(ChronoUnit.SECONDS);
+    return who
+        + " has no running agent; releases wait for it"
+        + rule.maxWaitSeconds().map(wait -> " until " + since.plusSeconds(wait)).orElse("");
+  }
+
+  /** Returns why a release waits for the region, unless it only waits for a copy that works. */
+  public Optional<Blocked> holdUp(VersionId version, RegionId region) {
+    Optional<Version.Copy> last = Version.of(state(), version).copyTo(region);
+    return absence(region)
+        .or(
+            () ->
+                last.isPresent() && step(version, region) instanceof Blocked failed
+                    ? Optional.of(failed)
+                    : last.filter(copy -> copy.tries() > 1)
+                        .map(copy -> new Blocked("its copy has failed, and runs again", false)));
   }
 
   public Step step(VersionId version, RegionId region) {
@@ -206,7 +236,7 @@ public record RuleCopies(
           blocked.needsUser(),
           blocked.remedy());
     }
-    return ofHub instanceof Start && !rule.covers(hub)
+    return ofHub instanceof Start && !rule.covers(hub) && !family.isRefilled(version, hub)
         ? new Blocked("its hub %1$s does not have it; add %1$s to the rule".formatted(hub), true)
         : new Blocked("waits for hub " + hub, false);
   }
@@ -241,8 +271,16 @@ public record RuleCopies(
           !mayReturn);
     }
     Image source = sources.get(tries % sources.size());
-    // A request without a key gets that of the rule.
-    CopyTargetRequest target = CopyTargetRequest.to(region);
+    // Without a key, the copy gets the rule's. Outside of the rule, a lost image keeps its own.
+    Optional<KeyReference> key =
+        family
+            .in(version, region)
+            .map(Image::keyReference)
+            .filter(lost -> !rule.covers(region) && !lost.equals(KeyReference.DEFAULT));
+    CopyTargetRequest target =
+        CopyTargetRequest.to(region)
+            .withEncrypt(key.map(any -> true))
+            .withKeyId(key.filter(KeyReference::isCustomerKey).map(KeyReference::value));
     CopyRequest request =
         CopyRequest.of("rule", source.region().value(), List.of(target))
             .imageId(Optional.of(source.imageId().value()))

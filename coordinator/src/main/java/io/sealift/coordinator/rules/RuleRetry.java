@@ -37,8 +37,7 @@ public final class RuleRetry {
     FamilyVersions family = new FamilyVersions(state, version.family());
     return family
         .rule()
-        .filter(rule -> rule.covers(region))
-        .filter(rule -> KeptVersions.of(family, rule).wanted().contains(version))
+        .filter(rule -> KeptVersions.of(family, rule).wants(version, region))
         .isPresent();
   }
 }

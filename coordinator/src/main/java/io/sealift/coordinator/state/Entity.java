@@ -37,6 +37,7 @@ public sealed interface Entity
         Stack,
         Region,
         RegionSettings,
+        RegionAbsence,
         RegionRate,
         JoinTokens,
         RegionStore,

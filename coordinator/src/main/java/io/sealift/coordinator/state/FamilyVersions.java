@@ -116,6 +116,28 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
         .findFirst();
   }
 
+  /** Returns how many released versions are newer than the region's newest usable one. */
+  public int behind(RegionId region) {
+    return (int)
+        newestFirst()
+            .filter(this::isReleased)
+            .takeWhile(version -> in(version.id(), region).filter(this::isUsable).isEmpty())
+            .count();
+  }
+
+  /**
+   * Whether the region has lost its image of the version, or a rule is replacing that image. A rule
+   * does so also outside of its regions, for example where the versions are imported.
+   */
+  public boolean isRefilled(VersionId version, RegionId region) {
+    return in(version, region)
+        .filter(
+            image ->
+                image.status() == ImageStatus.LOST
+                    || Version.of(state, version).copyTo(region).isPresent())
+        .isPresent();
+  }
+
   /** Returns those of the regions that have no usable image of the version. */
   public List<RegionId> lacking(VersionId version, List<RegionId> regions) {
     return regions.stream()

@@ -1,13 +1,17 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.api.FamilyJson;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.Transfer;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Which regions must have the versions of a family, and how many versions stay.
@@ -16,6 +20,8 @@ import java.util.Set;
  * @param targets the regions that it names
  * @param optional the regions that a release does not wait for
  * @param keep how many released versions stay, 1 or more. Without it, nothing is deleted
+ * @param keepIn the regions that keep another number
+ * @param maxWaitSeconds how long releases wait for an absent region; empty for no limit
  * @param graceSeconds the time from the expiry of a version to its deletion
  * @param manual whether a complete version waits until a user releases it
  * @param transfer how imports and copies send blocks; empty if the cluster's settings decide
@@ -26,6 +32,8 @@ public record ReplicationRule(
     List<Target> targets,
     List<RegionId> optional,
     Optional<Integer> keep,
+    Map<RegionId, Integer> keepIn,
+    Optional<Long> maxWaitSeconds,
     long graceSeconds,
     boolean manual,
     Optional<Transfer> transfer)
@@ -38,6 +46,8 @@ public record ReplicationRule(
           List.of(),
           List.of(),
           Optional.empty(),
+          Map.of(),
+          Optional.of(FamilyJson.Rule.USUAL_WAIT_SECONDS),
           Duration.ofDays(1).toSeconds(),
           false,
           Optional.empty());
@@ -45,6 +55,7 @@ public record ReplicationRule(
   public ReplicationRule {
     targets = List.copyOf(targets);
     optional = List.copyOf(optional);
+    keepIn = Collections.unmodifiableMap(new TreeMap<>(keepIn));
   }
 
   /** A region, and the key of its later copies. */
@@ -59,9 +70,25 @@ public record ReplicationRule(
     return ofCluster.stream().filter(this::covers).sorted().toList();
   }
 
-  /** Returns the regions that must have a version before its release. */
+  /** Returns the covered regions that are not optional. */
   public List<RegionId> required(Set<RegionId> ofCluster) {
     return regions(ofCluster).stream().filter(region -> !optional.contains(region)).toList();
+  }
+
+  /** Returns the regions that must have a version before its release. */
+  public List<RegionId> awaited(ClusterState state) {
+    return required(state.regions()).stream().filter(region -> !leavesOut(state, region)).toList();
+  }
+
+  /** Whether the region, or one of its hubs, has been absent for longer than releases wait. */
+  public boolean leavesOut(ClusterState state, RegionId region) {
+    return RegionAbsence.onRouteTo(state, region)
+        .anyMatch(absence -> absence.seconds(state) >= maxWaitSeconds.orElse(Long.MAX_VALUE));
+  }
+
+  /** Empty if the region keeps all versions. */
+  public Optional<Integer> keep(RegionId region) {
+    return Optional.ofNullable(keepIn.get(region)).or(() -> keep);
   }
 
   public KeyReference keyIn(RegionId region) {
@@ -75,7 +102,10 @@ public record ReplicationRule(
   public ReplicationRule without(RegionId region) {
     List<Target> others =
         targets.stream().filter(target -> !target.region().equals(region)).toList();
+    Map<RegionId, Integer> numbers = new TreeMap<>(keepIn);
+    numbers.remove(region);
     return withTargets(others)
+        .withKeepIn(numbers)
         .withOptional(optional.stream().filter(each -> !each.equals(region)).toList());
   }
 }

@@ -7,8 +7,11 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -18,7 +21,7 @@ import java.util.stream.Stream;
  * @param label free text of the user, such as a build number
  * @param importer empty if it was not imported, or is a copy from another account
  * @param pinned whether retention must keep it
- * @param expiredAt when retention stopped keeping it, in {@code EngineTime}
+ * @param expiredAt when retention stopped keeping it in each region, in {@code EngineTime}
  * @param copies the rule's last job for each region that lacks it
  */
 @JsonTypeName("image-version")
@@ -30,13 +33,14 @@ public record Version(
     Optional<ImportedFrom> importedFrom,
     Optional<Importer> importer,
     boolean pinned,
-    Optional<Instant> expiredAt,
+    Map<RegionId, Instant> expiredAt,
     List<Copy> copies)
     implements Entity, VersionBuilder.With {
 
   public static final String KIND = "version/";
 
   public Version {
+    expiredAt = Collections.unmodifiableMap(new TreeMap<>(expiredAt));
     copies = List.copyOf(copies);
   }
 
@@ -49,7 +53,7 @@ public record Version(
    * </pre>
    */
   public enum Status {
-    /** Its import runs, or another version is the candidate. */
+    /** Its import runs, or another version is the candidate. Regions may get it already. */
     WAITING,
     /** The one version that is being copied for its release. */
     CANDIDATE,
@@ -84,7 +88,12 @@ public record Version(
         .find(Version.class, key(id))
         .orElseGet(
             () ->
-                VersionBuilder.builder().id(id).status(Status.RELEASED).copies(List.of()).build());
+                VersionBuilder.builder()
+                    .id(id)
+                    .status(Status.RELEASED)
+                    .expiredAt(Map.of())
+                    .copies(List.of())
+                    .build());
   }
 
   public static String key(VersionId id) {
@@ -114,7 +123,7 @@ public record Version(
 
   /** A pin ends the grace period, so that it starts again after the pin is removed. */
   public Version withPin(boolean other) {
-    return withPinned(other).withExpiredAt(expiredAt.filter(at -> !other));
+    return withPinned(other).withExpiredAt(other ? Map.of() : expiredAt);
   }
 
   /** Replaces or removes the job for a region. */

@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -155,12 +156,18 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
               region,
               Optional.of(named).filter(found -> !found.equals(KeyReference.DEFAULT)).map(Open::of),
               KeyAlias.nameOf(state, key),
-              rule.optional().contains(region)));
+              rule.optional().contains(region),
+              rule.leavesOut(state, region),
+              family.behind(region)));
     }
+    Map<String, Integer> keepIn = new TreeMap<>();
+    rule.keepIn().forEach((region, keep) -> keepIn.put(region.value(), keep));
     return new FamilyJson.Rule(
         rule.allRegions(),
         regions,
         rule.keep(),
+        keepIn,
+        rule.maxWaitSeconds(),
         rule.graceSeconds(),
         rule.manual(),
         rule.transfer().map(Transfer::word),
@@ -173,38 +180,35 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
       Version version,
       boolean isLatest,
       Instant now) {
-    Set<RegionId> all = family.state().regions();
-    List<Image> images = family.images(version.id()).toList();
-    Optional<RuleCopies> wanted =
-        ruled.filter(rule -> rule.kept().wanted().contains(version.id())).map(Ruled::copies);
-    var expiredAt = version.expiredAt().map(at -> ClockReading.timeOfDay(family.state(), at));
+    VersionId id = version.id();
+    List<Image> images = family.images(id).toList();
+    List<RegionId> wanting = ruled.map(rule -> rule.kept().regions(id)).orElse(List.of());
+    List<RegionId> awaited = ruled.map(rule -> rule.kept().awaited(id)).orElse(List.of());
+    Instant expiredAt =
+        version.expiredAt().values().stream()
+            .max(Comparator.naturalOrder())
+            .map(at -> ClockReading.timeOfDay(family.state(), at))
+            .orElse(now);
     Optional<Instant> deleteAt =
         ruled
             .filter(
                 rule ->
-                    rule.kept().expired().contains(version.id())
-                        && !HeldFamily.isHeld(family.state(), family.id()))
-            .map(rule -> expiredAt.orElse(now).plusSeconds(rule.copies().rule().graceSeconds()));
-    Optional<String> spared =
-        ruled
-            .filter(rule -> rule.kept().spared().contains(version.id()))
-            .map(rule -> "a disabled access key imported the newer versions");
-    Set<RegionId> regions = new TreeSet<>(images.stream().map(Image::region).toList());
-    wanted.ifPresent(copies -> regions.addAll(copies.rule().regions(all)));
+                    rule.kept().isExpired(id) && !HeldFamily.isHeld(family.state(), family.id()))
+            .map(rule -> expiredAt.plusSeconds(rule.copies().rule().graceSeconds()));
+    Set<RegionId> regions = new TreeSet<>(wanting);
+    images.forEach(image -> regions.add(image.region()));
     List<VersionCopy> shown = new ArrayList<>();
     for (RegionId region : regions) {
-      Optional<Image> image = family.in(version.id(), region);
+      Optional<Image> image = family.in(id, region);
       Optional<Blocked> reason =
-          wanted
-              .filter(copies -> copies.rule().covers(region))
-              .flatMap(copies -> waiting(copies, version.id(), region))
-              .or(
-                  () ->
-                      deleteAt
-                          .flatMap(at -> image)
-                          .flatMap(found -> KeptVersions.protection(family, found))
-                          .or(() -> spared)
-                          .map(why -> new Blocked("not deleted: " + why, false)));
+          ruled.flatMap(
+              rule ->
+                  wanting.contains(region)
+                      ? waiting(rule.copies(), id, region)
+                      : image
+                          .filter(found -> !found.isBeingMade())
+                          .flatMap(found -> retention(rule.kept(), found))
+                          .map(why -> new Blocked(why, false)));
       shown.add(
           image
               .map(found -> copy(family, found, reason, now))
@@ -221,13 +225,29 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
         family.createdAt(version.id()),
         sizeBytes(family.state(), images),
         deleteAt,
-        wanted
-            .map(copies -> family.lacking(version.id(), copies.rule().required(all)))
-            .orElse(List.of()),
-        wanted.filter(copies -> copies.needsUser(version.id())).isPresent(),
+        family.lacking(id, awaited),
+        ruled.filter(rule -> !rule.copies().stuckRegions(id, awaited).isEmpty()).isPresent(),
         family.rollbackObstacles(
-            version.id(), ruled.map(rule -> rule.copies().rule().required(all)).orElse(List.of())),
+            version.id(),
+            ruled.map(rule -> rule.copies().rule().awaited(family.state())).orElse(List.of())),
         shown);
+  }
+
+  /** Says why an old image stays, or that it expires before the other copies of its version. */
+  private static Optional<String> retention(KeptVersions kept, Image image) {
+    FamilyVersions family = kept.family();
+    if (kept.in(image.region()).spared().contains(image.version())) {
+      return Optional.of("not deleted: a disabled access key imported the newer versions");
+    }
+    if (!kept.isExpired(image) || HeldFamily.isHeld(family.state(), family.id())) {
+      return Optional.empty();
+    }
+    return KeptVersions.protection(family, image)
+        .map(why -> "not deleted: " + why)
+        .or(
+            () ->
+                Optional.of("expired there, and is deleted after the grace period")
+                    .filter(text -> !kept.isExpired(image.version())));
   }
 
   private static VersionCopy missing(Version version, RegionId region, Optional<Blocked> reason) {
@@ -259,8 +279,14 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
   /** Returns why the rule has not started a copy. */
   private static Optional<Blocked> waiting(RuleCopies copies, VersionId version, RegionId region) {
     RuleCopies.Step step = copies.step(version, region);
+    Optional<Blocked> absence = copies.absence(region);
     if (step instanceof Blocked blocked) {
-      return Optional.of(blocked);
+      return absence
+          .filter(any -> !blocked.needsUser() && copies.family().in(version, region).isEmpty())
+          .or(() -> Optional.of(blocked));
+    }
+    if (absence.isPresent() && !(step instanceof RuleCopies.Present)) {
+      return absence;
     }
     return step instanceof RuleCopies.Start
         ? Optional.of(

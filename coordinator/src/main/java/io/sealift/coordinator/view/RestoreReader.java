@@ -28,7 +28,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Finds the steps that remain after the restore of a backup. */
 public record RestoreReader(ClusterState state) {
@@ -106,20 +105,21 @@ public record RestoreReader(ClusterState state) {
                         && !version.has(Version.Status.SKIPPED))
             .toList();
     ReplicationRule rule = family.rule().orElseThrow();
-    Set<VersionId> expiring =
+    KeptVersions kept =
         KeptVersions.of(
-                family,
-                rule,
-                version ->
-                    family.isReleased(version) || (!rule.manual() && waiting.contains(version)))
-            .expired();
+            family,
+            rule,
+            version -> family.isReleased(version) || (!rule.manual() && waiting.contains(version)));
     return new HeldRule(
         family.id().account(),
         family.id().name(),
         latest,
         waiting.stream().map(Version::number).toList(),
         rule.keep(),
-        expiring.stream()
+        family
+            .newestFirst()
+            .map(Version::id)
+            .filter(version -> family.images(version).anyMatch(kept::isExpired))
             .filter(version -> !Hold.keeps(family, version))
             .map(VersionId::number)
             .toList());

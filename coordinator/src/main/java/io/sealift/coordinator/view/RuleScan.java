@@ -38,7 +38,7 @@ public final class RuleScan<T> {
       check
           .apply(family, kept)
           .ifPresentOrElse(result -> results.put(id, result), () -> results.remove(id));
-      versions += 1 + kept.wanted().size() + kept.expired().size();
+      versions += 1 + (int) state.families().numbers(id).count();
     }
     return List.copyOf(results.values());
   }

@@ -27,6 +27,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
@@ -34,6 +35,7 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.UnknownStore;
+import io.sealift.coordinator.state.Version;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.ClusterId;
 import io.sealift.copy.FailureCode;
@@ -93,7 +95,8 @@ final class ProblemsTest extends ProblemsFixture {
   private void stuckRule() {
     Image web = api.cluster.image("web", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
     ReplicationRule all =
-        new ReplicationRule(true, List.of(), List.of(), empty(), 0, false, empty());
+        new ReplicationRule(
+            true, List.of(), List.of(), empty(), Map.of(), Optional.empty(), 0, false, empty());
     api.cluster.put(new Family(web.version().family(), 1, Optional.of(all), List.of()));
     api.cluster.put(new UnknownStore(WEST));
   }
@@ -146,6 +149,34 @@ final class ProblemsTest extends ProblemsFixture {
     assertThat(own.path("image").asText()).isEqualTo("m-web");
     assertThat(problem(ADMIN_KEY, ProblemCode.RULE_STUCK).has("image")).isFalse();
     assertThat(listed(BOB_KEY)).containsExactly("STORE_UNKNOWN west");
+  }
+
+  @Test
+  void aReleaseThatWaitsForAnAbsentRegionIsAProblemUntilItIsLeftOut() throws Exception {
+    Image web = api.cluster.image("web", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
+    ReplicationRule all = ReplicationRule.DEFAULTS.withAllRegions(true);
+    api.cluster.put(new Family(web.version().family(), 1, Optional.of(all), List.of()));
+    api.cluster.put(
+        new Version(
+            web.version(),
+            Version.Status.CANDIDATE,
+            empty(),
+            empty(),
+            empty(),
+            false,
+            Map.of(),
+            List.of()));
+    assertThat(listed(ALICE_KEY)).isEmpty();
+    api.cluster.put(new RegionAbsence(WEST, NOW, empty(), 0));
+
+    JsonNode own = problem(ALICE_KEY, ProblemCode.RELEASE_BLOCKED);
+
+    assertThat(own.path("message").asText())
+        .startsWith("The release of m-web:1 waits for west: the region has no running agent")
+        .endsWith("until 2026-03-02T12:00:00Z.");
+    assertThat(own.at("/remedy/arguments")).hasToString("[\"m-web\",\"--optional\",\"west\"]");
+    api.cluster.put(new RegionAbsence(WEST, NOW, empty(), 86_400));
+    assertThat(listed(ALICE_KEY)).isEmpty();
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyShare;
 import io.sealift.coordinator.state.Hold;
+import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.TestDigests;
@@ -38,6 +39,8 @@ final class TestVersions {
                     TestEntities.SOUTH, KeyReference.of(new KeyId("key-1")))),
             List.of(TestEntities.SOUTH),
             Optional.of(3),
+            Map.of(TestEntities.SOUTH, 2),
+            Optional.of(3_600L),
             86_400,
             true,
             Optional.of(Transfer.COMPACT));
@@ -55,6 +58,8 @@ final class TestVersions {
             "/vms/vm1.qcow2",
             TestEntities.AT,
             List.of("ak-host")),
+        "region-absence",
+        new RegionAbsence(TestEntities.SOUTH, TestEntities.AT, Optional.of(TestEntities.AT), 3_600),
         "family-share",
         share,
         "suspended-family-share",
@@ -86,7 +91,7 @@ final class TestVersions {
                     Optional.of("qcow2"))),
             Optional.of(new Version.Importer("ak-ci", true)),
             true,
-            Optional.of(TestEntities.AT),
+            Map.of(TestEntities.SOUTH, TestEntities.AT),
             List.of(new Version.Copy(TestEntities.SOUTH, new CopyJobId("j-1"), 2))));
   }
 }

@@ -32,7 +32,16 @@ class RuleGaugesTest {
   private static final RegionId EAST = new RegionId("east");
   private static final RegionId WEST = new RegionId("west");
   private static final ReplicationRule KEEP_TWO =
-      new ReplicationRule(true, List.of(), List.of(), Optional.of(2), 0, false, Optional.empty());
+      new ReplicationRule(
+          true,
+          List.of(),
+          List.of(),
+          Optional.of(2),
+          Map.of(),
+          Optional.empty(),
+          0,
+          false,
+          Optional.empty());
 
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
   private final ClusterView view = TestRegions.view(EAST, WEST);

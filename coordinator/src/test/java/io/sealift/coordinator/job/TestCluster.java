@@ -1,6 +1,7 @@
 package io.sealift.coordinator.job;
 
 import static java.util.Optional.empty;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.ImportRequest;
 import io.sealift.api.Refusal;
@@ -56,6 +57,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** A decider with a state, a clock, and agents that do what the test says. */
@@ -78,6 +80,7 @@ final class TestCluster {
   Changes last = new Changes(state, now);
   final Policy policy;
   private JobDecider decider;
+  Consumer<ReportMessage> reports = this::report;
   int drawn;
   IdSource ids = () -> Long.toString(1_000_000 + ++drawn);
 
@@ -161,10 +164,7 @@ final class TestCluster {
   }
 
   void done(AccountId account, Command command) {
-    CommandOutcome outcome = command(account, command);
-    if (outcome.refusal().isPresent()) {
-      throw new AssertionError(outcome);
-    }
+    assertThat(command(account, command).refusal()).isEmpty();
   }
 
   String refusal(AccountId account, Command command) {
@@ -181,8 +181,12 @@ final class TestCluster {
   }
 
   void report(ReportMessage message) {
+    report(List.of(message));
+  }
+
+  void report(List<ReportMessage> messages) {
     Changes changes = new Changes(state, now);
-    decider.report(changes, message, now.plus(clockError));
+    messages.forEach(message -> decider.report(changes, message, now.plus(clockError)));
     decided(changes);
   }
 
@@ -212,21 +216,22 @@ final class TestCluster {
     if (task instanceof TaskMessage.PrepareTarget prepare) {
       List<PreparedSnapshot> prepared =
           prepare.snapshots().stream().map(plan -> prepared(plan.snapshotId())).toList();
-      report(new ReportMessage.TargetPrepared(task.head(), attempt, AGENT, prepared));
+      reports.accept(new ReportMessage.TargetPrepared(task.head(), attempt, AGENT, prepared));
     } else if (task instanceof TaskMessage.CopySegment copy) {
       SegmentReceipt receipt = receipt(copy.segment(), attempt, DATA_BYTES);
-      report(
+      reports.accept(
           new ReportMessage.SegmentSealed(
               task.head(), attempt, AGENT, copy.snapshot().snapshotId(), receipt));
     } else if (task instanceof TaskMessage.CommitTarget commit) {
-      report(
+      reports.accept(
           new ReportMessage.TargetCommitted(
               task.head(),
               attempt,
               AGENT,
               commit.snapshots().stream().map(this::committed).toList()));
     } else if (task instanceof TaskMessage.DeleteSnapshots delete) {
-      report(new ReportMessage.SnapshotsDeleted(task.head(), attempt, AGENT, delete.snapshots()));
+      reports.accept(
+          new ReportMessage.SnapshotsDeleted(task.head(), attempt, AGENT, delete.snapshots()));
     } else if (task instanceof TaskMessage.ChangeKey change) {
       KeyState wanted =
           switch (change.action()) {
@@ -234,10 +239,10 @@ final class TestCluster {
             case SCHEDULE_DELETION -> KeyState.PENDING_DELETION;
             default -> KeyState.ENABLED;
           };
-      report(keyChanged(task.head(), change.keyId(), change.account(), wanted));
-
+      reports.accept(keyChanged(task.head(), change.keyId(), change.account(), wanted));
     } else if (task instanceof TaskMessage.VerifySnapshots) {
-      report(new ReportMessage.SnapshotsVerified(task.head(), attempt, AGENT, 1, 1, List.of()));
+      reports.accept(
+          new ReportMessage.SnapshotsVerified(task.head(), attempt, AGENT, 1, 1, List.of()));
     }
   }
 

@@ -6,8 +6,11 @@ import io.sealift.api.VersionApi.RuleChange;
 import io.sealift.api.VersionApi.RuleTarget;
 import io.sealift.coordinator.command.FamilyCommand.Replicate;
 import io.sealift.copy.RegionId;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -18,6 +21,8 @@ final class TestRule {
   private Optional<Boolean> all = empty();
   private Optional<List<String>> optional = empty();
   private Optional<Integer> keep = empty();
+  private Optional<Map<String, Integer>> keepIn = empty();
+  private Optional<Long> maxWait = empty();
   private Optional<Long> graceSeconds = empty();
   private Optional<Boolean> manual = empty();
   private Optional<String> transfer = empty();
@@ -43,14 +48,30 @@ final class TestRule {
     return this;
   }
 
-  TestRule optional(RegionId region) {
-    optional = Optional.of(List.of(region.value()));
+  TestRule optional(RegionId... regions) {
+    optional = Optional.of(Stream.of(regions).map(RegionId::value).toList());
     return this;
   }
 
   TestRule keep(int versions) {
     keep = Optional.of(versions);
     return this;
+  }
+
+  TestRule keepIn(RegionId region, int versions) {
+    Map<String, Integer> numbers = new HashMap<>(keepIn.orElse(Map.of()));
+    numbers.put(region.value(), versions);
+    keepIn = Optional.of(numbers);
+    return this;
+  }
+
+  TestRule maxWait(Duration time) {
+    maxWait = Optional.of(time.toSeconds());
+    return this;
+  }
+
+  TestRule waitForever() {
+    return maxWait(Duration.ofSeconds(-1));
   }
 
   TestRule noGrace() {
@@ -77,6 +98,9 @@ final class TestRule {
             optional,
             keep,
             empty(),
+            keepIn,
+            maxWait.filter(seconds -> seconds >= 0),
+            maxWait.map(seconds -> seconds < 0),
             graceSeconds,
             manual,
             transfer,

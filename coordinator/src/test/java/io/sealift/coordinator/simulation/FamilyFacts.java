@@ -115,13 +115,22 @@ record FamilyFacts(
         || (released().contains(number) && newer < keep);
   }
 
-  /** Whether the image is released, and its region has no newer released one. */
+  /** Whether the image's region has nothing newer that could take its place. */
   boolean isLastResort(Image image, FamilyFacts later) {
     int number = image.version().number();
+    boolean isReleased = released().contains(number);
+    boolean isBase =
+        later.covered(List.of(image.region())).contains(image.region())
+            && status(number) != Version.Status.WITHDRAWN;
+    List<Integer> rivals =
+        isReleased
+            ? later.released()
+            : later.numbers().stream()
+                .filter(other -> later.status(other) != Version.Status.WITHDRAWN)
+                .toList();
     return image.status() == ImageStatus.AVAILABLE
-        && released().contains(number)
-        && later.released().stream()
-            .noneMatch(other -> other > number && later.has(image.region(), other));
+        && (isReleased || isBase)
+        && rivals.stream().noneMatch(other -> other > number && later.has(image.region(), other));
   }
 
   @Override

@@ -206,7 +206,8 @@ final class VersionModel {
         before,
         after);
     require(!HeldFamily.isHeld(state, after.id()), "retention before the confirmation", gone);
-    Instant expired = before.record(number).flatMap(Version::expiredAt).orElse(now);
+    Instant expired =
+        before.record(number).map(version -> version.expiredAt().get(gone.region())).orElse(now);
     require(
         !expired.plusSeconds(after.rule().orElseThrow().graceSeconds()).isAfter(now),
         "retention within the grace period",

@@ -147,6 +147,9 @@ final class VersionUsers {
                 maybe(70, someRegions(25).stream().map(RegionId::value).toList()),
                 keep,
                 keep.isPresent() ? Optional.empty() : maybe(50, true),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.of(scheduler.pick(List.of(0L, 0L, 15L))),
                 maybe(70, scheduler.chance(25)),
                 Optional.empty(),
@@ -275,7 +278,7 @@ final class VersionUsers {
     Duration ahead = Duration.ofHours(101);
     boolean hasOldExpiry =
         family.records().values().stream()
-            .flatMap(version -> version.expiredAt().stream())
+            .flatMap(version -> version.expiredAt().values().stream())
             .anyMatch(at -> at.isBefore(scheduler.now().plusSeconds(3_600 * 100 + 1)));
     if (hasOldExpiry
         || copies(family).anyMatch(copy -> copy.tries() > 1 && is(copy, JobState.FAILED))) {
@@ -285,6 +288,9 @@ final class VersionUsers {
           new Replicate(
               new RuleChange(
                   family.id().name(),
+                  Optional.empty(),
+                  Optional.empty(),
+                  Optional.empty(),
                   Optional.empty(),
                   Optional.empty(),
                   Optional.empty(),

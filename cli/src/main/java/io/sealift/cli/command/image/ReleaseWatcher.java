@@ -62,6 +62,7 @@ record ReleaseWatcher(
       if (isDone(family.rule(), version, reasons)) {
         // Otherwise the last line would be above the remaining bars.
         display.close();
+        family.rule().ifPresent(this::nameLeftOut);
         notes.accept(end(family, version));
         return new Released(version, family.rule());
       }
@@ -72,6 +73,12 @@ record ReleaseWatcher(
       }
       retries.pause();
     }
+  }
+
+  private void nameLeftOut(FamilyJson.Rule rule) {
+    rule.regions().stream()
+        .filter(region -> region.leftOut() && region.versionsBehind() > 0)
+        .forEach(region -> notes.accept(region.region() + ": left out; it catches up by itself"));
   }
 
   /** Names the candidate that this version waits for, and what holds that one up. */

@@ -14,6 +14,7 @@ import io.sealift.cli.terminal.TerminalTable;
 import io.sealift.cli.terminal.TerminalWidth;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.report.Amounts;
+import io.sealift.copy.Counted;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -80,6 +81,7 @@ final class FamilyTable {
     printout.table(table(shown, now, leastLabel + Math.min(spare, longestLabel())));
     List<String> notes = new ArrayList<>();
     families.forEach(family -> rule(family).ifPresent(notes::add));
+    families.forEach(family -> addBehind(family, notes));
     families.forEach(family -> addShares(family, notes));
     rows.forEach(row -> addReasons(row, notes, printout.program(), now));
     if (!notes.isEmpty()) {
@@ -174,6 +176,19 @@ final class FamilyTable {
         + (others.size() > MOST_NAMED ? " and more" : "");
   }
 
+  private static void addBehind(FamilyJson family, List<String> notes) {
+    List<String> regions = new ArrayList<>();
+    for (RuleRegion region : family.rule().map(FamilyJson.Rule::regions).orElse(List.of())) {
+      if (region.versionsBehind() > 0) {
+        String count = Counted.of(region.versionsBehind(), "version");
+        regions.add(region.region() + " (" + count + (region.leftOut() ? ", left out)" : ")"));
+      }
+    }
+    if (!regions.isEmpty()) {
+      notes.add(family.name() + " is behind in " + String.join(", ", regions));
+    }
+  }
+
   private static void addShares(FamilyJson family, List<String> notes) {
     Map<String, List<String>> accounts = new LinkedHashMap<>();
     for (ShareJson share : family.shares()) {
@@ -236,10 +251,16 @@ final class FamilyTable {
       }
     }
     String grace = Amounts.duration(rule.graceSeconds());
+    StringBuilder kept = new StringBuilder(rule.keep().map(String::valueOf).orElse("all"));
+    rule.keepIn().forEach((region, count) -> kept.append(",%s=%d".formatted(region, count)));
+    String wait = rule.maxWaitSeconds().map(Amounts::duration).orElse("forever");
     return (regions.isEmpty() ? "no region" : String.join(", ", regions))
-        + rule.keep()
-            .map(count -> "; keeps %s, deletes older ones after %s".formatted(count, grace))
-            .orElse("; keeps all versions")
+        + (rule.keep().isEmpty() && rule.keepIn().isEmpty()
+            ? "; keeps all versions"
+            : "; keeps %s, deletes older ones after %s".formatted(kept, grace))
+        + (rule.maxWaitSeconds().equals(Optional.of(FamilyJson.Rule.USUAL_WAIT_SECONDS))
+            ? ""
+            : "; waits %s for an absent region".formatted(wait))
         + (rule.manual() ? "; manual release" : "")
         + rule.transfer().map(mode -> "; " + mode + " transfer").orElse("")
         + (rule.held() ? "; releases and deletions wait for confirm-restore" : "");

@@ -48,6 +48,7 @@ import picocli.CommandLine.Parameters;
 public final class ImageReplicate extends ClientCommand {
 
   private static final String ALL = "all";
+  private static final long FOREVER = Long.MAX_VALUE;
 
   @Parameters(paramLabel = "NAME", description = "The name of your image.")
   private String name = "";
@@ -74,11 +75,20 @@ public final class ImageReplicate extends ClientCommand {
 
   @Option(
       names = "--keep",
-      paramLabel = "N|all",
+      paramLabel = "N|all[,REGION=N...]",
       description =
-          "Keep the newest N released versions, and delete older ones in all regions; at first"
-              + " all.")
+          "Keep the newest N released versions, and delete older ones; at first all. Regions with"
+              + " another number follow, as in 12,shop-1=2.")
   private @Nullable String keep;
+
+  @Option(
+      names = "--max-wait",
+      paramLabel = "TIME|forever",
+      converter = MaxWait.class,
+      description =
+          "Releases wait this long after the last contact with a region, and then leave it out; at"
+              + " first 24h.")
+  private @Nullable Long maxWaitSeconds;
 
   @Option(
       names = "--grace",
@@ -118,11 +128,19 @@ public final class ImageReplicate extends ClientCommand {
     }
   }
 
+  /** Reads a time as seconds, or {@code forever}. */
+  static final class MaxWait implements ITypeConverter<Long> {
+    @Override
+    public Long convert(String text) {
+      return text.equals("forever") ? FOREVER : new Grace().convert(text);
+    }
+  }
+
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     boolean changes =
         noOptional
-            || Stream.of(targets, optional, keep, graceSeconds, manual, transfer)
+            || Stream.of(targets, optional, keep, maxWaitSeconds, graceSeconds, manual, transfer)
                 .anyMatch(Objects::nonNull);
     if (stop && (dryRun || changes)) {
       throw CommandFailure.usage("--stop: takes no other option");
@@ -183,20 +201,36 @@ public final class ImageReplicate extends ClientCommand {
     if (optional != null && noOptional) {
       throw CommandFailure.usage("--optional and --no-optional: use only one of them");
     }
-    if (keep != null && !keep.matches("all|[0-9]{1,9}")) {
-      throw CommandFailure.usage("--keep: must be a number from 1, or all");
+    if (keep != null && !keep.matches("(all|[0-9]{1,9})(,[^=,]+=[0-9]{1,9})*+")) {
+      throw CommandFailure.usage("--keep: must be a number from 1, or all, as 3 or 12,shop-1=2");
     }
+    Optional<String> count = Optional.ofNullable(keep).map(text -> text.split(",", -1)[0]);
+    Optional<Long> wait = Optional.ofNullable(maxWaitSeconds);
     return new RuleChange(
         Families.reference(client, name),
         targets == null ? Optional.empty() : Optional.of(RegionAndKey.allIn(targets).isPresent()),
         targets == null ? Optional.empty() : Optional.of(targets(client, targets)),
         noOptional ? Optional.of(List.of()) : Optional.ofNullable(optional),
-        Optional.ofNullable(keep).filter(count -> !count.equals(ALL)).map(Integer::valueOf),
-        ALL.equals(keep) ? Optional.of(true) : Optional.empty(),
+        count.filter(text -> !text.equals(ALL)).map(Integer::valueOf),
+        count.map(ALL::equals),
+        keep == null ? Optional.empty() : Optional.of(keepIn(keep)),
+        wait.filter(seconds -> seconds != FOREVER),
+        wait.map(seconds -> seconds == FOREVER),
         Optional.ofNullable(graceSeconds),
         Optional.ofNullable(manual),
         Optional.ofNullable(transfer).map(Transfer::word),
         Optional.of(changesNothing));
+  }
+
+  private static Map<String, Integer> keepIn(String typed) throws CommandFailure {
+    Map<String, Integer> numbers = new LinkedHashMap<>();
+    String[] words = typed.split("[,=]", -1);
+    for (int i = 1; i < words.length; i += 2) {
+      if (numbers.put(words[i], Integer.valueOf(words[i + 1])) != null) {
+        throw CommandFailure.usage("--keep: names %s twice".formatted(words[i]));
+      }
+    }
+    return numbers;
   }
 
   private static List<RuleTarget> targets(ApiClient client, List<String> typed)
@@ -223,14 +257,7 @@ public final class ImageReplicate extends ClientCommand {
     String family = plan.family().name();
     FamilyTable.rule(plan.family()).ifPresent(printout::line);
     String will = dryRun ? "would" : "will";
-    Map<Integer, List<RegionId>> regions = new LinkedHashMap<>();
-    for (PlannedCopy copy : plan.copies()) {
-      regions.computeIfAbsent(copy.version(), version -> new ArrayList<>()).add(copy.region());
-    }
-    regions.forEach(
-        (version, to) ->
-            printout.line(
-                "%s copy %s:%s to %s".formatted(will, family, version, Wording.list(to))));
+    print(plan.copies(), will + " copy " + family, "to");
     for (int number : plan.releases()) {
       printout.line("%s %s:%s".formatted(dryRun ? "would release" : "released", family, number));
     }
@@ -242,6 +269,18 @@ public final class ImageReplicate extends ClientCommand {
       }
     }
     deleted.forEach(number -> printout.line("deleted %s:%s".formatted(family, number)));
+    print(plan.regionDeletions(), will + " delete " + family, "in");
+  }
+
+  private void print(List<PlannedCopy> copies, String start, String preposition) {
+    Map<Integer, List<RegionId>> regions = new LinkedHashMap<>();
+    for (PlannedCopy copy : copies) {
+      regions.computeIfAbsent(copy.version(), version -> new ArrayList<>()).add(copy.region());
+    }
+    regions.forEach(
+        (version, where) ->
+            printout.line(
+                "%s:%s %s %s".formatted(start, version, preposition, Wording.list(where))));
   }
 
   /** When an expired version is deleted, and why some of its images stay. */

@@ -132,6 +132,7 @@ public record FamiliesResource(FamilyReader families) {
     List<PlannedCopy> copies = new ArrayList<>();
     List<Integer> releases = new ArrayList<>();
     List<Integer> deletions = new ArrayList<>();
+    List<PlannedCopy> regionDeletions = new ArrayList<>();
     wanted
         .rule()
         .ifPresent(
@@ -143,7 +144,7 @@ public record FamiliesResource(FamilyReader families) {
                   KeptVersions.of(
                       family, rule, version -> family.isReleased(version) || due.contains(version));
               for (VersionId version : kept.wanted()) {
-                rule.regions(state.regions()).stream()
+                kept.regions(version).stream()
                     .filter(
                         region ->
                             family
@@ -154,7 +155,19 @@ public record FamiliesResource(FamilyReader families) {
                     .filter(region -> !RuleRetry.isAwaited(state, version, region))
                     .forEach(region -> copies.add(new PlannedCopy(version.number(), region)));
               }
-              kept.expired().forEach(version -> deletions.add(version.number()));
+              for (VersionId version : family.newestFirst().map(Version::id).toList()) {
+                if (kept.isExpired(version)) {
+                  deletions.add(version.number());
+                } else {
+                  family
+                      .images(version)
+                      .filter(kept::isExpired)
+                      .forEach(
+                          image ->
+                              regionDeletions.add(
+                                  new PlannedCopy(version.number(), image.region())));
+                }
+              }
             });
     for (Version old : before) {
       Optional<Version> now = family.find(old.number());
@@ -168,7 +181,8 @@ public record FamiliesResource(FamilyReader families) {
         families.json(family, wanted.rule(), Integer.MAX_VALUE, call.now()),
         copies,
         releases,
-        deletions);
+        deletions,
+        regionDeletions);
   }
 
   /** Removes the replication rule of a name. All images stay, and waiting versions are released. */

@@ -11,6 +11,7 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.Webhook;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -36,8 +37,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
       // A rebuild can find a withdrawn version again after its deletion.
       Status status = family.hasWithdrawn(id.number()) ? Status.WITHDRAWN : family.firstStatus();
       Version version =
-          new Version(
-              id, status, label, importedFrom, importer, false, Optional.empty(), List.of());
+          new Version(id, status, label, importedFrom, importer, false, Map.of(), List.of());
       if (!version.equals(Version.of(state(), id))) {
         changes().put(version);
       }

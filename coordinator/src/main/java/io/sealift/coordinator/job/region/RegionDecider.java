@@ -26,6 +26,7 @@ import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.RegionRate;
 import io.sealift.coordinator.state.RegionSettings;
@@ -56,6 +57,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
           JoinTokens.KIND,
           RegionSettings.KIND,
           RegionRate.KIND,
+          RegionAbsence.KIND,
           Suspended.OfRegion.PREFIX);
 
   /**

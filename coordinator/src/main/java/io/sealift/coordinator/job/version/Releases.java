@@ -21,13 +21,13 @@ import java.util.stream.Stream;
 
 /**
  * Moves {@code latest}. Under a rule, it moves only to a version that all required regions have,
- * unless a user forces it.
+ * unless they are absent for too long, or a user forces it.
  */
 public record Releases(DecisionContext context, FamilyVersions family) implements Decider {
   private static final String FIELD = "imageId";
 
   private List<RegionId> required() {
-    return family.rule().map(rule -> rule.required(state().regions())).orElse(List.of());
+    return family.rule().map(rule -> rule.awaited(state())).orElse(List.of());
   }
 
   private int latest() {
@@ -86,7 +86,10 @@ public record Releases(DecisionContext context, FamilyVersions family) implement
             .toList();
     Optional<Version> candidate =
         able.stream()
-            .filter(version -> version.has(Status.CANDIDATE) && !copies.needsUser(version.id()))
+            .filter(
+                version ->
+                    version.has(Status.CANDIDATE)
+                        && copies.stuckRegions(version.id(), required()).isEmpty())
             .filter(
                 version ->
                     !copies.sources(version.id()).isEmpty()

@@ -4,6 +4,7 @@ import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.lifecycle.Decider;
 import io.sealift.coordinator.job.lifecycle.ImageRemoval;
+import io.sealift.coordinator.job.lifecycle.TargetSources;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.rules.RuleCopies.Present;
@@ -17,7 +18,9 @@ import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.Hold;
+import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
@@ -32,9 +35,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Compares what a rule wants with the images that exist, and releases, copies and deletes. It reads
@@ -59,6 +63,7 @@ public record Replicator(DecisionContext context) implements Decider {
     RuleCopies copies =
         new RuleCopies(family, rule, policy().catalog(), this::hasAgent, roster()::isClosed, now());
     Releases releases = new Releases(context, family);
+    noteLongAbsences(rule);
     boolean moves = true;
     while (moves) {
       moves = releases.advance(copies);
@@ -71,16 +76,26 @@ public record Replicator(DecisionContext context) implements Decider {
             .filter(image -> image.isBeingMade() && image.source().isPresent())
             .toList();
     boolean waits = HeldFamily.isHeld(state(), family.id());
-    for (RegionId region : rule.regions(state().regions())) {
+    for (RegionId region : state().regions()) {
       waits |=
           fill(
               copies,
-              kept.wanted(),
+              kept.wanted().stream().filter(version -> kept.wants(version, region)).toList(),
               region,
               running.stream().filter(image -> image.region().equals(region)).toList());
     }
-    Optional<Duration> retention = retain(family, rule, kept.expired());
+    Optional<Duration> retention = retain(family, rule, kept);
     return waits ? Optional.of(PAUSE) : retention;
+  }
+
+  /** Ends a wait on time, because the journal's reading of the clock can be minutes old. */
+  private void noteLongAbsences(ReplicationRule rule) {
+    rule.awaited(state()).stream()
+        .flatMap(region -> RegionAbsence.onRouteTo(state(), region))
+        .map(absence -> absence.notedAt(engineTime()))
+        .filter(absence -> absence.notedSeconds() >= rule.maxWaitSeconds().orElse(Long.MAX_VALUE))
+        .toList()
+        .forEach(changes()::ensure);
   }
 
   /**
@@ -89,7 +104,7 @@ public record Replicator(DecisionContext context) implements Decider {
   private boolean fill(
       RuleCopies copies, List<VersionId> wanted, RegionId region, List<Image> running) {
     if (Restore.holds(state(), region)) {
-      return true;
+      return !wanted.isEmpty();
     }
     boolean lacks = false;
     Optional<VersionId> next = Optional.empty();
@@ -108,19 +123,41 @@ public record Replicator(DecisionContext context) implements Decider {
     boolean isBusy = false;
     for (Image image : running) {
       TargetCopy target = state().target(new TargetId(image.jobId(), region)).orElseThrow();
+      // A slow region finishes an expired version, and then needs only the changes to the newest.
       boolean isNeeded =
-          wanted.contains(image.version()) || !Hold.needing(state(), image).isEmpty();
+          wanted.contains(image.version())
+              || KeptVersions.advancesRegion(copies.family(), image)
+              || !Hold.needing(state(), image).isEmpty();
       if (isOfRule(image) && (!isNeeded || isStuck(copies, image, target, next))) {
         record(image.version(), region, Optional.empty());
         lifecycle().cancel(target);
       } else {
         isBusy = true;
+        leaveAbsentSource(copies, image, target);
       }
     }
     if (!isBusy && hasAgent(region)) {
       next.ifPresent(version -> start(copies, version, region));
     }
     return lacks;
+  }
+
+  /** Continues a copy from another region, with the segments that it has. */
+  private void leaveAbsentSource(RuleCopies copies, Image image, TargetCopy target) {
+    if (isOfRule(image)
+        && hasAbsentSource(image, target)
+        && copies.sources(image.version(), image.region()).stream()
+            .anyMatch(
+                source ->
+                    !roster().isClosed(source.region(), image.region())
+                        && !target.reporter().distrusts(state(), source))) {
+      new TargetSources(context).takeAnother(target);
+    }
+  }
+
+  private boolean hasAbsentSource(Image image, TargetCopy target) {
+    RegionId source = target.hop().map(Hop::via).orElse(image.source().orElseThrow().region());
+    return RegionAbsence.of(state(), source).isPresent();
   }
 
   private boolean isOfRule(Image image) {
@@ -146,7 +183,8 @@ public record Replicator(DecisionContext context) implements Decider {
     return state().segments().plainBytes(target.snapshots()) == 0
         && !(target.state() instanceof TargetState.Paused)
         && (hasOtherSource
-            || (!next.equals(Optional.of(image.version())) && !hasAgent(image.region())));
+            || (!next.equals(Optional.of(image.version()))
+                && (!hasAgent(image.region()) || hasAbsentSource(image, target))));
   }
 
   private void start(RuleCopies copies, VersionId version, RegionId region) {
@@ -196,31 +234,29 @@ public record Replicator(DecisionContext context) implements Decider {
    * may have lost pins, so each grace period starts again with its confirmation.
    */
   private Optional<Duration> retain(
-      FamilyVersions family, ReplicationRule rule, Set<VersionId> expired) {
+      FamilyVersions family, ReplicationRule rule, KeptVersions kept) {
     boolean isHeld = HeldFamily.isHeld(state(), family.id());
     List<Duration> pauses = new ArrayList<>();
     List<Image> due = new ArrayList<>();
     for (Version version : family.newestFirst().toList()) {
-      Optional<Instant> since =
-          !isHeld && expired.contains(version.id())
-              ? Optional.of(version.expiredAt().filter(engineTime()::isAfter).orElse(engineTime()))
-              : Optional.empty();
-      if (!since.equals(version.expiredAt())) {
-        changes().put(version.withExpiredAt(since));
+      Map<RegionId, Instant> expiredAt = new HashMap<>();
+      for (Image image :
+          family.images(version.id()).filter(each -> !isHeld && kept.isExpired(each)).toList()) {
+        Instant since =
+            Optional.ofNullable(version.expiredAt().get(image.region()))
+                .filter(engineTime()::isAfter)
+                .orElse(engineTime());
+        expiredAt.put(image.region(), since);
+        Instant end = since.plusSeconds(rule.graceSeconds());
+        if (end.isAfter(engineTime())) {
+          pauses.add(Duration.between(engineTime(), end));
+        } else if (!KeptVersions.isNewestOfRegion(family, image)) {
+          due.add(image);
+        }
       }
-      since
-          .map(at -> Duration.between(engineTime(), at.plusSeconds(rule.graceSeconds())))
-          .ifPresent(
-              left -> {
-                if (left.compareTo(Duration.ZERO) > 0) {
-                  pauses.add(left);
-                } else {
-                  family
-                      .images(version.id())
-                      .filter(image -> !KeptVersions.isNewestOfRegion(family, image))
-                      .forEach(due::add);
-                }
-              });
+      if (!expiredAt.equals(version.expiredAt())) {
+        changes().put(version.withExpiredAt(expiredAt));
+      }
     }
     due.stream()
         .filter(image -> KeptVersions.protection(family, image).isEmpty())

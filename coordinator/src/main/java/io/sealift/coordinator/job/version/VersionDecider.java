@@ -29,6 +29,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.digest.ImageDigest;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -94,7 +95,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
     changes().put(Family.of(state(), family.id()).with(Optional.empty()));
     for (Version version :
         family.newestFirst().sorted(Comparator.comparing(Version::number)).toList()) {
-      Version plain = version.withExpiredAt(Optional.empty()).withCopies(List.of());
+      Version plain = version.withExpiredAt(Map.of()).withCopies(List.of());
       boolean isOpen = plain.status().isOpen();
       if (isOpen && family.isFinished(plain)) {
         releases(family).requireConfirmed();

@@ -24,12 +24,16 @@ function wishOf({ rule, versions }, keys) {
     optional: targets.filter(({ optional }) => optional).map(({ region }) => region),
     keys: Object.fromEntries(targets.map(({ region, keyId }) => [region, keyId || ''])),
     keep: rule?.keep ?? '',
+    keepIn: rule?.keepIn ?? {},
+    waitHours: rule && rule.maxWaitSeconds === undefined ? '' : Number(((rule?.maxWaitSeconds ?? 24 * HOUR) / HOUR).toFixed(4)),
     // Four decimals keep the exact second.
     hours: Number(((rule?.graceSeconds ?? 24 * HOUR) / HOUR).toFixed(4)),
     manual: Boolean(rule?.manual),
     transfer: rule?.transfer ?? '',
   };
 }
+
+const deletes = (wish) => wish.keep !== '' || Object.keys(wish.keepIn).length > 0;
 
 const chosenOf = (wish, regions) => regions.filter((region) => wish.all || wish.regions.includes(region));
 
@@ -51,7 +55,9 @@ function requestFor(family, wish, regions, keys) {
     name: family.name,
     ...(!isSame && places),
     optional: chosen.filter((region) => wish.optional.includes(region)),
-    ...(wish.keep === '' ? { keepAll: true } : { keep: Number(wish.keep), graceSeconds: Math.round(wish.hours * HOUR) }),
+    ...(wish.keep === '' ? { keepAll: true } : { keep: Number(wish.keep) }),
+    ...(deletes(wish) && { graceSeconds: Math.round(wish.hours * HOUR) }),
+    ...(wish.waitHours !== wishOf(family, keys).waitHours && (wish.waitHours === '' ? { waitForever: true } : { maxWaitSeconds: Math.round(wish.waitHours * HOUR) })),
     manual: wish.manual,
     ...((wish.transfer || family.rule?.transfer) && { transfer: wish.transfer || 'auto' }),
   };
@@ -103,15 +109,19 @@ function RuleForm({ title, family, regions, keys, onClose, onDone }) {
       ${regions.map((region) => html`<${Target} key=${region} region=${region} wish=${wish} keys=${keys} onWish=${change} />`)}
       <p class="hint">${t('rule.optional.hint')}</p></fieldset>
     <div class="fields">
-      <${Field} id="rule-keep" label=${t('rule.keep')} hint=${t('rule.keep.hint')}>
+      <${Field} id="rule-keep" label=${t('rule.keep')} hint=${[t('rule.keep.hint'), ownNumbers(wish.keepIn) && t('rule.keep.own', { numbers: ownNumbers(wish.keepIn) })].filter(Boolean).join(' ')}>
         <input id="rule-keep" type="number" min="1" max="10000" placeholder=${t('rule.keep.all')} value=${wish.keep} aria-describedby="rule-keep-hint" onInput=${(e) => change({ keep: e.target.value })} /><//>
       <${Field} id="rule-grace" label=${t('rule.grace')} hint=${t('rule.grace.hint')}>
-        <input id="rule-grace" type="number" min="0" step="any" required disabled=${wish.keep === ''} value=${wish.hours} aria-describedby="rule-grace-hint" onInput=${(e) => change({ hours: e.target.value })} /><//>
+        <input id="rule-grace" type="number" min="0" step="any" required disabled=${!deletes(wish)} value=${wish.hours} aria-describedby="rule-grace-hint" onInput=${(e) => change({ hours: e.target.value })} /><//>
       <${Field} id="rule-manual" label=${t('rule.release')} hint=${t('rule.release.hint')}>
         <select id="rule-manual" value=${wish.manual ? 'manual' : 'automatic'} aria-describedby="rule-manual-hint" onChange=${(e) => change({ manual: e.target.value === 'manual' })}>
           <option value="automatic">${t('rule.automatic')}</option><option value="manual">${t('rule.manual')}</option></select><//>
+      <${Field} id="rule-wait" label=${t('rule.wait')} hint=${t('rule.wait.hint')}>
+        <input id="rule-wait" type="number" min="0" step="any" placeholder=${t('rule.wait.forever')} value=${wish.waitHours} aria-describedby="rule-wait-hint" onInput=${(e) => change({ waitHours: e.target.value })} /><//>
       <${TransferField} id="rule-transfer" wish=${wish} onWish=${change} /></div><//>`;
 }
+
+const ownNumbers = (keepIn) => someOf(Object.entries(keepIn).map(([region, keep]) => `${region}=${keep}`));
 
 const toggled = (all, one) => (all.includes(one) ? all.filter((each) => each !== one) : [...all, one]);
 
@@ -129,15 +139,16 @@ function Target({ region, wish, keys, onWish }) {
   </div>`;
 }
 
-function Preview({ family, copies, deletions }) {
+function Preview({ family, copies, deletions, regionDeletions = [] }) {
   const name = (version) => referenceOf(family, { version });
   const versions = [...new Set(copies.map(({ version }) => version))];
   const regionsOf = (version) => someOf(copies.filter((copy) => copy.version === version).map(({ region }) => region));
+  const deleted = [...deletions.map(name), ...regionDeletions.map(({ version, region }) => `${name(version)} (${region})`)];
   const [first] = family.versions.map(({ deleteAt }) => deleteAt).filter(Boolean).sort();
   return html`<ul class="plain preview">
     ${versions.length === 0 && html`<li>${t('rule.copies.none')}</li>`}
     ${versions.slice(0, MOST_LINES).map((version) => html`<li key=${version}>${t('rule.copies', { name: name(version), regions: regionsOf(version) })}</li>`)}
     ${versions.length > MOST_LINES && html`<li>${t('rule.copies.more', { n: versions.length - MOST_LINES })}</li>`}
-    ${deletions.length === 0 ? html`<li>${t('rule.deletes.none')}</li>` : html`<li class="bad">${t('rule.deletes', { names: someOf(deletions.map(name)) })}
+    ${deleted.length === 0 ? html`<li>${t('rule.deletes.none')}</li>` : html`<li class="bad">${t('rule.deletes', { names: someOf(deleted) })}
       ${first && t('rule.deletes.first', { when: new Date(first) > Date.now() ? ago(first) : t('now') })}</li>`}</ul>`;
 }

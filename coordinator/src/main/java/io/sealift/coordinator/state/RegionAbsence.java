@@ -1,0 +1,47 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.copy.RegionId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Exists while a region has no running agent, so that its last contact survives a restart.
+ *
+ * @param since the start in {@code EngineTime}, which leaves out stops and jumps of the clock
+ * @param lastContact the time of day; empty if the engine's owner has never heard the region
+ * @param notedSeconds the length when it last passed the waiting time of a rule
+ */
+public record RegionAbsence(
+    RegionId region, Instant since, Optional<Instant> lastContact, long notedSeconds)
+    implements Entity {
+  public static final String KIND = "region-absence/";
+
+  public static Optional<RegionAbsence> of(ClusterState state, RegionId region) {
+    return state.find(RegionAbsence.class, KIND + region);
+  }
+
+  /** Returns the absences that keep images from a region: its own, and those of its hubs. */
+  public static Stream<RegionAbsence> onRouteTo(ClusterState state, RegionId region) {
+    return Stream.concat(
+        of(state, region).stream(),
+        RegionSettings.of(state, region).via().stream().flatMap(hub -> onRouteTo(state, hub)));
+  }
+
+  @Override
+  public String key() {
+    return KIND + region;
+  }
+
+  /** Returns the length that the journal proves. So the engine and all readers agree on it. */
+  public long seconds(ClusterState state) {
+    Instant known = ClockReading.of(state).map(ClockReading::engineTime).orElse(since);
+    return Math.max(notedSeconds, Duration.between(since, known).toSeconds());
+  }
+
+  public RegionAbsence notedAt(Instant engineTime) {
+    return new RegionAbsence(
+        region, since, lastContact, Duration.between(since, engineTime).toSeconds());
+  }
+}
