@@ -381,7 +381,7 @@ const texts = {
   'accounts.account': 'Account',
   'accounts.role': 'Role',
   'accounts.keys': 'Access keys',
-  notify: 'Notifications',
+  'notify': 'Notifications',
   'notify.what': 'Sealift sends a message when a problem has lasted 5 minutes, when it ends, and when a version is released.',
   'notify.add': 'Add a URL',
   'notify.url': 'Webhook URL',

