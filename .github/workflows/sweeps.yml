@@ -26,6 +26,7 @@ jobs:
           - PortAttackIT
           - WrongClockIT
           - CloneIT
+          - MachineChangesIT
           - LargeBaseIT
           - LongLinkIT
           - SiteTrafficIT

@@ -113,9 +113,10 @@ public final class SavedContexts {
         .map(saved -> saved.get(ClientSettings.ACCESS_KEY_ID));
   }
 
-  /** Returns the settings with the access key that is saved for their address, if there is one. */
-  public ClientSettings withSavedKey(ClientSettings settings) {
-    Map<String, String> saved = contexts.getOrDefault(nameFor(settings), Map.of());
+  /** Returns the settings with the access key that is saved for an address, if there is one. */
+  public ClientSettings withSavedKey(ClientSettings settings, URI savedFor) {
+    String name = nameFor(new ClientSettings(savedFor, settings.accessKey(), Optional.empty()));
+    Map<String, String> saved = contexts.getOrDefault(name, Map.of());
     String id = saved.get(ClientSettings.ACCESS_KEY_ID);
     String secret = saved.get(ClientSettings.ACCESS_KEY_SECRET);
     return id == null || secret == null

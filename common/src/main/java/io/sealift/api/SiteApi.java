@@ -35,8 +35,9 @@ public final class SiteApi {
 
   /**
    * @param certificates in PEM
+   * @param kafka the brokers, for a site that follows the server to a new address
    */
-  public record AuthorityJson(String certificates) {}
+  public record AuthorityJson(String certificates, String kafka) {}
 
   /**
    * @param command to run at the new site

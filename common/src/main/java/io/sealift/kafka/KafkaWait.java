@@ -58,8 +58,8 @@ public record KafkaWait(KafkaSettings kafka, Consumer<String> reasons) {
         retries = refusal;
       } catch (AuthorizationException e) {
         reason =
-            "Kafka gives no access: no coordinator has started, the region was removed, or a"
-                + " restore is not confirmed";
+            "Kafka gives no access: no coordinator has started, the region was removed, this"
+                + " machine was replaced, or a restore is not confirmed";
         retries = refusal;
       }
       if (!reason.equals(logged)) {

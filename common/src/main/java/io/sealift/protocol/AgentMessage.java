@@ -50,6 +50,8 @@ public sealed interface AgentMessage extends RegionMessage {
    * @param blockEndpoint serves sealed segments to other agents, and carries users' transfers
    * @param controlEndpoint serves grants and announcements of transfers over TLS, with the
    *     certificate below
+   * @param ownEndpoint the control port at the machine's own address, if the settings name another
+   *     one. A clone has the same settings, so only this tells the two machines apart
    * @param certificateSha256 digest of the control endpoint's certificate, 64 hexadecimal digits;
    *     clients accept only this certificate
    * @param grantPublicKey X25519 key for HPKE, raw 32 bytes in base64
@@ -68,6 +70,7 @@ public sealed interface AgentMessage extends RegionMessage {
       String softwareVersion,
       Endpoint blockEndpoint,
       Endpoint controlEndpoint,
+      Optional<Endpoint> ownEndpoint,
       String certificateSha256,
       String grantPublicKey,
       String signingPublicKey,
@@ -122,7 +125,7 @@ public sealed interface AgentMessage extends RegionMessage {
    * A machine asks for the agent's id each second, until a coordinator grants it.
    *
    * @param machine differs between a clone and its original
-   * @param address of a clone, for people
+   * @param address the machine's own, for people
    * @param heldAt from the last refusal. It marks a clone, also for a restarted coordinator
    */
   record IdClaimed(

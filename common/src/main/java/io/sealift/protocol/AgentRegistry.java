@@ -107,6 +107,11 @@ public class AgentRegistry {
     admitted.replace(region, Instant.MAX, at);
   }
 
+  /** Ignores the messages up to this time, because they are from a machine that was replaced. */
+  public synchronized void replaced(RegionId region, Instant at) {
+    admitted.put(region, at);
+  }
+
   public synchronized boolean isRemoved(RegionId region) {
     return Instant.MAX.equals(admitted.get(region));
   }

@@ -19,6 +19,17 @@ public record Endpoint(String host, int port) {
     }
   }
 
+  /** Also takes an IPv6 address without brackets. Its zone means nothing to other machines. */
+  public static Endpoint of(String host, int port) {
+    return new Endpoint(inUrl(host), port);
+  }
+
+  /** Returns a host as it stands before a port. */
+  public static String inUrl(String host) {
+    boolean needsBrackets = host.contains(":") && !host.startsWith("[");
+    return needsBrackets ? "[" + host.replaceFirst("%.*", "") + "]" : host;
+  }
+
   @JsonCreator
   public static Endpoint parse(String text) {
     int colon = text.lastIndexOf(':');

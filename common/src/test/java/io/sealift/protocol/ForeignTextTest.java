@@ -15,6 +15,7 @@ import io.sealift.protocol.ReportMessage.SnapshotsVerified;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -114,6 +115,7 @@ class ForeignTextTest {
                     "1",
                     endpoint,
                     endpoint,
+                    Optional.empty(),
                     "ab",
                     LONG,
                     "cd",

@@ -30,6 +30,7 @@ class GoldenMessageTest {
       Set.of(
           "verify-snapshots.maxBytesPerSecond",
           "copy-segment.base",
+          "agent-registered.ownEndpoint",
           "id-claimed.heldAt",
           "claim-answered.heldAt",
           "segment-sealed.times",

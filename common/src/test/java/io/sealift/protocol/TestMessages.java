@@ -213,6 +213,7 @@ final class TestMessages {
             "0.1.0",
             new Endpoint("10.0.0.7", 7101),
             new Endpoint("[fd00::7]", 7102),
+            Optional.of(new Endpoint("192.168.0.7", 9102)),
             "ef".repeat(32),
             "Z3JhbnQ=",
             "c2lnbg==",

@@ -1,5 +1,6 @@
 package io.sealift.coordinator;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.AgentName;
 import io.sealift.copy.RegionId;
@@ -9,6 +10,7 @@ import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.StoreStatus;
+import io.sealift.protocol.StrictJson;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -54,6 +56,14 @@ public final class TestAgents {
     return agent(name, port, 4, 4, new Store(1 << 30, 1 << 30), at);
   }
 
+  /** An agent whose settings name another address than that of its machine. */
+  public static AgentRegistered on(Endpoint machine, RegionId region, Instant at) {
+    AgentRegistered plain = at(ControlPort.UNUSED, region, at);
+    ObjectNode json = StrictJson.mapper().valueToTree(plain);
+    return StrictJson.mapper()
+        .convertValue(json.put("ownEndpoint", machine.toString()), AgentRegistered.class);
+  }
+
   private static AgentRegistered agent(
       AgentName name, ControlPort port, int slots, int freeSlots, Store store, Instant at) {
     return new AgentRegistered(
@@ -63,6 +73,7 @@ public final class TestAgents {
         "0.1.0",
         new Endpoint("127.0.0.1", 7001),
         port.endpoint(),
+        Optional.empty(),
         port.certificateSha256(),
         "Z3JhbnQ=",
         "c2lnbg==",
@@ -98,6 +109,7 @@ public final class TestAgents {
         plain.softwareVersion(),
         plain.blockEndpoint(),
         plain.controlEndpoint(),
+        Optional.empty(),
         plain.certificateSha256(),
         plain.grantPublicKey(),
         plain.signingPublicKey(),

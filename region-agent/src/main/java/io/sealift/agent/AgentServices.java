@@ -75,7 +75,6 @@ import java.util.Base64;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** Wires together all parts of an agent except Kafka: store, servers and attempts. */
@@ -114,8 +113,7 @@ final class AgentServices implements AutoCloseable {
   private final ControlServer controlServer;
   private final ManagementPort management;
   private final Housekeeping housekeeping = new Housekeeping();
-  private final Endpoint blockEndpoint;
-  private final Endpoint controlEndpoint;
+  private final AgentEndpoints endpoints;
 
   /** The parts that an agent creates before its services. */
   record Parts(Kms kms, Reporter reporter, HostHandler hosts) {}
@@ -182,17 +180,15 @@ final class AgentServices implements AutoCloseable {
             transfers::carry,
             telemetry.registry());
     AgentGauges.register(telemetry.registry(), storeWatch::space, certificate, selfTest, clock);
-    RegionAgentSettings.Ports ports = settings.ports();
-    this.blockEndpoint = endpoint(blockServer::listen, ports.block(), ports.advertisedBlock());
+    this.endpoints = new AgentEndpoints(settings);
     this.controlServer =
         new ControlServer(
             vertx,
             certificate,
             new ControlServer.Handlers(gate, snapshots, kms, parts.hosts()),
             transfers,
-            blockEndpoint);
-    this.controlEndpoint =
-        endpoint(controlServer::listen, ports.control(), ports.advertisedControl());
+            endpoints::block);
+    endpoints.open(blockServer, controlServer);
     this.management = management(telemetry, whyNotReady);
   }
 
@@ -243,12 +239,6 @@ final class AgentServices implements AutoCloseable {
         settings.management().certificate(),
         clock,
         telemetry.registry());
-  }
-
-  private Endpoint endpoint(
-      BiFunction<String, Integer, Future<Integer>> listen, int port, Optional<Integer> advertised) {
-    int open = Futures.await(listen.apply(settings.bindHost(), port), "open port " + port);
-    return new Endpoint(settings.advertisedHost(), advertised.orElse(open));
   }
 
   /**
@@ -327,14 +317,14 @@ final class AgentServices implements AutoCloseable {
     return admission;
   }
 
-  Endpoint controlEndpoint() {
-    return controlEndpoint;
+  AgentEndpoints endpoints() {
+    return endpoints;
   }
 
   Endpoint managementEndpoint() {
     String host = settings.management().bindHost();
-    return new Endpoint(
-        host.equals(settings.bindHost()) ? settings.advertisedHost() : host, management.port());
+    return Endpoint.of(
+        host.equals(settings.bindHost()) ? endpoints.host() : host, management.port());
   }
 
   /** Describes the agent for its registration, with its current free slots and free space. */
@@ -346,8 +336,9 @@ final class AgentServices implements AutoCloseable {
         admission.identity(),
         Objects.requireNonNullElse(
             getClass().getPackage().getImplementationVersion(), "development"),
-        blockEndpoint,
-        controlEndpoint,
+        endpoints.block(),
+        endpoints.control(),
+        Optional.of(endpoints.own()).filter(own -> !own.equals(endpoints.control())),
         certificate.sha256(),
         Base64.getEncoder().encodeToString(grantKeys.publicKey()),
         signer.publicKey(),

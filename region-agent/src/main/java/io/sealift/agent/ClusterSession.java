@@ -18,7 +18,6 @@ import io.sealift.agent.store.file.StoreLock;
 import io.sealift.copy.AgentName;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.KafkaHealth;
-import io.sealift.kafka.KafkaRoute;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Principals;
 import io.sealift.kafka.RecordHandler;
@@ -34,7 +33,6 @@ import io.sealift.schedule.Schedule;
 import io.sealift.ticket.CoordinatorTime;
 import io.sealift.tls.OwnCertificate;
 import io.sealift.view.ViewMessage;
-import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -71,6 +69,7 @@ final class ClusterSession {
   private final Optional<CertificateRenewal> renewal;
   private final Schedule joining = new Schedule("join");
   private final Schedule checks = new Schedule("membership");
+  private final Schedule address = new Schedule("own-address");
   private final Schedule damage = new Schedule("damage-reports");
   private @Nullable TopicMonitor watch;
   private boolean hasLeft;
@@ -151,6 +150,8 @@ final class ClusterSession {
     // Read the directives topic first: a task of a cancelled target must not start, and a ticket is
     // valid only if its signer's key is known.
     readDirectivesAndAddresses();
+    followAddress();
+    address.repeat(AgentEndpoints.PERIOD, AgentEndpoints.PERIOD, this::followAddress);
     awaitRegion();
     membership.requireRoom();
     RegionId region = settings.region();
@@ -172,7 +173,7 @@ final class ClusterSession {
     site.entry().await(services.admission());
     // A clone waits here. It follows the view, so that withdrawn rights also end for its hosts.
     read(Topics.views(region), site.hosts().listener(this::heard));
-    membership.awaitId(this::address, reporter::claim, status::waiting);
+    membership.awaitId(services.endpoints()::own, reporter::claim, status::waiting);
     site.knownKeys().holdBack(false);
     site.keyRingWatch().start();
     site.hosts().joined();
@@ -218,14 +219,9 @@ final class ClusterSession {
     read(Topics.DIRECTIVES, addresses);
   }
 
-  /** The settings of a clone are copied, so they may name the original's address. */
-  private String address() {
-    String advertised = services.controlEndpoint().toString();
-    try {
-      String own = KafkaRoute.ownAddress(settings.kafka().bootstrapServers());
-      return advertised.startsWith(own + ":") ? advertised : own + ", set up as " + advertised;
-    } catch (IOException e) {
-      return advertised;
+  private void followAddress() {
+    if (services.endpoints().follow()) {
+      site.hosts().saveSoon();
     }
   }
 
@@ -320,6 +316,7 @@ final class ClusterSession {
       }
       tasks.close();
       probes.close();
+      address.close();
       damage.close();
       // Not earlier: other agents refuse requests from an agent that is not registered.
       heartbeat.close();

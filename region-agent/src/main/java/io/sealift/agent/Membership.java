@@ -53,24 +53,25 @@ final class Membership {
 
   /** Claims the agent's id until this machine has it. A grant outlasts a restart of the agent. */
   synchronized void awaitId(
-      Supplier<String> address, Consumer<IdClaimed> claims, Consumer<String> waits)
+      Supplier<Endpoint> address, Consumer<IdClaimed> claims, Consumer<String> waits)
       throws InterruptedException {
-    String cloneAddress = "";
+    boolean hasWarned = false;
     for (int tries = 0; !isGranted; tries++) {
       if (heldAt.isPresent()) {
         String reason =
             ("this machine is a clone: agent %s runs at %s; stop this machine, or stop that one"
                     + " and reboot this one")
                 .formatted(own.agentId(), heldAt.get());
-        if (cloneAddress.isEmpty()) {
-          cloneAddress = address.get();
+        if (!hasWarned) {
+          hasWarned = true;
           LOGGER.atWarn().addKeyValue("reason", reason).log("region agent only serves its hosts");
         }
         waits.accept(reason);
       } else if (tries >= QUIET_CLAIMS) {
         waits.accept("no coordinator has granted the agent's id yet");
       }
-      claims.accept(new IdClaimed(own.agentId(), own.region(), machine, cloneAddress, heldAt));
+      claims.accept(
+          new IdClaimed(own.agentId(), own.region(), machine, address.get().toString(), heldAt));
       TimeUnit.SECONDS.timedWait(this, 1);
     }
   }

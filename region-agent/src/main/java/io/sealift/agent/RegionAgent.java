@@ -145,7 +145,7 @@ public final class RegionAgent implements AutoCloseable {
         new AgentName(settings.region(), settings.agentId()),
         services.admission().identity().storeId(),
         StoreLock.stateDirectory(settings.storeDirectory(), settings.agentId()),
-        services.controlEndpoint());
+        services.endpoints()::control);
   }
 
   private Kms keyService(RegionAgentSettings settings, Telemetry telemetry) {

@@ -58,7 +58,8 @@ public final class RegionAgentConfig {
       ConfigKey.optional(
           "agent.advertised-host",
           ConfigType.TEXT,
-          "Name or address of this agent for other machines. Default: the bind host.");
+          "Name or address of this agent for other machines. Default: the bind host, or with"
+              + " 0.0.0.0 the machine's present address on the way to Kafka.");
   private static final ConfigKey<Integer> BLOCK_PORT =
       ConfigKey.withDefault(
           "agent.block-port",

@@ -25,7 +25,8 @@ import java.util.Optional;
  *     scratch files
  * @param bucket holds the region's store instead of the directory
  * @param keys the region's key ring, shared by its agents
- * @param advertisedHost name or address at which users and other agents reach this agent
+ * @param advertisedHost name or address at which users and other agents reach this agent; 0.0.0.0
+ *     for the present address of the machine
  * @param management where metrics and health are served
  * @param audit where the audit log is written
  */

@@ -28,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Base64;
+import java.util.Optional;
 import java.util.Random;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLHandshakeException;
@@ -77,6 +78,7 @@ class GrantCertificateTest {
         south.softwareVersion(),
         south.blockEndpoint(),
         south.controlEndpoint(),
+        Optional.empty(),
         registered.sha256(),
         Base64.getEncoder().encodeToString(GrantKeyPair.generate().publicKey()),
         signer.publicKey(),

@@ -13,6 +13,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.Optional;
 
 /** An agent that sends segments, and fails whenever it should compress blocks. */
 final class PlainSource implements AutoCloseable {
@@ -37,6 +38,7 @@ final class PlainSource implements AutoCloseable {
         agent.softwareVersion(),
         new Endpoint("127.0.0.1", server.getAddress().getPort()),
         agent.controlEndpoint(),
+        Optional.empty(),
         agent.certificateSha256(),
         agent.grantPublicKey(),
         agent.signingPublicKey(),

@@ -348,6 +348,7 @@ final class TestCluster implements AutoCloseable {
             real.softwareVersion(),
             proxy.endpoint(),
             real.controlEndpoint(),
+            Optional.empty(),
             real.certificateSha256(),
             real.grantPublicKey(),
             real.signingPublicKey(),

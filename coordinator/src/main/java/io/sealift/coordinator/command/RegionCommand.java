@@ -20,6 +20,13 @@ public sealed interface RegionCommand extends Command {
    */
   record RemoveRegion(String region, boolean force) implements RegionCommand {}
 
+  /**
+   * Gives up a region's certificates, store and key ring. Outcome: the operation with the losses.
+   *
+   * @param generation the lowest one that it may get
+   */
+  record ReplaceMachine(RegionId region, int generation) implements RegionCommand {}
+
   /** Changes all of the regions, or none. */
   record SetRegions(List<String> regions, RegionChange change) implements RegionCommand {}
 }

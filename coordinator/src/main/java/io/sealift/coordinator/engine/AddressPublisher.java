@@ -153,6 +153,7 @@ final class AddressPublisher implements RecordHandler {
         "",
         agent.blockEndpoint(),
         agent.controlEndpoint(),
+        Optional.empty(),
         agent.certificateSha256(),
         agent.grantPublicKey(),
         agent.signingPublicKey(),

@@ -88,7 +88,8 @@ public final class EffectMessages {
     return Stream.of(
             suspended(changes.state()),
             removedKeys(changes),
-            changes.state().all(Region.class, Region.KIND).stream().flatMap(this::ofRegion),
+            changes.state().all(Region.class, Region.KIND).stream()
+                .flatMap(region -> ofRegion(changes.state(), region)),
             changes.state().regions().stream()
                 .map(region -> control(RegionRate.directive(changes.state(), region))),
             KeyDirectives.all(changes.state()).stream().map(this::control),
@@ -107,11 +108,15 @@ public final class EffectMessages {
 
   /**
    * Announces a removal, or takes it back. If the name is added again, the new agents must not find
-   * the old store, key ring or limit.
+   * the old store, key ring or limit. Nor must a new machine find the store of the one that it
+   * replaces.
    */
-  private Stream<ProducerRecord<String, byte[]>> ofRegion(Region region) {
+  private Stream<ProducerRecord<String, byte[]>> ofRegion(ClusterState state, Region region) {
     RegionId id = region.region();
     DirectiveMessage removed = new DirectiveMessage.RegionRemoved(id);
+    if (region.replacedAt().isPresent() && RegionStore.of(state, id).isEmpty()) {
+      return Stream.of(tombstone(DirectiveMessage.StoreAccepted.KIND + id));
+    }
     if (!region.isRemoved()) {
       return Stream.of(tombstone(removed.key())).filter(again -> region.generation() > 1);
     }
@@ -147,7 +152,7 @@ public final class EffectMessages {
     removedKeys(changes).forEach(messages::add);
     for (Optional<Entity> changed : records.values()) {
       if (changed.orElse(null) instanceof Region region) {
-        ofRegion(region).forEach(messages::add);
+        ofRegion(changes.state(), region).forEach(messages::add);
       } else if (changed.orElse(null) instanceof RegionRate rate) {
         messages.add(control(RegionRate.directive(changes.state(), rate.region())));
       } else if (changed.orElse(null) instanceof RegionSettings settings) {

@@ -73,25 +73,16 @@ record RegionChecks(ClusterState state, RegionJson region, List<Finding> found) 
         .warning();
   }
 
-  private void cloned(AgentMessage.IdClaimed clone) {
-    if (clone.address().equals(clone.heldAt().orElseThrow().toString())) {
-      add(
-          ProblemCode.AGENT_CLONED,
-          "Region %s has two machines that run agent %s. The one at %s takes no work, because a"
-              + " copy with the same settings has started first. Stop that copy, and then reboot"
-              + " this machine.",
-          clone.agentId(),
-          clone.address());
-      return;
-    }
+  /** Nobody can tell which machine is the copy: it may have started first. */
+  private void cloned(AgentMessage.IdClaimed second) {
     add(
         ProblemCode.AGENT_CLONED,
-        "Region %s has two machines that run agent %s: the first at %s, and a clone at %s. Stop the"
-            + " clone, which takes no work. To keep the clone, stop the first, and reboot the"
-            + " clone.",
-        clone.agentId(),
-        clone.heldAt().orElseThrow(),
-        clone.address());
+        "Region %s has two machines that run agent %s: the first at %s, and a second at %s, which"
+            + " takes no work. Stop the one that is a clone. If you stop the first, reboot the"
+            + " second.",
+        second.agentId(),
+        second.heldAt().orElseThrow(),
+        second.address());
   }
 
   private void noAgent(LiveAgents agents) {

@@ -13,6 +13,7 @@ import io.sealift.protocol.Endpoint;
 import io.sealift.view.ViewMessage.ClaimAnswered;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -80,7 +81,7 @@ public final class LiveAgents extends AgentRegistry {
     Optional<Endpoint> heldAt =
         find(name)
             .filter(heard -> isTaken && heard.at().isAfter(last.at))
-            .map(heard -> heard.agent().controlEndpoint());
+            .map(heard -> heard.agent().ownEndpoint().orElse(heard.agent().controlEndpoint()));
     return Optional.of(new ClaimAnswered(claim.agentId(), claim.machine(), heldAt))
         .filter(any -> isGranted || heldAt.isPresent());
   }
@@ -135,6 +136,9 @@ public final class LiveAgents extends AgentRegistry {
   public void follow(Region region, Instant now) {
     if (region.isRemoved()) {
       removed(region.region());
+    } else if (region.replacedAt().isPresent()) {
+      // The time may be from a clock that was ahead.
+      replaced(region.region(), Collections.min(List.of(region.replacedAt().get(), now)));
     } else {
       added(region.region(), now);
     }

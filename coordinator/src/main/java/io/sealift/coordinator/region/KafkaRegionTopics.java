@@ -117,6 +117,12 @@ public final class KafkaRegionTopics implements RegionTopics, AutoCloseable {
         removals.add(region);
       }
     }
+    for (Region before : applied.regions()) {
+      // So a restore gives a replaced machine no access again.
+      if (wanted.regions().stream().noneMatch(now -> now.principal().equals(before.principal()))) {
+        removals.add(before);
+      }
+    }
     if (admin.isPresent()) {
       // After a restore, Kafka may have users that the journal has never seen.
       Set<String> revoked = new HashSet<>(admin.get().agents());

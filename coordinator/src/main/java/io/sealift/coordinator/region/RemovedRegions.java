@@ -7,6 +7,7 @@ import io.sealift.file.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,7 +29,8 @@ public record RemovedRegions(Path directory) {
                 new Region(
                     new RegionId(name.group(1)),
                     Integer.parseInt(name.group(2)),
-                    Region.Status.REMOVED))
+                    Region.Status.REMOVED,
+                    Optional.empty()))
         .toList();
   }
 

@@ -3,15 +3,22 @@ package io.sealift.coordinator.state;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Principals;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
  * A region of the cluster. The record stays after the region's removal, so that neither a setting
  * nor an old certificate brings it back.
  *
- * @param generation 1 or more, and higher each time that the name is added again
+ * @param generation 1 or more, and higher each time that the name is added again, or its machine is
+ *     replaced
+ * @param replacedAt when an administrator last gave up its machine
  */
-public record Region(RegionId region, int generation, @JsonProperty("standing") Status status)
+public record Region(
+    RegionId region,
+    int generation,
+    @JsonProperty("standing") Status status,
+    Optional<Instant> replacedAt)
     implements Entity {
   public static final String KIND = "region/";
 
@@ -25,7 +32,7 @@ public record Region(RegionId region, int generation, @JsonProperty("standing") 
   }
 
   public static Region configured(RegionId region) {
-    return new Region(region, 1, Status.CONFIGURED);
+    return new Region(region, 1, Status.CONFIGURED, Optional.empty());
   }
 
   /** Returns the region's record, even if the region was removed. */
@@ -45,7 +52,8 @@ public record Region(RegionId region, int generation, @JsonProperty("standing") 
                     region,
                     Math.max(
                         lowestGeneration, of(state, region).map(Region::generation).orElse(0) + 1),
-                    Status.ADDED));
+                    Status.ADDED,
+                    Optional.empty()));
   }
 
   @Override
@@ -58,7 +66,13 @@ public record Region(RegionId region, int generation, @JsonProperty("standing") 
   }
 
   public Region removed() {
-    return new Region(region, generation, Status.REMOVED);
+    return new Region(region, generation, Status.REMOVED, Optional.empty());
+  }
+
+  /** The region for a new machine. The certificates of the old one open nothing. */
+  public Region replaced(int lowestGeneration, Instant now) {
+    return new Region(
+        region, Math.max(lowestGeneration, generation + 1), Status.ADDED, Optional.of(now));
   }
 
   /** The Kafka user of its agents, which is the common name of their certificates. */

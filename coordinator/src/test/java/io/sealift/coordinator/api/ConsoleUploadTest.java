@@ -30,6 +30,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -95,6 +96,7 @@ final class ConsoleUploadTest extends WithApi {
             other.softwareVersion(),
             blockPort,
             new Endpoint("127.0.0.1", control.actualPort()),
+            Optional.empty(),
             sha256,
             other.grantPublicKey(),
             other.signingPublicKey(),

@@ -5,8 +5,8 @@ import static io.sealift.coordinator.api.TestCluster.EAST;
 import static io.sealift.coordinator.api.TestCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.problem.ProblemCode;
-import io.sealift.copy.AgentId;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.Endpoint;
 import java.util.Optional;
@@ -50,14 +50,21 @@ final class CoordinatorProblemsTest extends ProblemsFixture {
   }
 
   @Test
-  void aCopyThatStartedFirstIsNotMistakenForItsOriginal() throws Exception {
-    Endpoint shared = new Endpoint("10.0.0.2", 9102);
-    var refused =
-        new AgentMessage.IdClaimed(
-            new AgentId("a-" + EAST), EAST, "machine", shared.toString(), Optional.of(shared));
-    var unused = api.agents.answer(refused, api.now);
+  void twoMachinesWithTheSameSettingsAreNamedByTheirOwnAddresses() throws Exception {
+    AgentMessage.AgentRegistered copy =
+        TestAgents.on(new Endpoint("10.0.0.3", 9102), EAST, api.now);
+    var claim =
+        new AgentMessage.IdClaimed(copy.agentId(), EAST, "real", "10.0.0.2:9102", Optional.empty());
+    api.agents.heard(copy, api.now.minusSeconds(2));
+    assertThat(api.agents.answer(claim, api.now.minusSeconds(1))).isEmpty();
+    api.agents.heard(copy, api.now);
+    Optional<Endpoint> heldAt = api.agents.answer(claim, api.now).orElseThrow().heldAt();
+    var unused =
+        api.agents.answer(
+            new AgentMessage.IdClaimed(copy.agentId(), EAST, "real", claim.address(), heldAt),
+            api.now);
 
     assertThat(problem(BOB_KEY, ProblemCode.AGENT_CLONED).path("message").asText())
-        .contains("The one at 10.0.0.2:9102 takes no work", "Stop that copy");
+        .contains("the first at 10.0.0.3:9102, and a second at 10.0.0.2:9102");
   }
 }

@@ -314,7 +314,7 @@ final class ProblemsTest extends ProblemsFixture {
   @Test
   void aRegionThatNeverHadAnAgentMustBeJoined() throws Exception {
     RegionId far = new RegionId("far");
-    api.cluster.put(new Region(far, 1, Region.Status.ADDED));
+    api.cluster.put(new Region(far, 1, Region.Status.ADDED, Optional.empty()));
     assertThat(remedy(ProblemCode.NO_AGENT)).isEqualTo("region add far");
 
     api.cluster.put(

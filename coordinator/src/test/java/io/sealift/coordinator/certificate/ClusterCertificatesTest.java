@@ -88,7 +88,9 @@ class ClusterCertificatesTest {
       assertThat(renewals(shown)).isEmpty();
     }
     for (Region region :
-        List.of(Region.configured(SOUTH).removed(), new Region(SOUTH, 2, Region.Status.ADDED))) {
+        List.of(
+            Region.configured(SOUTH).removed(),
+            new Region(SOUTH, 2, Region.Status.ADDED, Optional.empty()))) {
       view.apply(region.key(), region);
       assertThat(renewals(right)).isEmpty();
     }

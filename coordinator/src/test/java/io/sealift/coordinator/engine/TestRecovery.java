@@ -45,6 +45,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.copy.StoreId;
 import io.sealift.protocol.BackupCoverage;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -185,7 +186,7 @@ final class TestRecovery {
     RegionId south = TestEntities.SOUTH;
     return Map.of(
         "region",
-        new Region(south, 2, Region.Status.ADDED),
+        new Region(south, 2, Region.Status.ADDED, Optional.of(Instant.EPOCH)),
         "suspended-region",
         new Suspended.OfRegion(south),
         "region-rate",

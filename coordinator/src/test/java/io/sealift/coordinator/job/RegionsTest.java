@@ -15,8 +15,11 @@ import io.sealift.coordinator.job.version.Replicator;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.RegionRemoval;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TestRegions;
@@ -55,6 +58,39 @@ class RegionsTest {
     web.pass(Replicator.PAUSE);
 
     assertThat(web.availableIn(EAST)).containsExactly(1);
+  }
+
+  @Test
+  void aReplacedMachineLosesItsUserStoreAndImagesButNotTheSettingsOfItsRegion() {
+    web.set(TestRule.to(SOUTH));
+    web.administer(TestRegions.set(SOUTH, "'maxBytesPerSecond':100000"));
+    web.pass(Replicator.PAUSE);
+    assertThat(web.availableIn(SOUTH)).containsExactly(1);
+    RegionSettings settings = RegionSettings.of(cluster.state, SOUTH);
+    web.slow.add(SOUTH);
+    cluster.pass(Duration.ofMinutes(5));
+
+    web.administer(new RegionCommand.ReplaceMachine(SOUTH, 1));
+    web.administer(new RegionCommand.ReplaceMachine(SOUTH, 1));
+
+    assertThat(Region.active(cluster.state, SOUTH).map(Region::principal))
+        .contains("agent-south-1.2");
+    assertThat(web.availableIn(SOUTH)).isEmpty();
+    assertThat(RegionStore.of(cluster.state, SOUTH)).isEmpty();
+    assertThat(KeyRingRecord.of(cluster.state, SOUTH).ringId()).isEmpty();
+    assertThat(RegionSettings.of(cluster.state, SOUTH)).isEqualTo(settings);
+    assertThat(new RegionRemoval(cluster.state, SOUTH).rulesNaming()).hasSize(1);
+  }
+
+  @Test
+  void theMachineOfARunningOrUnknownRegionIsNotReplaced() {
+    cluster.agents(NORTH, 1, 1);
+
+    assertThat(web.administer(new RegionCommand.ReplaceMachine(NORTH, 1)))
+        .contains("has a running agent");
+    assertThat(web.administer(new RegionCommand.ReplaceMachine(EAST, 1))).contains("east");
+    assertThat(web.refusal(new RegionCommand.ReplaceMachine(SOUTH, 1))).contains("administrator");
+    assertThat(web.availableIn(NORTH)).containsExactly(1);
   }
 
   @Test

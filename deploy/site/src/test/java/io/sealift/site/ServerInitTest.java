@@ -105,12 +105,10 @@ class ServerInitTest {
   }
 
   @Test
-  void anotherHostOrRegionOrALostAuthorityIsRefused() throws IOException {
+  void anotherRegionOrALostAuthorityIsRefused() throws IOException {
     setUp();
     Map<Path, String> before = files();
 
-    assertThat(init("--host 127.0.0.1 --region north").err())
-        .contains("was set up with --host localhost");
     assertThat(init("--host localhost --region south").err()).contains("--region north");
     assertThat(files()).isEqualTo(before);
     Directories.delete(server().resolve("tls/ca"));
@@ -118,10 +116,35 @@ class ServerInitTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"::1", "[::1]"})
+  void aNewHostChangesEachAddressAndKeepsTheAuthorityAndTheLogin(String host) throws Exception {
+    init("--host 127.0.0.1 --region north");
+    String authority = Files.readString(server().resolve("tls/ca/ca.pem"));
+    Path saved = home.resolve("sealift/contexts.json");
+    Files.writeString(saved, Files.readString(saved).replaceAll("\"ak-[^\"]+", "\"ak-rotated"));
+
+    CliRun moved = run("server init --host %s --dir %s".formatted(host, server()));
+
+    String url = "https://[0:0:0:0:0:0:0:1]:";
+    assertThat(moved.out()).as(moved.err()).contains("join '" + url, "Your saved login was kept");
+    assertThat(server().resolve("coordinator.properties"))
+        .content()
+        .contains("join-url = " + url, "bootstrap-servers = [0:0:0:0:0:0:0:1]:");
+    assertThat(server().resolve("region-agent.properties"))
+        .content()
+        .contains("advertised-host = 0:0:0:0:0:0:0:1", "bootstrap-servers = [0:0:0:0:0:0:0:1]:");
+    assertThat(new RoleCertificate(server().resolve("tls/broker-1")).hosts())
+        .contains("127.0.0.1", "0:0:0:0:0:0:0:1");
+    assertThat(server().resolve("tls/ca/ca.pem")).hasContent(authority);
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "--host a/b --region north",
         "--host 0.0.0.0 --region north",
+        "--host :: --region north",
+        "--host localhost",
         "--host localhost --region north --store same --key-ring same",
         "--host localhost --region north --set agent.block-port=7000 --set broker.port=7000",
         "--host localhost --region North",

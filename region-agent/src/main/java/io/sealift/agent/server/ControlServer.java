@@ -21,6 +21,7 @@ import io.vertx.core.net.TrustOptions;
 import java.security.SecureRandom;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The control port: grants and manifests for agents, announcements of uploads and downloads for
@@ -32,7 +33,7 @@ public final class ControlServer extends HttpPort {
 
   private final Handlers handlers;
   private final UserTransfers transfers;
-  private final Endpoint blockPort;
+  private final Supplier<Endpoint> blockPort;
   private final String certificateSha256;
   private final Traces traces = new Traces();
 
@@ -59,7 +60,7 @@ public final class ControlServer extends HttpPort {
       TlsCertificate certificate,
       Handlers handlers,
       UserTransfers transfers,
-      Endpoint blockPort) {
+      Supplier<Endpoint> blockPort) {
     super(
         vertx,
         serverOptions()
@@ -104,7 +105,8 @@ public final class ControlServer extends HttpPort {
           answers,
           body -> StrictJson.text(handlers.hosts.answer(request, body, answers.trace())));
     } else if (AnnouncementHandler.handles(request) || AnnouncementHandler.opensSession(request)) {
-      receiveShort(request, answers, body -> transfers.announce(request, body, answers, blockPort));
+      receiveShort(
+          request, answers, body -> transfers.announce(request, body, answers, blockPort.get()));
     } else if (!transfers.describe(request, answers)) {
       answers.refuse(new HttpRefusalException(404, "no such resource"));
     }

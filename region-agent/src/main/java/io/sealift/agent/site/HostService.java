@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +43,7 @@ public final class HostService implements AutoCloseable {
    * @param directory contains only the state
    */
   public record StateOwner(
-      AgentName name, StoreId store, Path directory, Endpoint controlEndpoint) {}
+      AgentName name, StoreId store, Path directory, Supplier<Endpoint> controlEndpoint) {}
 
   private final StateOwner owner;
   private final HostAccess access;
@@ -143,7 +144,8 @@ public final class HostService implements AutoCloseable {
     return listener;
   }
 
-  private void saveSoon() {
+  /** Saves and reports the view soon. Hosts learn a new address of the agent from that report. */
+  public void saveSoon() {
     if (!isDue.getAndSet(true)) {
       try {
         timer.once(this::saveIfDue);
@@ -201,7 +203,7 @@ public final class HostService implements AutoCloseable {
     return new ViewApplied(
         owner.name().agentId(),
         owner.name().region(),
-        owner.controlEndpoint(),
+        owner.controlEndpoint().get(),
         state.signer().verifier().encoded().get(0),
         saved.map(view -> view.head().id()),
         access.takeUsedKeys());

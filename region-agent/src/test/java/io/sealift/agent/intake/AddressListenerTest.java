@@ -37,6 +37,7 @@ class AddressListenerTest {
           "",
           new Endpoint("north", 1),
           new Endpoint("north", 2),
+          Optional.empty(),
           "",
           "",
           "",

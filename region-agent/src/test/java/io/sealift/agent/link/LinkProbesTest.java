@@ -42,6 +42,7 @@ class LinkProbesTest {
             "1",
             endpoint,
             endpoint,
+            Optional.empty(),
             "of-" + number,
             "",
             "",

@@ -94,7 +94,7 @@ abstract class WithHostService {
             new AgentName(NORTH, new AgentId(agent)),
             store,
             state(),
-            new Endpoint("north.example", 7102));
+            () -> new Endpoint("north.example", 7102));
     service = new HostService(owner, access, ring.keyService(), known, reports::add);
     return service.resume();
   }

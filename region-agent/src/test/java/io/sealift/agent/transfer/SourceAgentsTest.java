@@ -37,6 +37,7 @@ class SourceAgentsTest {
             "1",
             new Endpoint("127.0.0.1", 1),
             new Endpoint("127.0.0.1", 2),
+            Optional.empty(),
             "0".repeat(64),
             "",
             "",

@@ -130,6 +130,7 @@ final class TransferFixture implements AutoCloseable {
         "test",
         at,
         at,
+        Optional.empty(),
         "00",
         "",
         agentSigner.publicKey(),

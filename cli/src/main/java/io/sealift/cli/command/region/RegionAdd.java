@@ -1,5 +1,6 @@
 package io.sealift.cli.command.region;
 
+import io.sealift.api.OperationJson;
 import io.sealift.api.RegionApi;
 import io.sealift.api.RegionApi.AddedRegion;
 import io.sealift.api.RegionApi.NewRegion;
@@ -8,12 +9,15 @@ import io.sealift.api.SiteApi.JoinTokenJson;
 import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.Operations;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Principals;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code region add}: adds a region if it is new, and prints the command for its machine. */
@@ -29,9 +33,20 @@ public final class RegionAdd extends ClientCommand {
   @Parameters(paramLabel = "REGION", description = "Name of the region.")
   private String region = "";
 
+  @Option(
+      names = "--replace",
+      description =
+          "The site's disk is lost: give up its images, keys and certificates. The region keeps its"
+              + " settings, and rules refill it.")
+  private boolean replace;
+
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     RegionId id = RegionOption.parse("REGION", region);
+    if (replace) {
+      replace(client, id);
+      return;
+    }
     boolean exists = Regions.all(client).contains(id.value());
     AddedRegion added = client.call(RegionApi.ADD_REGION, new NewRegion(id));
     String done = exists ? "Region %s exists.".formatted(id) : "Added region %s.".formatted(id);
@@ -48,8 +63,25 @@ public final class RegionAdd extends ClientCommand {
       }
       return;
     }
+    printCommand(client, id, done);
+  }
+
+  private void replace(ApiClient client, RegionId id)
+      throws IOException, InterruptedException, CommandFailure {
+    OperationJson losses =
+        new Operations(this, client).ended(client.call(RegionApi.REPLACE_MACHINE.of(id)));
+    losses.lines().orElse(List.of()).forEach(this::note);
+    losses.result().ifPresent(this::note);
+    printCommand(client, id, "The old machine of %s has no access any more.".formatted(id));
+  }
+
+  private void printCommand(ApiClient client, RegionId id, String done)
+      throws IOException, InterruptedException {
     JoinTokenJson token = client.call(SiteApi.CREATE_JOIN_TOKEN.of(id));
-    note(done + " Run this as root on its machine. It works once, within an hour:");
+    note(
+        done
+            + " Run this as root on %s machine. It works once, within an hour:"
+                .formatted(replace ? "the new" : "its"));
     printout.result(token);
     printout.line(token.command());
     if (token.url().startsWith("https://127.0.0.1:")) {

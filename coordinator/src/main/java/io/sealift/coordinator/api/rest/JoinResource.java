@@ -161,7 +161,7 @@ public record JoinResource(
 
   /** Returns the certificates of the authority. A new site compares them with its token. */
   private Response getAuthority(Call call) {
-    return Response.ok(new AuthorityJson(Pem.of(authorities(call))));
+    return Response.ok(new AuthorityJson(Pem.of(authorities(call)), certificates.kafka()));
   }
 
   /**
@@ -183,7 +183,8 @@ public record JoinResource(
                     region,
                     token.text(),
                     url,
-                    "sealift join %s --token %s".formatted(url, token.text()),
+                    "sealift join %s --token %s"
+                        .formatted(url.contains("[") ? "'" + url + "'" : url, token.text()),
                     expiry(call, region, token))));
   }
 

@@ -26,6 +26,7 @@ public record RegionChangesResource(RegionTopics topics) {
   public void addTo(Routes routes) {
     routes
         .post(RegionApi.ADD_REGION, this::addRegion)
+        .post(RegionApi.REPLACE_MACHINE, this::replaceMachine)
         .post(RegionApi.CHANGE_REGIONS, this::changeRegions)
         .get(RegionApi.GET_REGION_REMOVAL, this::getRegionRemoval)
         .delete(RegionApi.REMOVE_REGION, this::removeRegion, RemovalQuery.class);
@@ -44,6 +45,24 @@ public record RegionChangesResource(RegionTopics topics) {
                 call.send(
                     new RegionCommand.AddRegion(id, region.generation()),
                     name -> Response.ok(new AddedRegion(id, region.principal()))));
+  }
+
+  /**
+   * Gives up the certificates, the store and the key ring of a region without a running agent, so
+   * that a new machine can join. The region keeps its settings and rules.
+   */
+  private CompletionStage<Response> replaceMachine(Call call) {
+    RegionId region = known(call).region();
+    call.requireNoBody();
+    if (topics.lowestGeneration() <= 1) {
+      throw RefusedException.conflict(
+              "region", "this coordinator cannot end the old machine's access to Kafka")
+          .remedy(
+              "start the new agent with an empty store, and run", "region accept-store", region);
+    }
+    return call.send(
+        new RegionCommand.ReplaceMachine(region, topics.lowestGeneration()),
+        OperationsResource::accepted);
   }
 
   /** Changes the settings of all named regions, or of none. */

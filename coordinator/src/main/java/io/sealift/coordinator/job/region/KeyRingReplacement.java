@@ -38,7 +38,13 @@ public record KeyRingReplacement(DecisionContext context) implements Decider {
       throw RefusedException.conflict(
           "region", "the key ring of region %s is neither missing nor outdated".formatted(region));
     }
-    boolean whole = ring.condition() == KeyRingCondition.MISSING;
+    return giveUp(account, region, effect, ring.condition() == KeyRingCondition.MISSING);
+  }
+
+  /** Gives up the whole ring, or the keys that it lacks. */
+  String giveUp(AccountId account, RegionId region, Effect effect, boolean whole) {
+    ClusterState state = state();
+    KeyRingRecord ring = KeyRingRecord.of(state, region);
     Changes.Mark before = changes().mark();
     RegionLoss loss = new RegionLoss(context);
     RegionLoss.Losses losses =

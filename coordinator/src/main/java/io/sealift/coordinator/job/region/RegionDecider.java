@@ -1,6 +1,7 @@
 package io.sealift.coordinator.job.region;
 
 import io.sealift.api.OperationState;
+import io.sealift.api.RefusedException;
 import io.sealift.api.RegionChange;
 import io.sealift.coordinator.command.JoinTokenCommand;
 import io.sealift.coordinator.command.RegionCommand;
@@ -43,6 +44,7 @@ import io.sealift.copy.RegionId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Adds, changes and removes regions, and lets machines join them. */
 public record RegionDecider(DecisionContext context) implements Decider {
@@ -86,6 +88,9 @@ public record RegionDecider(DecisionContext context) implements Decider {
       }
       return add.region().value();
     }
+    if (command instanceof RegionCommand.ReplaceMachine replace) {
+      return replace(caller, replace);
+    }
     if (command instanceof RegionCommand.RemoveRegion remove) {
       RegionId region = FieldRules.region("region", remove.region(), state().regions());
       new RegionRemoval(state(), region).requireAllowed(remove.force());
@@ -98,6 +103,34 @@ public record RegionDecider(DecisionContext context) implements Decider {
             name -> change(FieldRules.region("region", name, state().regions()), set.change()));
     Hubs.requireShortRoutes(state());
     return String.join(",", set.regions());
+  }
+
+  /** The region then takes the first store and key ring that an agent offers, as a new one does. */
+  private String replace(AccountId caller, RegionCommand.ReplaceMachine command) {
+    RegionId region = FieldRules.region("region", command.region().value(), state().regions());
+    Region record = Region.active(state(), region).orElseThrow();
+    if (hasAgent(region)) {
+      throw RefusedException.conflict(
+          "region",
+          "%s has a running agent; check the name, or stop its agents first. An agent that has just died counts for up to 3 minutes"
+              .formatted(region));
+    }
+    if (record.replacedAt().isPresent() && RegionStore.of(state(), region).isEmpty()) {
+      // A repetition must not lock out a machine that has joined, and is about to start.
+      return new RegionLoss(context)
+          .report(
+              caller,
+              region,
+              new Operation.StoreReplacement(List.of()),
+              "region %s still waits for its new machine".formatted(region));
+    }
+    String operation =
+        new KeyRingReplacement(context).giveUp(caller, region, Operation.Effect.ADD, true);
+    Stream.of(RegionStore.KIND, KeyRingBackup.KIND, UnknownStore.KIND, UnreadSnapshots.KIND)
+        .forEach(kind -> changes().remove(kind + region));
+    changes().put(record.replaced(command.generation(), now()));
+    tell("replaced", region);
+    return operation;
   }
 
   private void change(RegionId region, RegionChange change) {

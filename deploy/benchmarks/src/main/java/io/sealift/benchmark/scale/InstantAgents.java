@@ -36,6 +36,7 @@ final class InstantAgents {
         "0.1.0",
         new Endpoint("127.0.0.1", 7001),
         new Endpoint("127.0.0.1", 7002),
+        Optional.empty(),
         HASH,
         "Z3JhbnQ=",
         "c2lnbg==",

@@ -63,6 +63,7 @@ final class BackupOptions implements ProgramName.SiteOption {
   private List<Path> configs = List.of();
 
   private boolean isSite;
+  private Optional<String> defaultMachine = Optional.empty();
 
   @Option(
       names = "--machine",
@@ -161,8 +162,14 @@ final class BackupOptions implements ProgramName.SiteOption {
     return Installation.ofTrial(trial, trial.regions(), kafka);
   }
 
+  /** Takes the place of the host name. */
+  void machineByDefault(String name) {
+    defaultMachine = Optional.of(name);
+  }
+
   private String machine() throws IOException, CommandFailure {
-    String name = machine != null ? machine : HostName.read().orElse("");
+    Optional<String> usual = defaultMachine.isPresent() ? defaultMachine : HostName.read();
+    String name = machine != null ? machine : usual.orElse("");
     if (!name.matches("[A-Za-z0-9._-]{1,100}")) {
       throw CommandFailure.usage(
           "--machine: give a name of letters, digits, dots, dashes and underscores");

@@ -5,6 +5,7 @@ import io.sealift.client.report.Advised;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.file.Directories;
 import io.sealift.file.Owners;
+import io.sealift.kafka.KafkaRoute;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.site.broker.BrokerConfig;
 import io.sealift.site.broker.EmbeddedKafka;
@@ -53,9 +54,24 @@ record JournalKafka(
         return run(own, use, settings.at(own.host() + ":" + own.port()), lock.get());
       }
     } else if (toRestore.isPresent() && FreePort.isFree(toRestore.get().port())) {
-      return run(toRestore.get(), use, settings, () -> {});
+      return reachable(run(toRestore.get(), use, settings, () -> {}));
     }
     return new Connection(settings, () -> {});
+  }
+
+  /** The broker runs in this process, so only its host can be wrong. */
+  private static Connection reachable(Connection own) throws IOException {
+    String servers = own.settings().bootstrapServers();
+    try {
+      String unused = KafkaRoute.ownAddress(servers);
+      return own;
+    } catch (IOException e) {
+      own.close();
+      throw new Advised.IoFailure(
+          "%s does not lead to this machine".formatted(servers),
+          Remedy.restore("if the server has another name or address now", "--host", "NEW"),
+          e);
+    }
   }
 
   @SuppressWarnings("checkstyle:IllegalCatch") // Kafka declares no narrower type.

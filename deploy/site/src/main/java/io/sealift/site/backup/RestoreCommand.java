@@ -14,10 +14,13 @@ import io.sealift.site.backup.series.Part;
 import io.sealift.site.backup.series.Report;
 import io.sealift.site.backup.series.RestoreRun;
 import io.sealift.site.broker.KafkaOptions;
+import io.sealift.site.layout.MachineLayout;
 import io.sealift.site.layout.Role;
 import io.sealift.site.layout.TrialAccess;
 import io.sealift.site.layout.TrialLayout;
 import io.sealift.site.run.KeyRingPart;
+import io.sealift.site.setup.HostOptions;
+import io.sealift.site.setup.ServerSetup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Instant;
@@ -25,6 +28,7 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +62,12 @@ public final class RestoreCommand extends Subcommand {
       description = "Replace the journal even if it is intact. Changes after the backup are lost.")
   private boolean replaceJournal;
 
+  @Option(
+      names = "--host",
+      paramLabel = "HOST",
+      description = "New name or address of the server, if this machine does not have the old one.")
+  private @Nullable String host;
+
   private record Listed(String part, Instant at, long bytes, boolean kept) {}
 
   @Override
@@ -71,11 +81,15 @@ public final class RestoreCommand extends Subcommand {
       list(all);
       return;
     }
+    host = host == null ? null : HostOptions.ofServer(host);
     Report report = new Report(printout, err());
     RestoreRun run =
         new RestoreRun(options.passphrase(input()), time(), replaceJournal, Instant.now(), report);
     try (GracefulStop stop = GracefulStop.ofThisThread()) {
       Installation installation = installation(all, run);
+      if (host != null) {
+        move(installation, host);
+      }
       for (Part part : installation.parts()) {
         report.attempt(part.name(), () -> restore(part, run));
       }
@@ -88,6 +102,22 @@ public final class RestoreCommand extends Subcommand {
     }
   }
 
+  /** Comes before the journal's restore, which connects to Kafka by the server's host. */
+  private void move(Installation installation, String host)
+      throws IOException, InterruptedException, CommandFailure {
+    Optional<MachineLayout> site =
+        installation.sites().stream().map(SettingsPart::layout).findFirst();
+    if (installation.trial().isPresent()
+        || site.isEmpty()
+        || !Role.configuredIn(site.get().settings()).keySet().containsAll(Set.of(Role.values()))) {
+      throw CommandFailure.usage("--host: is only for the machine of 'server init'; leave it out");
+    }
+    RegionId region = ServerSetup.regionOf(site.get()).orElseThrow();
+    ServerSetup.of(site.get(), host, region)
+        .move(region, spec().root().name())
+        .forEach(printout::line);
+  }
+
   /** Finds this machine's roles. On a new machine, only the backups know them. */
   private Installation installation(List<BackupSeries> all, RestoreRun run)
       throws IOException, InterruptedException, CommandFailure {
@@ -97,6 +127,10 @@ public final class RestoreCommand extends Subcommand {
             .filter(part -> part.startsWith(SettingsPart.PREFIX))
             .map(part -> part.substring(SettingsPart.PREFIX.length()))
             .toList();
+    if (host != null && machines.size() == 1) {
+      // A server with a new name has no backups under that name.
+      options.machineByDefault(machines.get(0));
+    }
     Installation installation =
         options.installation(
             environment(),

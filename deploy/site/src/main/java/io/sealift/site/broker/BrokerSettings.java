@@ -1,6 +1,7 @@
 package io.sealift.site.broker;
 
 import io.sealift.file.Resources;
+import io.sealift.protocol.Endpoint;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ final class BrokerSettings {
         "listeners",
         "PLAINTEXT://%s:%d,%s://%s:%d"
             .formatted(bound, brokerPort, CONTROLLER_LISTENER, LOOPBACK, controllerPort));
-    settings.put("advertised.listeners", "PLAINTEXT://" + host + ":" + brokerPort);
+    settings.put("advertised.listeners", "PLAINTEXT://" + Endpoint.of(host, brokerPort));
     settings.put(
         "controller.quorum.voters", "%d@%s:%d".formatted(NODE_ID, LOOPBACK, controllerPort));
     return settings;

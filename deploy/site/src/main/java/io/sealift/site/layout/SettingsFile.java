@@ -187,10 +187,10 @@ public final class SettingsFile {
     }
   }
 
-  /** Says which agent this is. A machine that is set up again keeps its id and its address. */
-  public void nameAgent(RegionId region, AgentId id, String host) throws IOException {
+  /** Says which agent this is. A machine that is set up again keeps its id. */
+  public void nameAgent(RegionId region, AgentId id) throws IOException {
     for (Map.Entry<String, String> setting :
-        Map.of(REGION, region.value(), AGENT_ID, id.value(), HOST, host).entrySet()) {
+        Map.of(REGION, region.value(), AGENT_ID, id.value()).entrySet()) {
       if (get(setting.getKey()).isEmpty()) {
         set(setting.getKey(), setting.getValue());
       }

@@ -48,6 +48,17 @@ public record SystemServices(MachineLayout layout) {
             ShellWord.quoted(settings.path().toString()));
   }
 
+  /** Returns when the roles have stopped. Does nothing without systemd. */
+  public void stop(List<SettingsFile> roles)
+      throws IOException, InterruptedException, CommandFailure {
+    if (canStart()) {
+      // Kafka is the first role. The others stop faster while it runs.
+      for (int i = roles.size() - 1; i >= 0; i--) {
+        require("stop", roles.get(i).role().service());
+      }
+    }
+  }
+
   /** Starts a role now and at every boot, and does not wait for it. */
   public void restartInBackground(SettingsFile settings)
       throws IOException, InterruptedException, CommandFailure {

@@ -2,6 +2,7 @@ package io.sealift.site.setup;
 
 import io.sealift.client.report.CommandFailure;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.Collection;
@@ -47,7 +48,8 @@ public final class HostOptions {
   }
 
   /** Checks a host of the named role, and returns it in the form that certificates have. */
-  public static String host(String host, String name) throws CommandFailure {
+  public static String host(String text, String name) throws CommandFailure {
+    String host = text.replaceFirst("^\\[(.*:.*)]$", "$1");
     if (NAME.matcher(host).matches() || ADDRESS.matcher(host).matches()) {
       return host;
     }
@@ -60,6 +62,21 @@ public final class HostOptions {
       }
     }
     throw notAHost(host, name);
+  }
+
+  /** Checks the host of a server, which its own roles also connect to. */
+  public static String ofServer(String text) throws CommandFailure {
+    String host = host(text, "this machine");
+    InetSocketAddress found = new InetSocketAddress(host, 0);
+    if (found.isUnresolved()) {
+      throw refused(
+          "this machine cannot find %s; add it to DNS or /etc/hosts, or give an address"
+              .formatted(host));
+    }
+    if (found.getAddress().isAnyLocalAddress()) {
+      throw refused("give the address that other sites connect to, not " + text);
+    }
+    return host;
   }
 
   private static CommandFailure notAHost(String host, String name) {

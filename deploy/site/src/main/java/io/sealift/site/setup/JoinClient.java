@@ -54,15 +54,38 @@ record JoinClient(ApiClient server, JoinToken token, TlsCertificate key) {
       if (ApiClient.isUntrusted(e.getCause())) {
         throw anotherAuthority(url);
       }
-      if (e.getCause() instanceof SocketException
-          || e.getCause() instanceof SocketTimeoutException
-          || e.getCause() instanceof UnknownHostException) {
-        throw new IOException(
-            "cannot reach %s: check the name, and open this port for this machine".formatted(url),
+      throw explained(url, e);
+    }
+  }
+
+  /** Asks a server with a certificate of these authorities for the address of Kafka. */
+  static String kafkaOf(URI url, List<X509Certificate> trusted, Map<String, String> environment)
+      throws IOException, InterruptedException, CommandFailure {
+    try {
+      return ApiClient.anonymous(
+              url, Optional.of(TrustedAuthorities.context(trusted)), Duration.ZERO)
+          .withProxyOf(environment)
+          .call(SiteApi.GET_AUTHORITY)
+          .kafka();
+    } catch (IOException e) {
+      if (ApiClient.isUntrusted(e.getCause())) {
+        throw CommandFailure.refused(
+            "%s has no certificate of this site's cluster for that name; copy the line that the server has printed"
+                .formatted(url),
             e);
       }
-      throw e;
+      throw explained(url, e);
     }
+  }
+
+  private static IOException explained(URI url, IOException e) {
+    if (e.getCause() instanceof SocketException
+        || e.getCause() instanceof SocketTimeoutException
+        || e.getCause() instanceof UnknownHostException) {
+      return new IOException(
+          "cannot reach %s: check the name, and open this port for this machine".formatted(url), e);
+    }
+    return e;
   }
 
   private static CommandFailure anotherAuthority(URI url) {

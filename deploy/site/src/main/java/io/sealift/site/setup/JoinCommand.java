@@ -52,17 +52,18 @@ public final class JoinCommand extends Subcommand {
 
   @Option(
       names = "--token",
-      required = true,
       paramLabel = "TOKEN",
-      description = "From 'sealift region add'; - for standard input.")
-  private String tokenText = "";
+      description =
+          "From 'sealift region add'; - for standard input. Without it, a site that has joined only"
+              + " takes the server's new address, or a new --host.")
+  private @Nullable String tokenText;
 
   @Option(
       names = "--host",
       paramLabel = "HOST",
       description =
-          "Name or address of this machine for other sites and users; by default its address on the"
-              + " way to the server.")
+          "Name or address of this machine for other sites and users; by default its present"
+              + " address on the way to the server.")
   private @Nullable String host;
 
   @Option(
@@ -95,15 +96,55 @@ public final class JoinCommand extends Subcommand {
     if (!server.getScheme().equals("https")) {
       throw CommandFailure.usage("URL: must start with https://");
     }
-    JoinToken token = token();
-    if (certificateOnly == null) {
-      join(server, token);
+    if (tokenText == null) {
+      follow(server);
+    } else if (certificateOnly == null) {
+      join(server, token(tokenText));
     } else {
-      fetchCertificate(server, token, certificateOnly);
+      fetchCertificate(server, token(tokenText), certificateOnly);
     }
   }
 
-  private JoinToken token() throws IOException, CommandFailure {
+  /** Needs no token, because the site keeps its certificate, and knows the cluster's authority. */
+  private void follow(URI server) throws IOException, InterruptedException, CommandFailure {
+    MachineLayout layout = options.layout();
+    SettingsFile agent = new SettingsFile(Role.AGENT, layout);
+    if (agent.isNew() || certificateOnly != null || !options.given().values().isEmpty()) {
+      throw CommandFailure.usage(
+          "--token: is missing; copy the whole line of 'sealift region add'");
+    }
+    setHost(agent);
+    List<X509Certificate> trusted = layout.agentCertificate().authorities();
+    agent.set(SettingsFile.KAFKA, JoinClient.kafkaOf(server, trusted, environment()));
+    String address = address(agent);
+    agent.save();
+    SystemServices services = new SystemServices(layout);
+    if (services.canStart()) {
+      services.run("restart", agent);
+    }
+    String region = agent.get(SettingsFile.REGION);
+    printout.line("Region %s now uses the server %s.".formatted(region, server));
+    Optional<List<String>> start =
+        services.canStart()
+            ? Optional.empty()
+            : Optional.of(services.printCommands(spec().root().name(), List.of(agent), printout));
+    String id = agent.get(SettingsFile.AGENT_ID);
+    printout.result(new Joined(region, id, address, start.isEmpty(), Optional.empty(), start));
+  }
+
+  private void setHost(SettingsFile agent) throws CommandFailure {
+    if (host != null) {
+      agent.set(SettingsFile.HOST, HostOptions.host(host, "this machine"));
+    }
+  }
+
+  /** Returns the host for other sites. Fails if this machine cannot reach Kafka. */
+  private static String address(SettingsFile agent) throws IOException {
+    String own = KafkaRoute.ownAddress(agent.get(SettingsFile.KAFKA));
+    return agent.get(SettingsFile.HOST).isEmpty() ? own : agent.get(SettingsFile.HOST);
+  }
+
+  private JoinToken token(String tokenText) throws IOException, CommandFailure {
     String text =
         tokenText.equals("-")
             ? new String(readInput(MAX_TOKEN_BYTES), StandardCharsets.UTF_8)
@@ -135,15 +176,14 @@ public final class JoinCommand extends Subcommand {
     MachineLayout layout = options.layout();
     SettingsFile agent = new SettingsFile(Role.AGENT, layout);
     options.given().applyTo(List.of(agent));
-    if (host != null) {
-      agent.set(SettingsFile.HOST, HostOptions.host(host, "this machine"));
-    }
+    setHost(agent);
     StoreSetup store = StoreSetup.of(layout, agent, options.given(), environment());
     SiteKey key = SiteKey.of(layout.agentCertificate(), token);
     JoinClient client = JoinClient.connect(server, token, key.key(), environment());
     JoinStatusJson status = client.status();
     requireSameCluster(layout, agent, status.region().value(), client.authorities());
     configure(agent, status, token);
+    String address = address(agent);
     agent.requireFreePorts();
     List<String> lost = store.check(1, new RegionFit(agent, status, force)::lostParts);
 
@@ -154,7 +194,7 @@ public final class JoinCommand extends Subcommand {
     layout.giveCertificatesToServices();
     store.save(printout::line);
     agent.save();
-    finish(new SystemServices(layout), agent, client, lost);
+    finish(new SystemServices(layout), agent, address, client, lost);
   }
 
   private void requireSameCluster(
@@ -179,14 +219,15 @@ public final class JoinCommand extends Subcommand {
     if (!options.given().has(SettingsFile.KAFKA)) {
       agent.set(SettingsFile.KAFKA, status.kafka());
     }
-    agent.nameAgent(
-        region,
-        AgentId.of(region, token.id().substring(0, ID_CHARACTERS)),
-        KafkaRoute.ownAddress(agent.get(SettingsFile.KAFKA)));
+    agent.nameAgent(region, AgentId.of(region, token.id().substring(0, ID_CHARACTERS)));
   }
 
   private void finish(
-      SystemServices services, SettingsFile agent, JoinClient client, List<String> lost)
+      SystemServices services,
+      SettingsFile agent,
+      String address,
+      JoinClient client,
+      List<String> lost)
       throws IOException, InterruptedException, CommandFailure {
     String region = agent.get(SettingsFile.REGION);
     String agentId = agent.get(SettingsFile.AGENT_ID);
@@ -203,7 +244,7 @@ public final class JoinCommand extends Subcommand {
     }
     printout.line(
         "This machine has joined region %s, as agent %s at %s."
-            .formatted(region, agentId, agent.get(SettingsFile.HOST)));
+            .formatted(region, agentId, address));
     if (runs) {
       links = Optional.of(printLinks(client, region));
     } else if (!services.canStart()) {
@@ -215,7 +256,7 @@ public final class JoinCommand extends Subcommand {
               .formatted(
                   part.replace('-', ' '), program().command("region accept-" + part, region)));
     }
-    printout.result(new Joined(region, agentId, agent.get(SettingsFile.HOST), runs, links, start));
+    printout.result(new Joined(region, agentId, address, runs, links, start));
   }
 
   private List<LinkJson> printLinks(JoinClient client, String region)

@@ -120,6 +120,9 @@ record RegionFit(SettingsFile agent, JoinStatusJson status, boolean force) {
   }
 
   private String ifLost() {
-    return isInUse() ? "" : "; if it is lost, add --force";
+    return isInUse()
+        ? ""
+        : "; if it is lost, add --force; if the whole disk is lost, use the line of 'sealift region add %s --replace'"
+            .formatted(region());
   }
 }

@@ -13,12 +13,10 @@ import io.sealift.coordinator.account.AccessKeyFile;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
 import io.sealift.file.Owners;
-import io.sealift.site.broker.BrokerConfig;
 import io.sealift.site.layout.MachineLayout;
 import io.sealift.site.layout.SettingsFile;
 import io.sealift.site.layout.SystemServices;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,14 +43,14 @@ public final class ServerInit extends Subcommand {
       required = true,
       paramLabel = "HOST",
       description =
-          "Name or IPv4 address of this machine, for all sites and users. It cannot change later.")
+          "Name or address of this machine, for all sites and users. To change it, repeat the"
+              + " command.")
   private String host = "";
 
   @Option(
       names = {"-r", "--region"},
-      required = true,
       paramLabel = "REGION",
-      description = "Name of this site's region.")
+      description = "Name of this site's region. Needed only the first time.")
   private String region = "";
 
   @Option(
@@ -68,14 +66,19 @@ public final class ServerInit extends Subcommand {
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
-    RegionId own = RegionOption.parse("--region", region);
-    requireHost();
+    host = HostOptions.ofServer(host);
     MachineLayout layout = options.layout();
+    RegionId own = region(layout);
+    region = own.value();
     layout.requireCurrentFormat();
     SavedContexts contexts = SavedContexts.of(environment());
     ServerSetup server = ServerSetup.of(layout, host, own);
+    URI oldUrl = ClientSettings.endpoint("--host", server.asSaved().url());
     server.apply(options.given());
-    requireSameCluster(server);
+    server.requireAuthority();
+    for (SettingsFile role : server.roles()) {
+      role.requireFreePorts();
+    }
     URI url = ClientSettings.endpoint("--host", server.url());
     StoreSetup store = StoreSetup.of(layout, server.agent(), options.given(), environment());
     store.check(1, settings -> true);
@@ -84,6 +87,7 @@ public final class ServerInit extends Subcommand {
       layout.createDirectories(role.directories());
     }
     store.save(printout::line);
+    server.move(own, spec().root().name()).forEach(printout::line);
     server.createCertificates(own, newAuthority);
     for (SettingsFile role : server.roles()) {
       role.save();
@@ -98,41 +102,24 @@ public final class ServerInit extends Subcommand {
     Owners.inherit(keyFile);
     // The user may have rotated the first key, and the context may have the only copy of the new
     // one.
-    ClientSettings login = isRepeated ? contexts.withSavedKey(first) : first;
+    ClientSettings login = isRepeated ? contexts.withSavedKey(first, oldUrl) : first;
     contexts.save(contexts.nameFor(login), login);
     finish(new SystemServices(layout), server, first, login);
   }
 
-  private void requireHost() throws CommandFailure {
-    if (HostOptions.host(host, "this machine").contains(":")) {
-      throw CommandFailure.usage("--host: give a name in place of an IPv6 address");
+  private RegionId region(MachineLayout layout) throws IOException, CommandFailure {
+    Optional<RegionId> saved = ServerSetup.regionOf(layout);
+    if (region.isEmpty()) {
+      return saved.orElseThrow(
+          () -> CommandFailure.usage("--region: is missing; give this site a name, such as north"));
     }
-    if (host.equals("0.0.0.0")) {
-      throw CommandFailure.usage(
-          "--host: give the address that other sites connect to, not 0.0.0.0");
-    }
-    if (new InetSocketAddress(host, 0).isUnresolved()) {
-      throw CommandFailure.usage(
-          "--host: this machine cannot find %s; add it to DNS or /etc/hosts, or give an address"
-              .formatted(host));
-    }
-  }
-
-  private void requireSameCluster(ServerSetup server) throws IOException, CommandFailure {
-    server.requireAuthority();
-    String oldHost = server.kafka().get(BrokerConfig.HOST.name());
-    String oldRegion =
-        server.agent().isNew()
-            ? server.coordinator().get(ServerSetup.REGIONS)
-            : server.agent().get(SettingsFile.REGION);
-    if (!oldHost.equals(host) || !oldRegion.equals(region)) {
+    RegionId given = RegionOption.parse("--region", region);
+    if (!saved.orElse(given).equals(given)) {
       throw CommandFailure.refused(
-          "this machine was set up with --host %s --region %s; repeat these, or start over as docs/sites.md describes"
-              .formatted(oldHost, oldRegion));
+          "this machine was set up with --region %s; repeat that, or start over as docs/sites.md describes"
+              .formatted(saved.orElseThrow()));
     }
-    for (SettingsFile role : server.roles()) {
-      role.requireFreePorts();
-    }
+    return given;
   }
 
   private void finish(

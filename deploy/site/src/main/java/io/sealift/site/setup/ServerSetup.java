@@ -4,22 +4,30 @@ import io.sealift.api.Remedy;
 import io.sealift.authority.CertificateDirectory;
 import io.sealift.authority.RoleCertificate;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ShellWord;
 import io.sealift.config.ConfigKey;
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.copy.AgentId;
+import io.sealift.copy.IdFormat;
 import io.sealift.copy.RegionId;
 import io.sealift.kafka.Principals;
+import io.sealift.protocol.Endpoint;
 import io.sealift.site.broker.BrokerConfig;
 import io.sealift.site.layout.MachineLayout;
 import io.sealift.site.layout.Role;
 import io.sealift.site.layout.SettingsFile;
+import io.sealift.site.layout.SystemServices;
 import io.sealift.tls.TlsCertificate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -49,7 +57,10 @@ public record ServerSetup(
       coordinator.set("kafka.replication-factor", 1);
       coordinator.set(AuthoritySettings.DIRECTORY.name(), layout.certificates());
     }
-    agent.nameAgent(region, AgentId.of(region, 1), host);
+    if (agent.isNew()) {
+      agent.set(SettingsFile.HOST, host);
+    }
+    agent.nameAgent(region, AgentId.of(region, 1));
     return new ServerSetup(layout, host, kafka, coordinator, agent);
   }
 
@@ -73,13 +84,68 @@ public record ServerSetup(
     }
   }
 
+  /** The region of a machine that is a server already. */
+  public static Optional<RegionId> regionOf(MachineLayout layout) throws IOException {
+    SettingsFile agent = new SettingsFile(Role.AGENT, layout);
+    String region =
+        agent.isNew()
+            ? new SettingsFile(Role.COORDINATOR, layout).get(REGIONS)
+            : agent.get(SettingsFile.REGION);
+    return Optional.of(region).filter(name -> name.matches(IdFormat.NAME)).map(RegionId::new);
+  }
+
+  /** The server with the host that its settings have now. */
+  ServerSetup asSaved() throws IOException {
+    return new ServerSetup(layout, kafka.get(BrokerConfig.HOST.name()), kafka, coordinator, agent);
+  }
+
+  /**
+   * Gives the server this host, if it has another one. Its services stop, so that an interrupted
+   * command never leaves them running with the old one.
+   *
+   * @return lines that say what the user must do next; none without a change
+   */
+  public List<String> move(RegionId region, String program)
+      throws IOException, InterruptedException, CommandFailure {
+    String old = asSaved().host();
+    if (old.equals(host)) {
+      return List.of();
+    }
+    requireAuthority();
+    new SystemServices(layout).stop(roles());
+    createCertificates(region, false);
+    replaceHost(coordinator, AuthoritySettings.JOIN_URL.name(), old);
+    replaceHost(coordinator, SettingsFile.KAFKA, old);
+    replaceHost(agent, SettingsFile.KAFKA, old);
+    if (agent.get(SettingsFile.HOST).equals(old)) {
+      agent.set(SettingsFile.HOST, host);
+    }
+    kafka.set(BrokerConfig.HOST.name(), host);
+    // The broker's file is the last one, so an interrupted change is repeated.
+    for (SettingsFile role : List.of(agent, coordinator, kafka)) {
+      role.save();
+    }
+    return List.of(
+        "The server is now %s. Unless %s still leads to it, users log in again, and each other site needs:"
+            .formatted(host, old),
+        "  %s join %s".formatted(program, ShellWord.quoted(url())));
+  }
+
+  /** Keeps an address of another machine, such as a proxy. */
+  private void replaceHost(SettingsFile file, String name, String old) throws IOException {
+    String pattern = "(^|//)" + Pattern.quote(Endpoint.inUrl(old)) + "(?=:|$)";
+    if (!file.get(name).isEmpty()) {
+      file.set(name, file.get(name).replaceFirst(pattern, "$1" + Endpoint.inUrl(host)));
+    }
+  }
+
   /** The address of the API. */
   public String url() throws IOException {
-    return "https://%s:%s".formatted(host, coordinator.get(API_PORT));
+    return "https://%s:%s".formatted(Endpoint.inUrl(host), coordinator.get(API_PORT));
   }
 
   String brokerAddress() throws IOException {
-    return host + ":" + kafka.get(BrokerConfig.PORT.name());
+    return Endpoint.inUrl(host) + ":" + kafka.get(BrokerConfig.PORT.name());
   }
 
   public CertificateDirectory certificates() throws IOException {
@@ -133,8 +199,13 @@ public record ServerSetup(
             .toList();
     for (String name : names) {
       String holder = name.equals(MachineLayout.AGENT) ? agentName : name;
-      certificates.ensure(
-          name, holder, Principals.hosts(holder, servers.contains(name) ? host : holder));
+      Set<String> hosts =
+          new TreeSet<>(Principals.hosts(holder, servers.contains(name) ? host : holder));
+      // Sites and users need no change while an earlier name still leads here.
+      if (servers.contains(name) && certificates.role(name).isPresent()) {
+        hosts.addAll(certificates.role(name).hosts());
+      }
+      certificates.ensure(name, holder, hosts);
     }
     certificates.writeAuthorities(names);
     certificates.renewAll();

@@ -71,7 +71,7 @@ final class TrialSites {
     for (RegionId region : settings.regions()) {
       if (!region.equals(serverRegion)) {
         SettingsFile agent = new SettingsFile(Role.AGENT, settings.layout().site(region));
-        agent.nameAgent(region, AgentId.of(region, 1), HOST);
+        agent.nameAgent(region, AgentId.of(region, 1));
         withAgentSettings(region, agent, Map.of()).applyTo(List.of(agent));
         addAgent(region, agent, environment);
       }

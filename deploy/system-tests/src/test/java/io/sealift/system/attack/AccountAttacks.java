@@ -78,6 +78,7 @@ record AccountAttacks(Scene scene) {
       GET /v1/regions/{region}/removal
       DELETE /v1/regions/{region}
       GET /v1/certificates
+      POST /v1/regions/{region}/replace-machine
       POST /v1/regions/{region}/accept-store
       POST /v1/regions/{region}/accept-key-ring {"dryRun":true}
       """

@@ -34,6 +34,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -76,6 +77,7 @@ final class HostileSite implements AutoCloseable {
               "1",
               source.blockEndpoint(),
               source.controlEndpoint(),
+              Optional.empty(),
               certificate.sha256(),
               Base64.getEncoder().encodeToString(keys.publicKey()),
               signer.publicKey(),

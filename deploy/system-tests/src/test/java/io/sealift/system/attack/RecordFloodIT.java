@@ -103,6 +103,7 @@ class RecordFloodIT {
                 "1",
                 nowhere,
                 nowhere,
+                Optional.empty(),
                 "",
                 "",
                 "",

@@ -51,7 +51,7 @@ class CloneIT {
 
     sites.stop(NORTH, "coordinator");
     original.kill();
-    advertise(NORTH, "127.0.0.3");
+    moveTo(NORTH, "127.0.0.3");
     // Without a coordinator, so the agent has neither asked for its id nor waited for an answer.
     SealiftProcess restarted = sites.launch(NORTH, AGENT);
     until(() -> restarted.out().contains(WORKS));
@@ -119,7 +119,7 @@ class CloneIT {
     // Temporary files may vanish meanwhile.
     until(() -> Shell.exitCode("cp", "-aT", from, to) == 0);
     Files.writeString(settings(CLONE), Files.readString(settings(CLONE)).replace(from, to));
-    advertise(CLONE, "127.0.0.2");
+    moveTo(CLONE, "127.0.0.2");
     SealiftProcess clone = sites.launch(CLONE, AGENT);
     until(() -> clone.out().contains("this machine is a clone") || clone.out().contains(WORKS));
     return clone;
@@ -127,7 +127,7 @@ class CloneIT {
 
   private void assertOnlyTheOriginalWorks(SealiftProcess clone, int seed) throws IOException {
     assertThat(clone.out()).doesNotContain(WORKS);
-    until(() -> status().contains("clone at"));
+    until(() -> status().contains("second at"));
     assertThat(status()).containsPattern("first at 127.0.0.[13]:\\d+").contains("127.0.0.2:");
     JsonNode ready = StrictJson.mapper().readTree(clone.awaitLine(SealiftProcess.READY));
     String health = ready.path("management").asText() + "/health/ready";
@@ -155,10 +155,10 @@ class CloneIT {
     return sites.directory(machine).resolve(AGENT + ".properties");
   }
 
-  private void advertise(String machine, String host) throws IOException {
+  private void moveTo(String machine, String host) throws IOException {
     String text = Files.readString(settings(machine));
     Files.writeString(
-        settings(machine), text.replaceAll("(agent.advertised-host *= *).*", "$1" + host));
+        settings(machine), text.replaceAll("(agent.(?:advertised|bind)-host *= *).*", "$1" + host));
   }
 
   private String status() {

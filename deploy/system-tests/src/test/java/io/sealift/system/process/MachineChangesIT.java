@@ -1,0 +1,121 @@
+package io.sealift.system.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.system.cluster.ClusterClient;
+import io.sealift.system.cluster.FileTree;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A site's disk dies, and the server gets another address. */
+class MachineChangesIT {
+  private static final String NORTH = JoinedSites.SERVER;
+  private static final String SOUTH = "south";
+  private static final String AGENT = "region-agent";
+
+  private final Path work;
+  private final JoinedSites sites;
+  private final Terminal user;
+  private final Path disk;
+
+  MachineChangesIT(@TempDir Path work) throws IOException {
+    this.work = work;
+    sites = new JoinedSites(work, "127.0.0.1", "365d");
+    user = sites.terminal();
+    disk = DiskImages.writeSparse(work.resolve("web.raw"), 2, 1, 1);
+  }
+
+  @BeforeEach
+  void start() {
+    sites.start(NORTH, "kafka", "coordinator", AGENT);
+    user.here(sites.on(SOUTH, sites.add(SOUTH)));
+    sites.start(SOUTH, AGENT);
+    user.here("image", "import", disk.toString(), "--region", NORTH, "--name", "web");
+    user.here("image", "replicate", "web", "--to", SOUTH);
+    awaitImageIn(SOUTH);
+  }
+
+  @AfterEach
+  void stop() {
+    sites.close();
+  }
+
+  @Test
+  void aNewMachineJoinsWithOneLineAndIsRefilled() {
+    assertThat(user.runHere("region", "add", SOUTH, "--replace").err())
+        .contains("has a running agent");
+    sites.stop(SOUTH, AGENT);
+    until(() -> user.runHere("region", "add", SOUTH, "--replace").exitCode() == 0);
+    String line = user.here("region", "add", SOUTH, "--replace").path("command").asText();
+    // The old machine returns before the new one has offered its store.
+    sites.launch(SOUTH, AGENT);
+    until(() -> sites.log(SOUTH, AGENT).contains("no access"));
+
+    user.here(sites.on("new", line));
+    sites.start("new", AGENT);
+
+    awaitImageIn(SOUTH);
+    assertThat(FileTree.files(sites.directory("new"))).anyMatch(f -> f.toString().endsWith(".seg"));
+    until(() -> user.runHere("status").exitCode() == 0);
+    assertThat(user.get("/v1/sites").findValues("agents")).allMatch(agents -> agents.size() == 1);
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
+  void theServerIsRestoredAtAnIpv6AddressAndTheSiteFollowsWithOneCommand() throws IOException {
+    Path north = sites.directory(NORTH);
+    Path passphrase = Files.writeString(work.resolve("passphrase"), "a long enough passphrase");
+    String where =
+        "%s --passphrase-file %s --dir %s".formatted(work.resolve("b"), passphrase, north);
+    user.here(("backup --machine old " + where).split(" "));
+    List.of(AGENT, "coordinator", "kafka").forEach(role -> sites.stop(NORTH, role));
+    sites.stop(SOUTH, AGENT);
+    Path old = Files.move(north, work.resolve("old"));
+    Files.move(old.resolve("store"), Files.createDirectory(north).resolve("store"));
+
+    String told = user.runHere(("restore --host ::1 " + where).split(" ")).succeeded().out();
+    String url = told.replaceFirst("(?s).* join '(\\S+)'.*", "$1");
+    sites.start(NORTH, "kafka", "coordinator", AGENT);
+    Terminal.runHere(
+            Map.of("XDG_CONFIG_HOME", work.resolve("config").toString()),
+            Files.readString(north.resolve("coordinator/administrator.env")),
+            "login",
+            url,
+            "--ca",
+            north.resolve("tls/ca/ca.pem").toString())
+        .succeeded();
+    user.here("confirm-restore", "--yes");
+    user.here("join", url, "--dir", sites.directory(SOUTH).toString());
+    sites.start(SOUTH, AGENT);
+
+    until(() -> user.get("/v1/agents").findValuesAsText("controlEndpoint").size() == 2);
+    assertThat(user.get("/v1/agents").findValuesAsText("controlEndpoint"))
+        .allMatch(endpoint -> endpoint.startsWith("[0:0:0:0:0:0:0:1]:"));
+    awaitImageIn(SOUTH);
+    Path next = DiskImages.writeSparse(work.resolve("next.raw"), 2, 1, 2);
+    user.here("image", "import", next.toString(), "--region", NORTH, "--name", "web", "--wait");
+    user.assertExportIsSame("web", SOUTH, next);
+  }
+
+  private void awaitImageIn(String region) {
+    String[] export = {
+      "image", "export", "web:1", "-r", region, "-o", work.resolve("try.raw").toString(), "--force"
+    };
+    until(() -> user.runHere(export).exitCode() == 0);
+    user.assertExportIsSame("web:1", region, disk);
+  }
+
+  private static void until(Callable<Boolean> condition) {
+    Awaitility.await().atMost(ClusterClient.TIMEOUT).until(condition);
+  }
+}

@@ -1,0 +1,92 @@
+package io.sealift.agent;
+
+import io.sealift.agent.server.BlockServer;
+import io.sealift.agent.server.ControlServer;
+import io.sealift.agent.server.Futures;
+import io.sealift.agent.server.OwnAddress;
+import io.sealift.kafka.KafkaRoute;
+import io.sealift.protocol.Endpoint;
+import io.vertx.core.Future;
+import java.io.IOException;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.BiFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Where others reach this agent. Unless the settings name a host, that is the machine's address on
+ * the way to Kafka, which DHCP may change at any time. Thread-safe.
+ */
+final class AgentEndpoints {
+  /** The time between two calls of {@link #follow}. */
+  static final Duration PERIOD = Duration.ofSeconds(5);
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(AgentEndpoints.class);
+  private static final Set<String> ALL_ADDRESSES = Set.of("0.0.0.0", "::", "[::]");
+
+  private final RegionAgentSettings settings;
+  private volatile String ownHost;
+  private volatile int blockPort;
+  private volatile int controlPort;
+
+  AgentEndpoints(RegionAgentSettings settings) {
+    this.settings = settings;
+    this.ownHost = settings.bindHost();
+  }
+
+  /** Opens the two ports. */
+  void open(BlockServer blocks, ControlServer control) {
+    blockPort = open(blocks::listen, settings.ports().block());
+    controlPort = open(control::listen, settings.ports().control());
+  }
+
+  private int open(BiFunction<String, Integer, Future<Integer>> listen, int port) {
+    return Futures.await(listen.apply(settings.bindHost(), port), "open port " + port);
+  }
+
+  /**
+   * Looks for the machine's address, and returns whether it has changed. Uses the network only when
+   * the machine has lost the last address, so an idle site sends nothing.
+   */
+  boolean follow() {
+    if (!ALL_ADDRESSES.contains(settings.bindHost()) || hasAddress()) {
+      return false;
+    }
+    try {
+      ownHost = KafkaRoute.ownAddress(settings.kafka().bootstrapServers());
+    } catch (IOException | IllegalArgumentException e) {
+      // The agent's status shows that Kafka is unreachable.
+      LOGGER.atDebug().addKeyValue("reason", e.getMessage()).log("own address not found");
+      return false;
+    }
+    LOGGER.atInfo().addKeyValue("address", ownHost).log("own address found");
+    return true;
+  }
+
+  private boolean hasAddress() {
+    try {
+      return !OwnAddress.of(ownHost).isAnyLocalAddress();
+    } catch (UnknownHostException e) {
+      return false;
+    }
+  }
+
+  String host() {
+    return ALL_ADDRESSES.contains(settings.advertisedHost()) ? ownHost : settings.advertisedHost();
+  }
+
+  Endpoint block() {
+    return Endpoint.of(host(), settings.ports().advertisedBlock().orElse(blockPort));
+  }
+
+  Endpoint control() {
+    return Endpoint.of(host(), settings.ports().advertisedControl().orElse(controlPort));
+  }
+
+  /** The control port at the machine's own address, whatever the settings name. */
+  Endpoint own() {
+    return Endpoint.of(ownHost, controlPort);
+  }
+}
