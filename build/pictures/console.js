@@ -9,14 +9,14 @@ async function main(executablePath, link) {
     await page.goto(`${link.split('#')[0]}#/${view}`);
     await page.reload();
   };
-  const save = async (name) => {
+  const save = async (name, most = Infinity) => {
     await page.locator('main:not([aria-busy]) tbody').first().waitFor();
     await page.mouse.move(0, 0);
     await page.waitForTimeout(1000);
     const bottom = await page
       .locator('main > *, dialog')
       .evaluateAll((parts) => Math.max(...parts.map((part) => part.getBoundingClientRect().bottom)));
-    await page.screenshot({ path: `${name}.png`, fullPage: true, clip: { x: 0, y: 0, width: 1280, height: bottom + 24 } });
+    await page.screenshot({ path: `${name}.png`, fullPage: true, clip: { x: 0, y: 0, width: 1280, height: Math.min(most, bottom + 24) } });
   };
 
   await page.goto(link);
@@ -44,6 +44,11 @@ async function main(executablePath, link) {
     await open(view);
     await save(name);
   }
+  
+  // Thirty sites do not fit on one machine, so this picture shows the examples of the console's tests.
+  await page.addInitScript({ path: `${__dirname}/../../deploy/system-tests/src/test/resources/console/examples.js` });
+  await open('regions?thirty');
+  await save('regions', 640);
   await browser.close();
 }
 

@@ -99,9 +99,13 @@
     store: agents ? { kind: name === VIRGINIA ? 'S3' : 'DIRECTORY', location: name === VIRGINIA ? 's3://images/virginia' : '/var/lib/sealift/store' } : undefined,
     keyProtection: name === VIRGINIA ? { kind: 'VAULT', problem: 'Vault is sealed', unprotectedImages: 1, unprotectedSnapshots: 2, examples: [{ imageId: 'm-1', name: 'web:3', owner: 'admin' }] }
       : agents ? { kind: agents === 3 ? 'CREDENTIAL' : 'PASSWORD_FILE', unprotectedImages: 0, unprotectedSnapshots: 0, examples: [] } : undefined,
+    lastSeenAt: ago(agents ? 5 : 3 * HOUR),
     running: busy, waiting: agents ? 0 : 1, bytesPerSecond: rate * MIB });
   const regions = [region(FRANKFURT, 3, 5120, 12288, 0, 0), region(DUBLIN, 2, 1022.02, 1023, 1, 118), region(OSAKA, 2, 3800, 8192, 1, 64), region(SINGAPORE, 1, 41.2, 4096, 1, 0), region(VIRGINIA, 2, 2 ** 20, 2 ** 20, 2, 238), region(ZURICH, 0, 0, 0, 0, 0)];
-  const agents = regions.flatMap((each) => Array.from({ length: each.agents }, (agent, i) => ({ agentId: `${each.region}-${i + 1}`, region: each.region, softwareVersion: '1.2.0', slots: 8, freeSlots: 8 - 2 * each.running,
+  const shops = Array.from({ length: 24 }, (each, i) => region(`site-${i + 10}`, i === 7 ? 0 : 1, i === 7 ? 0 : 40 + 37 * (i % 9), i === 7 ? 0 : 480, 0, 0))
+    .map((each, i) => ({ ...each, via: i % 6 === 0 ? FRANKFURT : undefined, limitBytesPerSecond: [0, 2 * MIB][i % 11 - 3] }));
+  const isThirty = () => location.hash.includes('thirty');
+  const agents = regions.flatMap((each) => Array.from({ length: each.agents }, (agent, i) => ({ agentId: `${each.region}-${i + 1}`, region: each.region, softwareVersion: '1.2.0', blockEndpoint: `10.4.${i}.17:7420`, slots: 8, freeSlots: 8 - 2 * each.running,
     sealEngine: 'AES-GCM', sealBytesPerSecond: 4200 * MIB, at: ago(2 + 500 * i), alive: i === 0 })));
   const account = (accountId, role, age, enabled) => ({ accountId, role, createdAt: ago(age), accessKeys: enabled.map((each) => ({ accessKeyId: id('a').slice(2).toUpperCase(), enabled: true, ...each })) });
   const host = (description, more) => ({ description, scope: { allow: 'PULL', regions: [FRANKFURT], images: ['web'] }, ...more });
@@ -130,13 +134,13 @@
     versions: [version(1, 0, [...images, shared].filter(({ name }) => name === first.name).map(held), { latest: true, createdAt: first.createdAt, digest: first.digest, sizeBytes: sum(first.disks, 'sizeBytes') })] });
   const missing = (name) => ({ region: name, state: 'MISSING', progress: 0, reason: 'the region has no running agent' });
   function replicated() {
-    const further = location.hash.includes('thirty') ? Array.from({ length: 24 }, (each, i) => `site-${i + 10}`) : [];
+    const further = isThirty() ? shops.map((each) => each.region) : [];
     const complete = [OSAKA, SINGAPORE, DUBLIN, FRANKFURT, VIRGINIA, ...further];
     const everywhere = (names) => names.map((name) => held({ ...web, region: name, origin: 'COPY' }));
     // The state of the older versions in Osaka.
     const osaka = /osaka=(\w+)/.exec(location.hash)?.[1] || 'AVAILABLE';
     const older = (names) => everywhere(names).map((each) => (each.region === OSAKA ? { ...each, state: osaka } : each));
-    const ruled = [...complete, ZURICH].sort().map((name) => ({ region: name, keyName: 'default', optional: name === ZURICH, ...(name === DUBLIN && under(keys[1])) }));
+    const ruled = [...complete, ZURICH].sort().map((name) => ({ region: name, keyName: 'default', optional: name === ZURICH, versionsBehind: { [ZURICH]: 2, 'site-17': 1 }[name] ?? 0, ...(name === DUBLIN && under(keys[1])) }));
     return { name: web.name, owner: 'platform', latest: 11, versionCount: 6, shares: [{ account: 'partner' }, { account: 'qa', version: 11 }], rule: { allRegions: false, regions: ruled, keep: 2, graceSeconds: DAY, manual: false, held: false }, versions: [
       version(12, 2 * HOUR, [...[web, ...running].map(held), ...everywhere(further), missing(ZURICH)], { state: 'CANDIDATE', label: web.label, digest: web.digest, waitsFor: running.map((each) => each.region) }),
       version(11, 7 * DAY, [...everywhere(complete), missing(ZURICH)], { latest: true, label: 'build 4630' }),
@@ -146,7 +150,8 @@
       version(3, 200 * DAY, older([...complete, ZURICH]), { pinned: true, label: 'the last one with the old kernel' }),
     ] };
   }
-  const families = (query) => (query.get('owner') === 'others' ? [single(shared)] : [replicated(), ...images.filter((each) => each.origin === 'IMPORT' && each !== web).map(single)])
+  const overseen = () => ({ ...replicated(), owner: 'images', name: 'pos' });
+  const families = (query) => (query.get('owner') === 'others' ? [single(shared)] : query.has('account') ? [overseen()] : [replicated(), ...(/thirty|regions/.test(location.hash) ? [overseen()] : []), ...images.filter((each) => each.origin === 'IMPORT' && each !== web).map(single)])
     .filter(({ name }) => name.includes(query.get('search') || '') && name === (query.get('name') || name))
     .map((family) => ({ ...family, versions: family.versions.slice(0, query.get('versions') || undefined) }));
 
@@ -162,6 +167,8 @@
       { subject: 'platform/' + VIRGINIA, remedy: remedy('remove the region if you do not trust it; otherwise check each image and use it again', 'image verify', 'web-frontend:9', '--region', VIRGINIA) }),
     problem('RULE_STUCK', undefined, 20 * MINUTE, `The rule cannot bring web-frontend:12 to ${DUBLIN}: key customer's is disabled.`,
       { subject: 'platform/web-frontend', image: web.name, remedy: remedy('give the rule another key, or enable this one', 'key enable', "customer's", '--region', DUBLIN) }),
+    problem('RELEASE_BLOCKED', undefined, 2 * HOUR, `The release of web-frontend:12 waits for ${SINGAPORE}, whose copy fails.`,
+      { subject: 'platform/web-frontend', image: web.name, remedy: remedy('to release without it', 'image replicate', web.name, '--optional', `${ZURICH},${SINGAPORE}`) }),
     problem('STORE_NEARLY_FULL', SINGAPORE, 5 * DAY, `The store of region ${SINGAPORE} is almost full: 1 % is free. Delete old images or add space.`, { severity: 'WARNING' }),
     problem('BACKUP_MISSING', undefined, 9 * DAY, `There is no backup of the key ring of ${SINGAPORE}.`,
       { subject: 'cluster', severity: 'WARNING', remedy: remedy("run on the region's machine", 'backup', 'BACKUPS', '--passphrase-file', 'FILE') }),
@@ -173,7 +180,7 @@
   const lists = {
     '/v1/sessions/current': () => ({ accountId: 'platform', role: 'ADMINISTRATOR' }),
     '/v1/resource-groups': () => ({ resourceGroups: [{ resourceGroupId: 'rg-1', name: 'production' }] }),
-    '/v1/regions': () => ({ regions, maxTargets: 5 }),
+    '/v1/regions': () => ({ regions: isThirty() ? [...regions, ...shops] : regions, maxTargets: 5 }),
     '/v1/problems': () => list('problems', problems),
     '/v1/families': (query) => list('families', families(query)),
     '/v1/families/replicate': (query, { keep }) => ({ family: replicated(), copies: [{ version: 11, region: ZURICH }], deletions: keep === 1 ? [10, 9, 8] : [10, 8] }),
@@ -186,6 +193,7 @@
     '/v1/usage': () => ({ usage: [{ accountId: 'ci', region: ZURICH, storedBytes: 470 * 2 ** 30, quotaBytes: 500 * 2 ** 30 },
       { accountId: 'platform', region: SINGAPORE, storedBytes: 310 * 2 ** 30, quotaBytes: 2 ** 40 }, { accountId: 'platform', region: ZURICH, storedBytes: 120 * 2 ** 30 }] }),
     '/v1/links': () => ({ links: [...[DUBLIN, OSAKA, VIRGINIA].map((name, i) => ({ source: FRANKFURT, target: name, state: 'OPEN', roundTripMicros: 24000 * (1 + 3 * i), bytesPerSecond: (118 - 30 * i) * MIB })),
+      ...shops.map((each, i) => ({ source: FRANKFURT, target: each.region, state: 'OPEN', roundTripMicros: 9000 + 2300 * i })),
       { source: VIRGINIA, target: FRANKFURT, state: 'CLOSED', address: 'virginia.example:7420', problem: 'no answer' }] }),
     '/v1/certificates': () => ({ hasAuthority: true, certificates: [] }),
     '/v1/operations': () => list('operations', [{ operationId: 'j-1', kind: 'VERIFICATION', subject: 'web-frontend:9', cancellable: true }, { operationId: 'j-2', kind: 'KEY_ROTATE', subject: 'prod', cancellable: false }]

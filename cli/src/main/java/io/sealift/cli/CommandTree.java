@@ -3,6 +3,7 @@ package io.sealift.cli;
 import static io.sealift.api.AccountApi.REMOVE_WEBHOOK;
 import static io.sealift.api.AccountApi.TEST_WEBHOOK;
 
+import io.sealift.api.Remedy;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.command.account.AccessKeyAction;
@@ -33,6 +34,7 @@ import io.sealift.cli.help.CommandHelp;
 import io.sealift.cli.help.CompletionCommand;
 import io.sealift.cli.help.HelpCommand;
 import io.sealift.cli.help.VersionCommand;
+import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.download.Address;
 import io.sealift.copy.SnapshotGeometry;
 import java.io.InputStream;
@@ -44,6 +46,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.TypeConversionException;
 
 /** All commands, assembled by hand. A run creates only the commands that it needs. */
@@ -110,6 +114,7 @@ public final class CommandTree {
   private CommandLine build(List<String> words) {
     CommandLine root = program().build(words);
     Subcommand.connect(root, environment, input);
+    addAccountOptions(root);
     CommandHelp.complete(root, GROUPS, environment.getOrDefault(SOURCE_COMMANDS, ""));
     CommandFailures failures = new CommandFailures();
     // Otherwise a file named @x, found by a wildcard, could add options.
@@ -121,6 +126,19 @@ public final class CommandTree {
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
     root.setExecutionStrategy(new NativeCodeCheck(temporary, new OutputCheck()));
     return root;
+  }
+
+  private static void addAccountOptions(CommandLine tree) {
+    CommandSpec command = tree.getCommandSpec();
+    if (ProgramName.takesAccount(command) && command.findOption(Remedy.ACCOUNT) == null) {
+      command.addOption(
+          OptionSpec.builder(Remedy.ACCOUNT)
+              .type(String.class)
+              .paramLabel("ACCOUNT")
+              .description("Act for this account. Administrators only.")
+              .build());
+    }
+    tree.getSubcommands().values().forEach(CommandTree::addAccountOptions);
   }
 
   private CommandGroup program() {

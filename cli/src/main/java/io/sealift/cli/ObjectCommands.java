@@ -92,7 +92,7 @@ record ObjectCommands(LongFunction<SnapshotGeometry> geometry) {
 
   CommandGroup job() {
     CommandGroup job = new CommandGroup("job", "Follow, pause, limit and cancel copies.");
-    job.add("list", () -> listOfAccounts(Listing.jobs(), "jobs"), "List jobs, newest first.");
+    job.add("list", () -> list(Listing.jobs()), "List jobs, newest first.");
     job.add("show", JobShow::new);
     job.add("watch", JobWatch::new);
     job.add("cancel", () -> new JobAction(JobApi.CANCEL_JOB), "Cancel a job or one target.");
@@ -108,7 +108,7 @@ record ObjectCommands(LongFunction<SnapshotGeometry> geometry) {
         new CommandGroup("operation", "See and cancel work other than copies.");
     operation.add(
         "list",
-        () -> listOfAccounts(Listing.operations(), "operations"),
+        () -> list(Listing.operations()),
         "List unfinished key changes, verifications and rebuilds.");
     operation.add("cancel", OperationCancel::new);
     return operation;
@@ -163,11 +163,6 @@ record ObjectCommands(LongFunction<SnapshotGeometry> geometry) {
     CommandLine usage = list(Listing.usage());
     usage.getCommandSpec().name("usage").aliases(new String[0]);
     return usage;
-  }
-
-  private static CommandLine listOfAccounts(Listing<?, ?> listing, String noun) {
-    String description = "The %s of all accounts. Administrators only.".formatted(noun);
-    return withFlag(list(listing), description, "-A", "--all-accounts");
   }
 
   private CommandLine scheduleDeletion() {

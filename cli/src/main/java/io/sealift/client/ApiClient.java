@@ -223,7 +223,7 @@ public final class ApiClient {
     String method = route.method();
     byte[] body = method.equals("POST") ? ApiJson.encode(request) : new byte[0];
     List<Map.Entry<String, String>> parameters =
-        body.length == 0 ? List.copyOf(ApiJson.texts(request).entrySet()) : List.of();
+        settings.query(route.path(), body.length == 0 ? ApiJson.texts(request) : Map.of());
     URI uri = URI.create(settings.endpoint().resolve(route.path()) + queryText(parameters));
     Map<String, String> headers = new TreeMap<>();
     if (body.length > 0) {

@@ -6,9 +6,11 @@ import io.sealift.tls.TrustedAuthorities;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -17,8 +19,18 @@ import javax.net.ssl.SSLContext;
  *
  * @param authorities a PEM file with the trusted authorities of an HTTPS endpoint; the JDK's
  *     without it
+ * @param account the one that an administrator acts for
  */
-public record ClientSettings(URI endpoint, AccessKey accessKey, Optional<Path> authorities) {
+public record ClientSettings(
+    URI endpoint, AccessKey accessKey, Optional<Path> authorities, Optional<String> account) {
+  /** The other paths are the same for all accounts, or about the caller's own access key. */
+  private static final Pattern PATHS_OF_ACCOUNTS =
+      Pattern.compile("/v1/(images|families|versions|lookup|jobs|operations|keys)(/.*)?");
+
+  public ClientSettings(URI endpoint, AccessKey accessKey, Optional<Path> authorities) {
+    this(endpoint, accessKey, authorities, Optional.empty());
+  }
+
   /** Environment: the coordinator's address, as {@code http://host:port}. */
   public static final String ENDPOINT = "SEALIFT_ENDPOINT";
 
@@ -112,5 +124,18 @@ public record ClientSettings(URI endpoint, AccessKey accessKey, Optional<Path> a
     } catch (IOException e) {
       throw CommandFailure.usage("%s: %s".formatted(name, e.getMessage()), e);
     }
+  }
+
+  public ClientSettings forAccount(Optional<String> owner) {
+    return new ClientSettings(endpoint, accessKey, authorities, owner);
+  }
+
+  /** Returns the parameters of a request to this path: its own, and the account. */
+  List<Map.Entry<String, String>> query(String path, Map<String, String> own) {
+    Map<String, String> all = new TreeMap<>(own);
+    account
+        .filter(any -> PATHS_OF_ACCOUNTS.matcher(path).matches())
+        .ifPresent(name -> all.put("account", name));
+    return List.copyOf(all.entrySet());
   }
 }

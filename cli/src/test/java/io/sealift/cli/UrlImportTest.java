@@ -108,14 +108,14 @@ class UrlImportTest extends WithTransfers {
     key = MemoryCoordinator.ALICE;
     assertThat(importing(secretUrl, "--checksum", checksum).exitCode()).isZero();
     assertThat(server.seen).as("the file is downloaded and compared again").hasSize(2);
-    assertThat(advice).endsWith("as account alice: sealift image withdraw debian-12:2 debian-12:4");
+    assertThat(advice).endsWith("sealift image withdraw debian-12:2 debian-12:4 --account alice");
     assertEnded(run("image withdraw debian-12:2 debian-12:4 --json"), 2, "one version at a time");
+    key = MemoryCoordinator.ADMINISTRATOR;
     assertThat(run(advice.substring(advice.indexOf("image withdraw"))).out())
         .contains("debian-12:2 is withdrawn", "debian-12:4 is withdrawn; latest is debian-12:3");
-    key = MemoryCoordinator.ADMINISTRATOR;
     assertThat(json(disable).get("imported").findValuesAsText("repeats"))
         .containsExactly("debian-12:1");
-    assertEnded(run(disable), 0, "as account alice: sealift image delete debian-12:3");
+    assertEnded(run(disable), 0, "sealift image delete debian-12:3 --account alice");
     key = MemoryCoordinator.ALICE;
     assertThat(run("image delete debian-12:3").exitCode()).isZero();
   }

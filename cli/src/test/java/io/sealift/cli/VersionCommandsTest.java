@@ -71,7 +71,8 @@ class VersionCommandsTest extends WithCoordinator {
                     client,
                     job,
                     waits,
-                    new ProgramName("sealift", List.of(), false, Optional.empty()))
+                    new ProgramName(
+                        "sealift", List.of(), false, Optional.empty(), Optional.empty()))
                 ::untilStarted)
         .isInstanceOf(InterruptedException.class);
 

@@ -7,6 +7,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * The versions of one name. Only the owner sees the rule and the shares.
@@ -66,4 +67,14 @@ public record FamilyJson(
       boolean optional,
       boolean leftOut,
       int versionsBehind) {}
+
+  /** Returns the family with each of its remedies changed. */
+  public FamilyJson mapRemedies(UnaryOperator<Remedy> change) {
+    UnaryOperator<VersionJson.VersionCopy> ofCopy =
+        copy -> copy.withRemedy(copy.remedy().map(change));
+    return withVersions(
+        versions.stream()
+            .map(each -> each.withRegions(each.regions().stream().map(ofCopy).toList()))
+            .toList());
+  }
 }

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param since when it began; if the cluster has no record of that, when this coordinator first saw
  *     it
  * @param region the affected region, if there is only one
- * @param image the name of the affected images, if they belong to the caller's account
+ * @param image the name of the affected images; {@code ACCOUNT/NAME} for those of another account
  */
 public record Problem(
     String code,

@@ -4,6 +4,7 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.BackupCoverage;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,6 +12,7 @@ import java.util.Optional;
  * A region as users see it.
  *
  * @param agents number of running agents
+ * @param lastSeenAt when an agent was last heard; absent if that is not known
  * @param store absent while no agent runs
  * @param keyProtection absent while no agent runs
  * @param storeFreeBytes exactly 1 PiB for a bucket without a limit
@@ -34,6 +36,7 @@ import java.util.Optional;
 public record RegionJson(
     RegionId region,
     int agents,
+    Optional<Instant> lastSeenAt,
     Optional<StoreJson> store,
     Optional<KeyProtectionJson> keyProtection,
     long storeFreeBytes,

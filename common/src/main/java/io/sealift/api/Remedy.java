@@ -2,6 +2,7 @@ package io.sealift.api;
 
 import io.sealift.protocol.ForeignText;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -13,6 +14,15 @@ import java.util.stream.Stream;
  * @param arguments not quoted; the user replaces a word in capitals, such as {@code FILE}
  */
 public record Remedy(String purpose, String command, List<String> arguments) {
+  /** The option with which an administrator acts for another account. */
+  public static final String ACCOUNT = "--account";
+
+  private static final Pattern TAKES_ACCOUNT =
+      Pattern.compile(
+          "image"
+              + " (list|show|copy|replicate|rollback|withdraw|release|pin|unpin|verify|repair|delete)|key"
+              + " (list|show|enable|cancel-deletion)|(job|operation) [a-z]+");
+
   public Remedy {
     arguments = arguments.stream().map(ForeignText::of).toList();
   }
@@ -25,6 +35,20 @@ public record Remedy(String purpose, String command, List<String> arguments) {
   public static Remedy restore(String purpose, String... options) {
     Stream<String> needed = Stream.of("BACKUPS", "--passphrase-file", "FILE");
     return new Remedy(purpose, "restore", Stream.concat(needed, Stream.of(options)).toList());
+  }
+
+  /** Whether a command, such as {@code image repair}, has the option {@link #ACCOUNT}. */
+  public static boolean takesAccount(String command) {
+    return TAKES_ACCOUNT.matcher(command).matches();
+  }
+
+  /** Returns this remedy for an administrator, whose own account has other images and keys. */
+  public Remedy forAccount(Object owner) {
+    if (!takesAccount(command) || arguments.contains(ACCOUNT)) {
+      return this;
+    }
+    return of(
+        purpose, command, Stream.concat(arguments.stream(), Stream.of(ACCOUNT, owner)).toArray());
   }
 
   /** Returns a sentence that ends with this remedy, for readers that take only text. */

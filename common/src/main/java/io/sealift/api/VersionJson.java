@@ -80,5 +80,6 @@ public record VersionJson(
       Optional<Boolean> paused,
       Optional<Long> bytesTotal,
       Optional<Long> bytesTransferred,
-      Optional<Long> storedBytes) {}
+      Optional<Long> storedBytes)
+      implements VersionJsonVersionCopyBuilder.With {}
 }

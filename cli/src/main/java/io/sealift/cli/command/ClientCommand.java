@@ -1,10 +1,14 @@
 package io.sealift.cli.command;
 
+import io.sealift.api.AccountApi;
+import io.sealift.api.AccountApi.SessionJson;
+import io.sealift.api.AccountRole;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.site.SavedSites;
 import io.sealift.client.site.Sites;
+import io.sealift.copy.AccountId;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -31,11 +35,22 @@ public abstract class ClientCommand extends TerminalCommand {
     clusterSource = cluster.source();
     console = cluster.console().resolve("console/");
     ApiClient client =
-        new ApiClient(cluster.settings(), TIMEOUT, this::note)
+        new ApiClient(cluster.settings().forAccount(program().account()), TIMEOUT, this::note)
             .withProxyOf(environment())
             .unless(cluster.isStopped());
     api = Optional.of(client);
     run(client);
+  }
+
+  /** Returns the user's account, if the user is an administrator and has not named an account. */
+  protected final Optional<AccountId> overseer(ApiClient client)
+      throws IOException, InterruptedException {
+    if (program().account().isPresent()) {
+      return Optional.empty();
+    }
+    SessionJson session = client.call(AccountApi.GET_SESSION);
+    return Optional.of(session.accountId())
+        .filter(any -> session.role().is(AccountRole.ADMINISTRATOR));
   }
 
   /** A command that changes what sites serve, or to whom, must use this before it ends. */

@@ -55,7 +55,8 @@ public final class StatusCommand extends ClientCommand {
     List<LinkJson> links = List.of();
     if (session.scope().isEmpty()) {
       links = hurried.call(RegionApi.LIST_LINKS).links();
-      ListFilter one = ListFilter.NONE.limit(1);
+      boolean isAdministrator = session.role().is(AccountRole.ADMINISTRATOR);
+      ListFilter one = (isAdministrator ? ListFilter.NONE.allAccounts() : ListFilter.NONE).limit(1);
       int jobs = hurried.call(JobApi.LIST_JOBS, one.state(JobState.RUNNING)).total();
       int operations = hurried.call(JobApi.LIST_OPERATIONS, one).total();
       result.put("links", links);
@@ -105,7 +106,12 @@ public final class StatusCommand extends ClientCommand {
   private static List<String> row(RegionJson region) {
     return List.of(
         region.region().value(),
-        String.valueOf(region.agents()),
+        region.agents()
+            + region
+                .lastSeenAt()
+                .filter(at -> region.agents() == 0)
+                .map(at -> " (seen %s)".formatted(Amounts.age(at, Instant.now())))
+                .orElse(""),
         String.valueOf(region.running()),
         StoreAndKeys.store(region),
         StoreAndKeys.keys(region),

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Writes command lines with the name by which the user has called the program, so that they can be
@@ -18,9 +19,14 @@ import picocli.CommandLine.Model.CommandSpec;
  * @param isSite whether the option names the directory of an installed site
  * @param trial the directory of the trial that the command has found. Without it, a hint to start
  *     or to back up the trial would use the working directory, and so another cluster.
+ * @param account the one that an administrator acts for
  */
 public record ProgramName(
-    String calledAs, List<String> cluster, boolean isSite, Optional<Path> trial) {
+    String calledAs,
+    List<String> cluster,
+    boolean isSite,
+    Optional<Path> trial,
+    Optional<String> account) {
   /** These work on the files of a cluster, so they have {@code --dir} but no {@code --context}. */
   private static final String FILE_COMMANDS = "up|backup|restore";
 
@@ -54,7 +60,16 @@ public record ProgramName(
         command.root().name(),
         List.copyOf(cluster),
         mixin(command, SiteOption.class).filter(SiteOption::isSite).isPresent(),
-        mixin(command, TrialOption.class).flatMap(TrialOption::trial));
+        mixin(command, TrialOption.class).flatMap(TrialOption::trial),
+        Optional.ofNullable(command.findOption(Remedy.ACCOUNT))
+            .filter(any -> takesAccount(command))
+            .map(OptionSpec::<String>getValue));
+  }
+
+  /** Other commands may have an option with the same name and another meaning. */
+  public static boolean takesAccount(CommandSpec command) {
+    return command.parent() != null
+        && Remedy.takesAccount(command.parent().name() + " " + command.name());
   }
 
   private static <T> Optional<T> mixin(CommandSpec command, Class<T> type) {
@@ -94,7 +109,7 @@ public record ProgramName(
     } else if (words.get(0).matches(FILE_COMMANDS)) {
       trial.ifPresent(directory -> words.addAll(List.of("--dir", directory.toString())));
     }
-    words.addAll(remedy.arguments());
+    words.addAll(account.map(remedy::forAccount).orElse(remedy).arguments());
     return calledAs + " " + words.stream().map(ShellWord::quoted).collect(Collectors.joining(" "));
   }
 

@@ -15,11 +15,21 @@ class ProgramNameTest {
   @Test
   void aBackupTakesTheDirectoryButNoContext() {
     assertThat(
-            new ProgramName("sealift", List.of("--dir", "my lab"), false, Optional.empty())
+            new ProgramName(
+                    "sealift",
+                    List.of("--dir", "my lab"),
+                    false,
+                    Optional.empty(),
+                    Optional.empty())
                 .command("backup", "DIR"))
         .isEqualTo("sealift backup --dir 'my lab' DIR");
     assertThat(
-            new ProgramName("sealift", List.of("--context", "lab"), false, Optional.empty())
+            new ProgramName(
+                    "sealift",
+                    List.of("--context", "lab"),
+                    false,
+                    Optional.empty(),
+                    Optional.empty())
                 .command("backup", "DIR"))
         .isEqualTo("sealift backup DIR");
   }
@@ -39,7 +49,8 @@ class ProgramNameTest {
   @Test
   void onlyBackupAndRestoreTakeTheDirectoryOfASite() {
     ProgramName atSite =
-        new ProgramName("sealift", List.of("--dir", "/etc/sealift"), true, Optional.empty());
+        new ProgramName(
+            "sealift", List.of("--dir", "/etc/sealift"), true, Optional.empty(), Optional.empty());
 
     assertThat(atSite.command("restore")).isEqualTo("sealift restore --dir /etc/sealift");
     assertThat(atSite.command("confirm-restore")).isEqualTo("sealift confirm-restore");
@@ -48,7 +59,8 @@ class ProgramNameTest {
   @Test
   void aShellReadsEachArgumentAsOneWord() {
     ProgramName program =
-        new ProgramName("./sealift", List.of("--context", "lab"), false, Optional.empty());
+        new ProgramName(
+            "./sealift", List.of("--context", "lab"), false, Optional.empty(), Optional.empty());
 
     assertThat(program.command("image delete", "a; reboot"))
         .isEqualTo("./sealift image delete --context lab 'a; reboot'");

@@ -1,6 +1,8 @@
 package io.sealift.coordinator.account;
 
 import io.sealift.api.AccountApi;
+import io.sealift.api.AccountRole;
+import io.sealift.api.ApiRoute;
 import io.sealift.api.HoldApi;
 import io.sealift.api.ImageApi;
 import io.sealift.api.ImportRequest;
@@ -11,6 +13,7 @@ import io.sealift.api.KeyPermission;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.api.RegionApi;
+import io.sealift.api.Remedy;
 import io.sealift.api.TransferApi;
 import io.sealift.api.VersionApi;
 import io.sealift.coordinator.rules.FieldRules;
@@ -18,12 +21,16 @@ import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.FamilyId;
+import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides what an access key with a scope or an expiry may do, for all interfaces. An action that
@@ -73,9 +80,61 @@ public final class Permissions {
           KeyApi.LIST_KEYS.toString(),
           KeyApi.GET_KEY.toString());
 
+  /**
+   * An administrator may do this for another account. Nothing here reads or imports a disk, gives
+   * access to one, or disables a key.
+   */
+  private static final Set<String> FOR_OWNER =
+      Stream.of(
+              ImageApi.LIST_IMAGES,
+              ImageApi.GET_IMAGE,
+              ImageApi.VERIFY_IMAGE,
+              ImageApi.REPAIR_IMAGE,
+              ImageApi.DELETE_IMAGE,
+              HoldApi.REMOVE_HOLD,
+              KeyApi.LIST_KEYS,
+              KeyApi.GET_KEY,
+              KeyApi.ENABLE_KEY,
+              KeyApi.CANCEL_KEY_DELETION)
+          .map(ApiRoute::toString)
+          .collect(Collectors.toUnmodifiableSet());
+
+  /** The same holds for all actions below these paths. */
+  private static final Pattern PATHS_FOR_OWNER =
+      Pattern.compile("[A-Z]+ /v1/(families|versions|lookup|jobs|operations)(/.*)?");
+
+  private static final Pattern ADMINISTRATIVE =
+      Pattern.compile("(region|account) .*|rebuild|confirm-restore");
+
   private static final String FIELD = "authorization";
 
   private Permissions() {}
+
+  /** Whether an administrator may request this action for another account. */
+  public static boolean isForOwner(String action) {
+    return FOR_OWNER.contains(action) || PATHS_FOR_OWNER.matcher(action).matches();
+  }
+
+  /**
+   * Returns a remedy so that it works for the caller, or else says who can run it.
+   *
+   * @param owner the account with the objects that the remedy names
+   */
+  public static Remedy remedyFor(Identity caller, AccountId owner, Remedy remedy) {
+    if (caller.role() == AccountRole.ADMINISTRATOR || caller.equals(Identity.NOBODY)) {
+      return owner.equals(caller.account()) ? remedy : remedy.forAccount(owner);
+    }
+    String command = remedy.command();
+    boolean mayRun =
+        !Remedy.takesAccount(command)
+            || command.equals("image list")
+            || (caller.scope().isEmpty() && (caller.mayChange() || command.endsWith(" list")));
+    String who =
+        ADMINISTRATIVE.matcher(command).matches() ? "an administrator" : mayRun ? "" : "the owner";
+    return who.isEmpty() || remedy.purpose().contains(who)
+        ? remedy
+        : new Remedy("%s (ask %s)".formatted(remedy.purpose(), who), command, remedy.arguments());
+  }
 
   /** Refuses an expired key, and an action that the scope does not have. */
   static void requireAction(Identity caller, String action, Instant now) {

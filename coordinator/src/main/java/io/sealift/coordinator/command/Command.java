@@ -24,7 +24,6 @@ public sealed interface Command
         Command.SubmitImport,
         Command.CompleteImport,
         Command.ControlJob,
-        Command.CancelAnyJob,
         Command.CancelOperation,
         Command.SetQuota,
         Command.LimitJob,
@@ -87,16 +86,7 @@ public sealed interface Command
   /** Cancels, pauses, resumes or retries a job or one of its targets. Outcome: the job's id. */
   record ControlJob(CopyJobId jobId, Optional<RegionId> region, Action action) implements Command {}
 
-  /**
-   * Cancels a job of any account. Only for administrators. It is a separate command, because an
-   * administrator's key with a scope may send {@link ControlJob}. Outcome: the job's id.
-   */
-  record CancelAnyJob(CopyJobId jobId, Optional<RegionId> region) implements Command {}
-
-  /**
-   * Cancels one of the account's operations, or any for an administrator. Outcome: the operation's
-   * id.
-   */
+  /** Cancels one of the account's operations. Outcome: the operation's id. */
   record CancelOperation(CopyJobId operationId) implements Command {}
 
   /**

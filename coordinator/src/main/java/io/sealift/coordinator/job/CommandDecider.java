@@ -90,8 +90,7 @@ record CommandDecider(DecisionContext context) implements Decider {
       return completeImport(account, complete);
     } else if (command instanceof Command.ControlJob control) {
       return control(own(account).requireJob(control.jobId().value()), control);
-    } else if (command instanceof Command.CancelAnyJob cancel) {
-      return cancelAny(account, cancel);
+
     } else if (command instanceof Command.CancelOperation cancel) {
       OperationRules.toCancel(state(), account, cancel.operationId())
           .ifPresent(lifecycle()::cancel);
@@ -159,13 +158,6 @@ record CommandDecider(DecisionContext context) implements Decider {
     return again
         .map(CopyJobId::value)
         .orElseGet(() -> new JobControl(context).control(job, control));
-  }
-
-  private String cancelAny(AccountId caller, Command.CancelAnyJob cancel) {
-    own(caller).requireAdministrator();
-    AccountId owner = state().job(cancel.jobId()).map(CopyJob::account).orElse(caller);
-    return carryOut(
-        owner, new Command.ControlJob(cancel.jobId(), cancel.region(), Command.Action.CANCEL));
   }
 
   private String setQuota(AccountId caller, Command.SetQuota wanted) {

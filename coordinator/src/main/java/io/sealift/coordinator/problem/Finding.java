@@ -6,6 +6,7 @@ import io.sealift.api.Problem;
 import io.sealift.api.Problem.Severity;
 import io.sealift.api.Remedy;
 import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.account.Permissions;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.ForeignText;
@@ -88,8 +89,8 @@ final class Finding {
   }
 
   Problem seenBy(Identity caller) {
-    // Names are looked up in the caller's account, so they would select other images.
-    Optional<AccountId> other = owner.filter(account -> !account.equals(caller.account()));
+    AccountId account = owner.orElse(caller.account());
+    boolean isOwn = account.equals(caller.account());
     return new Problem(
         code.name(),
         subject,
@@ -97,15 +98,8 @@ final class Finding {
         ForeignText.printable(
             caller.role() == AccountRole.ADMINISTRATOR ? message + detail : message),
         since,
-        remedy.map(own -> other.map(account -> runBy(account, own)).orElse(own)),
+        remedy.map(own -> Permissions.remedyFor(caller, account, own)),
         region,
-        image.filter(name -> other.isEmpty()));
-  }
-
-  private static Remedy runBy(AccountId account, Remedy remedy) {
-    return new Remedy(
-        "%s, as account %s".formatted(remedy.purpose(), account),
-        remedy.command(),
-        remedy.arguments());
+        image.map(name -> isOwn ? name : account + "/" + name));
   }
 }

@@ -28,16 +28,12 @@ public record AccountResources(ClusterState state, AccountId account) {
   private static final String DEFAULT_GROUP = "default";
 
   public void requireAdministrator() {
-    if (!isAdministrator()) {
-      throw new RefusedException(Reason.NOT_ADMINISTRATOR, "account");
-    }
-  }
-
-  boolean isAdministrator() {
-    return state
+    if (state
         .account(account)
         .filter(found -> found.role() == AccountRole.ADMINISTRATOR)
-        .isPresent();
+        .isEmpty()) {
+      throw new RefusedException(Reason.NOT_ADMINISTRATOR, "account");
+    }
   }
 
   public Optional<Image> image(String id) {

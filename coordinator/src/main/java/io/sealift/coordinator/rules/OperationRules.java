@@ -56,11 +56,11 @@ public final class OperationRules {
    * @throws RefusedException if the account has no such operation, or cannot cancel it
    */
   public static Optional<Operation> toCancel(ClusterState state, AccountId account, CopyJobId id) {
-    boolean isAdministrator = new AccountResources(state, account).isAdministrator();
+
     Operation operation =
         state
             .operation(id)
-            .filter(found -> isAdministrator || found.account().equals(account))
+            .filter(found -> found.account().equals(account))
             .orElseThrow(() -> RefusedException.notFound(FIELD, "there is no operation " + id));
     if (operation.state() == OperationState.CANCELLED) {
       return Optional.empty();

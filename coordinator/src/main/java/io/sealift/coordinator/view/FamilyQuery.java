@@ -2,6 +2,7 @@ package io.sealift.coordinator.view;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.sealift.api.ImageStatus;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
@@ -12,6 +13,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Selects families and a page. They are ordered by name.
@@ -22,12 +24,15 @@ import java.util.Set;
  * @param owner the account's own families (default), or those with an image that is shared with it
  * @param versions 1 to 100000; how many of the newest versions each family shows, besides the
  *     latest of each region. By default, all
+ * @param allAccounts adds the families of all other accounts, as their owners see them; only for
+ *     administrators
  */
 public record FamilyQuery(
     Optional<String> name,
     Optional<TextSearch> search,
     Optional<Relation> owner,
     Optional<Integer> versions,
+    Optional<Boolean> allAccounts,
     @JsonUnwrapped ListPage page) {
 
   private static final int MOST = 100_000;
@@ -38,18 +43,36 @@ public record FamilyQuery(
     }
   }
 
+  /** Returns the account whose view of a family the caller gets. */
+  AccountId viewer(AccountId caller, FamilyId family) {
+    return allAccounts.orElse(false) ? family.account() : caller;
+  }
+
+  private List<FamilyId> unfiltered(ClusterState state, AccountId account) {
+    boolean wantsOwn = owner.orElse(Relation.OWN) == Relation.OWN;
+    if (!allAccounts.orElse(false)) {
+      return wantsOwn ? state.families().of(account) : shared(state, account);
+    }
+    Stream<AccountId> others =
+        state.all(Account.class, Account.KIND).stream()
+            .map(Account::accountId)
+            .filter(each -> !each.equals(account));
+    return Stream.concat(Stream.of(account).filter(any -> wantsOwn), others)
+        .flatMap(each -> state.families().of(each).stream())
+        .toList();
+  }
+
   List<FamilyId> select(ClusterState state, AccountId account) {
-    List<FamilyId> all =
-        owner.orElse(Relation.OWN) == Relation.SHARED
-            ? shared(state, account)
-            : state.families().of(account);
+    List<FamilyId> all = unfiltered(state, account);
     if (name.isEmpty() && search.isEmpty()) {
       return all;
     }
     return all.stream()
         .filter(id -> name.isEmpty() || name.get().equals(id.name()))
         .filter(
-            id -> search.isEmpty() || isFound(new FamilyVersions(state, id, account), search.get()))
+            id ->
+                search.isEmpty()
+                    || isFound(new FamilyVersions(state, id, viewer(account, id)), search.get()))
         .toList();
   }
 

@@ -71,11 +71,11 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
                             .toList())
                 .orElse(all),
             id -> {
-              FamilyVersions family = new FamilyVersions(state, id, account);
+              FamilyVersions family = new FamilyVersions(state, id, query.viewer(account, id));
               FamilyJson whole =
                   json(
                       family,
-                      family.rule().filter(rule -> id.account().equals(account)),
+                      family.rule().filter(rule -> id.account().equals(family.viewer())),
                       query.versions().orElse(Integer.MAX_VALUE),
                       now);
               return scoped.map(limit -> limit.part(whole)).orElse(whole);

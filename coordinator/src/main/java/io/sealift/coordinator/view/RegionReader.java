@@ -10,6 +10,7 @@ import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Snapshot;
@@ -72,6 +73,9 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
     return new RegionJson(
         region,
         alive.size(),
+        agents
+            .lastHeard(region)
+            .or(() -> RegionAbsence.of(state, region).flatMap(RegionAbsence::lastContact)),
         RegionViews.store(alive, isAdministrator),
         RegionViews.keyProtection(state, alive, counted),
         latest.map(AgentRegistered::storeFreeBytes).orElse(0L),

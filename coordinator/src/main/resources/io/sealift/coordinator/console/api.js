@@ -1,4 +1,6 @@
 // The public API. A session needs a cookie and a secret that only this page knows.
+import { currentView } from './address.js';
+
 export class ApiFailure extends Error {
   /** `text` is the message without its `remedy`. */
   constructor(status, code, message, { text, remedy } = {}) {
@@ -37,12 +39,24 @@ export async function hasSession() {
   return sessionStorage.getItem(SECRET) !== null;
 }
 
+// The other paths are the same for all accounts.
+const OF_ACCOUNTS = /^\/v1\/(images|families|versions|lookup|jobs|operations|keys)\b/;
+
+/** With `for=ACCOUNT` in the page's address, an administrator acts for that account. */
+function forAccount(path) {
+  const account = currentView().query.for;
+  return account && OF_ACCOUNTS.test(path) ? `${path}${path.includes('?') ? '&' : '?'}${new URLSearchParams({ account })}` : path;
+}
+
+/** The parameter with which a list shows an administrator all accounts. */
+export const overseen = ({ role }) => (role === 'ADMINISTRATOR' ? { allAccounts: true } : {});
+
 async function call(method, path, body, signal, more) {
   const headers = { ...more, accept: 'application/json', 'x-sealift-console': sessionStorage.getItem(SECRET) || 'none' };
   if (body !== undefined) headers['content-type'] = 'application/json';
   let answer;
   try {
-    answer = await fetch(path, {
+    answer = await fetch(forAccount(path), {
       method,
       headers,
       body: body === undefined ? undefined : JSON.stringify(body),

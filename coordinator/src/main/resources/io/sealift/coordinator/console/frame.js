@@ -33,16 +33,18 @@ const Brand = () => html`<a class="brand" href=${address('images')}><img src="ic
 function Pages({ view, pages }) {
   const [open, setOpen] = useState(false);
   const current = pages.find(({ id }) => id === view.page)?.under || view.page;
+  const urgent = (useProblems(TROUBLE_PAUSE).value || []).filter(needsPerson);
+  const troubles = pages.some(({ id }) => id === 'overview') ? urgent.map(({ subject }) => subject) : [];
   return html`<button type="button" class="nav-button quiet only-icon" aria-label=${t('nav')} aria-expanded=${open} onClick=${() => setOpen(!open)}><${Icon} name=${open ? 'close' : 'menu'} /></button>
     <${Brand} />
     <nav aria-label=${t('nav')} data-open=${open || null} onClick=${() => setOpen(false)}>
-      ${pages.filter(({ under }) => !under).map(({ id }) => html`<a key=${id} href=${address(id)} aria-current=${current === id ? 'page' : null}>${t('nav.' + id)}${id === 'overview' && html`<${TroubleMark} />`}</a>`)}
-    </nav>`;
+      ${pages.filter(({ under }) => !under).map(({ id }) => html`<a key=${id} href=${address(id)} aria-current=${current === id ? 'page' : null}>${t('nav.' + id)}${id === 'overview' && html`<${TroubleMark} names=${troubles} />`}</a>`)}
+    </nav>
+    ${troubles.length > 0 && html`<a class="badge narrow-trouble" data-tone="bad" href=${address('overview')}><${Icon} name="alert" /> <span class="unseen">${t('overview.attention')}:</span> ${troubles.length}</a>`}`;
 }
 
 /** Shows on every page that a problem needs a person. The overview explains it. */
-function TroubleMark() {
-  const names = (useProblems(TROUBLE_PAUSE).value || []).filter(needsPerson).map(({ subject }) => subject);
+function TroubleMark({ names }) {
   return names.length > 0 && html`<span class="trouble" aria-hidden="true" data-count=${names.length} title=${`${t('overview.attention')}: ${[...new Set(names)].join(', ')}`}></span>`;
 }
 

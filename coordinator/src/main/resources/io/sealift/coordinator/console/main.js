@@ -118,7 +118,7 @@ function Page({ view, session }) {
       <p><a href=${address('images')}>${t('nav.images')}</a></p><//></main>`;
   }
   const narrow = (changes) => go(address(view.page, view.id, { ...view.query, ...changes }), true);
-  return html`<main id="main" tabindex="-1"><${shown} key=${view.page + view.id} view=${view} session=${session} mayChange=${mayChange} narrow=${narrow} /></main>`;
+  return html`<main id="main" tabindex="-1"><${shown} key=${[view.page, view.id, view.query.for].join()} view=${view} session=${session} mayChange=${mayChange} narrow=${narrow} /></main>`;
 }
 
 render(html`<${App} />`, document.getElementById('app'));

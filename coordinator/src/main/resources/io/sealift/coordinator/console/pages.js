@@ -7,6 +7,7 @@ import { Job } from './jobs/job.js';
 import { Jobs } from './jobs/jobs.js';
 import { Keys } from './keys/keys.js';
 import { Overview } from './overview/overview.js';
+import { Region } from './regions/region.js';
 import { Regions } from './regions/regions.js';
 import { Snapshots } from './snapshots/snapshots.js';
 import { Family } from './versions/family.js';
@@ -21,7 +22,7 @@ const pages = [
   { id: 'overview', all: Overview },
   { id: 'jobs', all: Jobs, one: Job },
   { id: 'keys', all: Keys },
-  { id: 'regions', all: Regions },
+  { id: 'regions', all: Regions, one: Region },
   { id: 'accounts', all: Accounts, roles: ['ADMINISTRATOR'] },
   { id: 'audit', all: Audit, roles: ['ADMINISTRATOR'] },
 ];

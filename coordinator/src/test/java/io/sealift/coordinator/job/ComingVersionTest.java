@@ -85,7 +85,8 @@ class ComingVersionTest {
             new JobReader(progress, agents, Duration.ZERO),
             cluster.policy.catalog());
     FamilyQuery all =
-        new FamilyQuery(empty(), empty(), empty(), empty(), new ListPage(empty(), empty()));
+        new FamilyQuery(
+            empty(), empty(), empty(), empty(), empty(), new ListPage(empty(), empty()));
 
     FamilyJson family =
         reader.families(cluster.state, ACME, empty(), all, cluster.now).shown().get(0);

@@ -162,19 +162,4 @@ class QuotaTest {
         .startsWith("NOT_FOUND");
     assertThat(cluster.state.usage().all()).isEmpty();
   }
-
-  @Test
-  void onlyTheAdministratorsCommandCancelsAnotherAccountsJob() {
-    CopyJobId job = uploading().jobId();
-    Command cancel = new Command.CancelAnyJob(job, Optional.empty());
-    assertThat(cluster.refusal(TestCluster.BOLD, cancel)).startsWith("FORBIDDEN");
-    assertThat(
-            cluster.refusal(
-                ROOT, new Command.ControlJob(job, Optional.empty(), Command.Action.CANCEL)))
-        .startsWith("NOT_FOUND");
-
-    cluster.done(ROOT, cancel);
-    assertThat(cluster.job(job).state()).isEqualTo(JobState.CANCELLED);
-    assertThat(used(NORTH)).isZero();
-  }
 }

@@ -84,15 +84,17 @@ public abstract class AccessKeyAction extends ClientCommand {
               .filter(each -> each.repeats().isEmpty())
               .map(ImportedVersion::version)
               .toArray();
-      String asOwner = "run as account " + account();
+
       if (builds.length > 0) {
-        String purpose = "if it was stolen, leave out the versions that you trust, and " + asOwner;
-        note(program().hint(Remedy.of(purpose, "image withdraw", builds)));
+        String purpose = "if it was stolen, leave out the versions that you trust, and run";
+        note(program().hint(Remedy.of(purpose, "image withdraw", builds).forAccount(account())));
       }
       for (ImportedVersion each : imported) {
         if (each.repeats().isPresent()) {
-          String purpose = "if hosts must not get that older build, " + asOwner;
-          note(program().hint(Remedy.of(purpose, "image delete", each.version())));
+          String purpose = "if hosts must not get that older build";
+          note(
+              program()
+                  .hint(Remedy.of(purpose, "image delete", each.version()).forAccount(account())));
         }
       }
     }

@@ -9,11 +9,13 @@ import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.copy.AccountId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 
@@ -23,7 +25,6 @@ public final class ListCommand extends ClientCommand {
   private static final String REGION = "region";
   private static final String STATE = "state";
   private static final String LIMIT = "limit";
-  private static final String ALL_ACCOUNTS = "--all-accounts";
 
   /** The records in a page of the archive. */
   private static final int ARCHIVE_PAGE = 100;
@@ -49,11 +50,14 @@ public final class ListCommand extends ClientCommand {
 
   private <A, T> void print(Listing<A, T> shown, ApiClient client, ListFilter selected)
       throws IOException, InterruptedException, CommandFailure {
-    boolean allAccounts = spec().commandLine().getParseResult().hasMatchedOption(ALL_ACCOUNTS);
-    ListFilter filter = allAccounts ? selected.allAccounts() : selected;
+    // These lists begin with the account. The archive can be read only for one account.
+    boolean hasAccounts = List.of(JobApi.LIST_JOBS, JobApi.LIST_OPERATIONS).contains(shown.route());
+    boolean isArchive = "ARCHIVED".equals(selected.parameters().get(STATE));
+    Optional<AccountId> overseer = hasAccounts && !isArchive ? overseer(client) : Optional.empty();
+    ListFilter filter = overseer.isPresent() ? selected.allAccounts() : selected;
     Map<String, String> query = filter.parameters();
     A answer = client.call(shown.route(), filter);
-    if (answer instanceof JobsJson first && "ARCHIVED".equals(query.get(STATE))) {
+    if (answer instanceof JobsJson first && isArchive) {
       // The archive refuses pages while other users read it. The pages so far must not be lost.
       JobsJson all = withFurtherPages(client.withTimeout(JobWatcher.TIMEOUT), filter, first);
       answer = shown.route().answer().cast(all);
@@ -63,8 +67,12 @@ public final class ListCommand extends ClientCommand {
       // An empty list would hide a mistyped region.
       Regions.requireKnown(client, query.get(REGION));
     }
-    // With this option, the first column is the account. It is needless for only one account.
-    int hidden = spec().findOption(ALL_ACCOUNTS) != null && !allAccounts ? 1 : 0;
+    boolean hasOthers =
+        overseer.isPresent()
+            && rows.stream()
+                .map(shown.columns().get(0).value())
+                .anyMatch(account -> !account.equals(overseer.get()));
+    int hidden = hasAccounts && !hasOthers ? 1 : 0;
     List<Listing.Column<T>> columns = shown.columns().stream().skip(hidden).toList();
     printout.result(answer);
     printout.table(

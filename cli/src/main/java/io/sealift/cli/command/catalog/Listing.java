@@ -84,7 +84,6 @@ public record Listing<A, T>(
                     + " cancelled; archived: those that ended long ago, which are not listed"
                     + " otherwise."),
             new Filter("region", "REGION", "Only from or to this region."),
-            new Filter("account", "ACCOUNT", "The jobs of this account. Administrators only."),
             LIMIT),
         List.of(
             new Column<>("ACCOUNT", JobJson::account),

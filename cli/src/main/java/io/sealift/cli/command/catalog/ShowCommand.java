@@ -31,7 +31,7 @@ public final class ShowCommand extends ClientCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     Sites.AtOffice<Record, CommandFailure> atOffice = () -> object.find(client, kind).answer();
     Record found =
-        kind == ObjectFinder.Kind.IMAGE
+        kind == ObjectFinder.Kind.IMAGE && program().account().isEmpty()
             ? hostSites(client)
                 .askOfficeFirst(object.region(), site -> site.show(object.name()), atOffice)
             : atOffice.ask();

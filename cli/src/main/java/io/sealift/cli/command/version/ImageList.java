@@ -34,6 +34,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "List images: each version, and its state in each region.",
       "Images that others share with you follow your own, as OWNER/NAME.",
+      "An administrator sees the images of all accounts.",
       "With --json, also each single image with its id."
     })
 public final class ImageList extends ClientCommand {
@@ -73,10 +74,13 @@ public final class ImageList extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+    // A site knows only what this access key may read.
     List<Part> parts =
-        hostSites(client)
-            .askOfficeFirst(
-                Optional.ofNullable(region), this::read, () -> read(client, printout.asJson()));
+        program().account().isPresent()
+            ? read(client, printout.asJson())
+            : hostSites(client)
+                .askOfficeFirst(
+                    Optional.ofNullable(region), this::read, () -> read(client, printout.asJson()));
     List<Object> json = new ArrayList<>();
     List<FamilyJson> families = new ArrayList<>();
     for (Part part : parts) {
@@ -96,7 +100,11 @@ public final class ImageList extends ClientCommand {
       if (families.isEmpty() && name != null) {
         note(
             "no image is named \"%s\"%s"
-                .formatted(name, ImageName.hasVersion(name) ? "; leave out the version" : ""));
+                .formatted(
+                    name,
+                    ImageName.hasVersion(name)
+                        ? "; leave out the version"
+                        : "; another account's is OWNER/" + name));
       } else if (families.isEmpty() && search == null && !shared && isInteractive()) {
         note("this access key sees no images; each account has its own");
       }
@@ -112,7 +120,9 @@ public final class ImageList extends ClientCommand {
     List<Part> parts = new ArrayList<>();
     for (boolean isShared : parts()) {
       ListFilter filter = filter(isShared);
-      List<FamilyJson> families = client.call(VersionApi.LIST_FAMILIES, filter).families();
+      boolean seesAll = isShared && !shared && overseer(client).isPresent();
+      List<FamilyJson> families =
+          client.call(VersionApi.LIST_FAMILIES, seesAll ? filter.allAccounts() : filter).families();
       if (withImages) {
         ImagesJson page =
             client.call(ImageApi.LIST_IMAGES, region == null ? filter : filter.region(region));

@@ -13,6 +13,7 @@ import io.sealift.copy.AccountId;
 import io.sealift.copy.Right;
 import io.sealift.copy.TraceParent;
 import io.sealift.signature.SessionToken;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 import java.util.Map;
@@ -23,6 +24,7 @@ import java.util.function.Function;
 /**
  * A request that passed the authentication of its endpoint.
  *
+ * @param account the caller's, or the one that an administrator acts for
  * @param accessKey the access key that signed the request, or that its token or session belongs to
  * @param session the browser session, if the request has one
  * @param exchange the request in progress; only its event loop may use it
@@ -30,8 +32,10 @@ import java.util.function.Function;
  * @param query only parameters that the endpoint knows, each once
  * @param body the complete body; empty if there was none, or if the endpoint reads it itself
  */
+@RecordBuilder
 public record Call(
     Identity identity,
+    AccountId account,
     Right accessKey,
     Optional<SessionToken> session,
     HttpExchange exchange,
@@ -40,11 +44,7 @@ public record Call(
     Buffer body,
     RequestAudit audit,
     RequestPipeline.Services services)
-    implements AuthenticatedRequest {
-  @Override
-  public AccountId account() {
-    return identity.account();
-  }
+    implements AuthenticatedRequest, CallBuilder.With {
 
   @Override
   public TraceParent trace() {
@@ -75,13 +75,22 @@ public record Call(
    * at others, and the audit log records it. Refuses an unknown account.
    */
   public void requireSightOf(Optional<AccountId> wanted) {
-    if (wanted.equals(Optional.of(account()))) {
+    if (wanted.equals(Optional.of(account))) {
       return;
     }
     requireAdministrator();
     audit.oversees(wanted);
     if (wanted.isPresent() && read(state -> state.account(wanted.get())).isEmpty()) {
       throw new RefusedException(Reason.NO_SUCH_ACCOUNT, "account", wanted.get());
+    }
+  }
+
+  /**
+   * Allows a list of all accounts. It is not audited, because the console asks every few seconds.
+   */
+  public void requireSightOfList(Optional<Boolean> allAccounts) {
+    if (allAccounts.orElse(false)) {
+      requireAdministrator();
     }
   }
 

@@ -5,7 +5,9 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sealift.api.ErrorJson;
 import io.sealift.api.Refusal;
 import io.sealift.api.RefusedException;
+import io.sealift.api.Remedy;
 import io.sealift.coordinator.account.Authenticator.Effect;
+import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.api.http.RequestHead.BodyFormat;
 import io.sealift.coordinator.api.http.RequestPipeline.ErrorResponse;
 import io.sealift.coordinator.api.http.RestAuthenticator.Access;
@@ -17,6 +19,8 @@ import io.sealift.protocol.StrictJson;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -54,7 +58,11 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
     RequestHead head;
     try {
       head = RequestHead.of(exchange, spec.format(), spec.maxBodyBytes());
-      query = head.query().only(spec.query());
+      Set<String> known = new HashSet<>(spec.query());
+      if (Permissions.isForOwner(spec.action())) {
+        known.add(Oversight.PARAMETER);
+      }
+      query = head.query().only(known);
     } catch (RefusedException e) {
       pipeline.write(exchange, response(exchange, e.refusal()));
       return;
@@ -97,8 +105,7 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
         // The nonce log may answer on its own thread, which must not do the work of endpoints.
         .thenComposeAsync(
             admitted ->
-                endpoint
-                    .handle(call(admitted, request, path, query))
+                answer(call(admitted, request, path, query), endpoint)
                     .thenApply(response -> whileAccepted(admitted.caller(), response)),
             request.workers())
         .thenApply(
@@ -107,6 +114,24 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
                 audit.answers(json.body());
               }
               return response;
+            });
+  }
+
+  /** Runs the endpoint. The remedy of its refusal must fit the caller's rights. */
+  private static CompletionStage<Response> answer(Call call, RouteHandler endpoint) {
+    return CompletableFuture.completedFuture(call)
+        .thenCompose(endpoint::handle)
+        .exceptionallyCompose(
+            failure -> {
+              if (RequestPipeline.rootOf(failure) instanceof RefusedException refused
+                  && refused.refusal().remedy().isPresent()) {
+                Remedy remedy = refused.refusal().remedy().get();
+                throw new RefusedException(
+                    refused
+                        .refusal()
+                        .with(Permissions.remedyFor(call.identity(), call.account(), remedy)));
+              }
+              return CompletableFuture.failedFuture(failure);
             });
   }
 
@@ -155,16 +180,21 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
   private Call call(
       Admitted admitted, Request request, Map<String, String> path, Map<String, String> query) {
     Caller caller = admitted.caller();
-    return new Call(
-        caller.identity(),
-        Right.accessKey(caller.identity().accessKeyId()),
-        caller.session(),
-        request.exchange(),
-        path,
-        query,
-        admitted.body(),
-        request.audit(),
-        pipeline.services());
+    Map<String, String> own = new HashMap<>(query);
+    own.keySet().retainAll(request.spec().query());
+    Call call =
+        new Call(
+            caller.identity(),
+            caller.identity().account(),
+            Right.accessKey(caller.identity().accessKeyId()),
+            caller.session(),
+            request.exchange(),
+            path,
+            own,
+            admitted.body(),
+            request.audit(),
+            pipeline.services());
+    return Oversight.forOwner(call, Optional.ofNullable(query.get(Oversight.PARAMETER)));
   }
 
   /** Ends an event stream when its access key, token or session becomes invalid. */

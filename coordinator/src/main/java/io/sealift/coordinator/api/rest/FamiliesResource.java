@@ -78,12 +78,20 @@ public record FamiliesResource(FamilyReader families) {
   /** Returns each name with its rule, its versions, and their states in all regions. */
   private Response listFamilies(Call call) {
     FamilyQuery query = call.query(FamilyQuery.class);
+    call.requireSightOfList(query.allAccounts());
     ListPage.Part<FamilyJson> found =
         call.read(
             state ->
                 families.families(
                     state, call.account(), call.identity().scope(), query, call.now()));
-    return Response.ok(new FamiliesJson(found.shown(), found.total()));
+    List<FamilyJson> shown =
+        found.shown().stream()
+            .map(
+                family ->
+                    family.mapRemedies(
+                        remedy -> Permissions.remedyFor(call.identity(), family.owner(), remedy)))
+            .toList();
+    return Response.ok(new FamiliesJson(shown, found.total()));
   }
 
   /** Sets or changes the replication rule of a name. */
@@ -283,12 +291,13 @@ public record FamiliesResource(FamilyReader families) {
     Identity caller = call.identity();
     region.ifPresent(named -> Permissions.requireRegion(caller, named.value()));
     ImageFound found =
-        call.read(state -> found(call, reference(state, caller, text), caller, region));
+        call.read(state -> found(call, reference(state, call, text), caller, region));
     return Response.ok(found);
   }
 
-  private static ImageReference reference(ClusterState state, Identity caller, String text) {
-    return ImageReference.find(state, caller.account(), text)
+  private static ImageReference reference(ClusterState state, Call call, String text) {
+    Identity caller = call.identity();
+    return ImageReference.find(state, call.account(), text)
         .filter(
             found ->
                 caller

@@ -21,7 +21,6 @@ import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.Action;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.view.JobLookup;
@@ -61,28 +60,26 @@ public record JobsResource(
   /** Returns the account's jobs. The newest is first, or the one that was archived last. */
   private Response listJobs(Call call) {
     JobQuery query = call.query(JobQuery.class);
-    Optional<AccountId> owner = query.owner(call.account());
-    call.requireSightOf(owner);
-    ListPage.Part<JobJson> found = jobs.jobs(owner.orElse(call.account()), query);
+    call.requireSightOfList(query.allAccounts());
+    ListPage.Part<JobJson> found = jobs.jobs(call.account(), query);
     return Response.ok(new JobsJson(found.shown(), found.total()));
   }
 
   private CompletionStage<Response> getJob(Call call) {
-    CopyJobId id = call.id(ID, CopyJobId::new);
+    CopyJobId id = jobId(call);
     int waitMillis = call.query(JobWait.class).waitMillis().orElse(0);
-    AccountId owner = owner(call, id);
-    JobJson job = job(owner, id);
+    JobJson job = job(call.account(), id);
     if (waitMillis == 0 || !job.state().is(JobState.RUNNING)) {
       return CompletableFuture.completedFuture(Response.ok(job));
     }
     return ends.jobEnded(id, Duration.ofMillis(waitMillis))
-        .thenApplyAsync(ended -> Response.ok(job(owner, id)), call.services().workers());
+        .thenApplyAsync(ended -> Response.ok(job(call.account(), id)), call.services().workers());
   }
 
   /** Returns the history of a job's targets. */
   private Response showTimeline(Call call) {
-    CopyJobId id = call.id(ID, CopyJobId::new);
-    return jobs.timeline(owner(call, id), id)
+    CopyJobId id = jobId(call);
+    return jobs.timeline(call.account(), id)
         .map(Response::ok)
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }
@@ -123,24 +120,17 @@ public record JobsResource(
 
   private RouteHandler controlJob(Action action) {
     return call -> {
-      CopyJobId id = call.id(ID, CopyJobId::new);
+      CopyJobId id = jobId(call);
       Optional<RegionId> region = call.body(JobControl.class).region();
-      if (action != Action.CANCEL) {
-        requireOwn(call, id);
-      }
-      AccountId owner = action == Action.CANCEL ? owner(call, id) : call.account();
       return call.send(
-          owner.equals(call.account())
-              ? new Command.ControlJob(id, region, action)
-              : new Command.CancelAnyJob(id, region),
-          subject -> Response.ok(job(owner, new CopyJobId(subject))));
+          new Command.ControlJob(id, region, action),
+          subject -> Response.ok(job(call.account(), new CopyJobId(subject))));
     };
   }
 
   /** Changes a job's rate limit, its priority or both. */
   private CompletionStage<Response> limitJob(Call call) {
-    CopyJobId id = call.id(ID, CopyJobId::new);
-    requireOwn(call, id);
+    CopyJobId id = jobId(call);
     JobLimit limits = call.body(JobLimit.class);
     if (limits.maxBytesPerSecond().isEmpty() && limits.priority().isEmpty()) {
       throw RefusedException.invalid("body", "needs maxBytesPerSecond or priority");
@@ -155,8 +145,8 @@ public record JobsResource(
    * which the job has ended.
    */
   private Response followJob(Call call) {
-    CopyJobId id = call.id(ID, CopyJobId::new);
-    JobJson first = job(owner(call, id), id);
+    CopyJobId id = jobId(call);
+    JobJson first = job(call.account(), id);
     return new Response.Events(
         call.account(), () -> jobs.job(first.account(), first.jobId()).map(JobsResource::event));
   }
@@ -171,31 +161,14 @@ public record JobsResource(
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }
 
-  /**
-   * Returns the account in which to look for the job. Only for an administrator, it may be another
-   * one.
-   */
-  private AccountId owner(Call call, CopyJobId id) {
+  private static CopyJobId jobId(Call call) {
+    CopyJobId id = call.id(ID, CopyJobId::new);
     if (call.read(state -> state.operation(id))
         .filter(operation -> operation.account().equals(call.account()))
         .isPresent()) {
       throw RefusedException.notFound(ID, id + " is an operation, not a job")
           .remedy("see", "operation list");
     }
-    AccountId owner =
-        call.isAdministrator()
-            ? call.read(state -> state.job(id).map(CopyJob::account)).orElse(call.account())
-            : call.account();
-    call.requireSightOf(Optional.of(owner));
-    return owner;
-  }
-
-  private void requireOwn(Call call, CopyJobId id) {
-    AccountId owner = owner(call, id);
-    if (!owner.equals(call.account())) {
-      throw RefusedException.notPermitted(
-          ID,
-          "job %s belongs to account %s; an administrator can only cancel it".formatted(id, owner));
-    }
+    return id;
   }
 }

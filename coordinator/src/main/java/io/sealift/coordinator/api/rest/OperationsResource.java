@@ -40,7 +40,7 @@ public record OperationsResource(CatalogReader catalog, Archive archive) {
     OperationQuery query = call.query(OperationQuery.class);
     Optional<AccountId> owner =
         query.allAccounts().orElse(false) ? Optional.empty() : Optional.of(call.account());
-    call.requireSightOf(owner);
+    call.requireSightOfList(query.allAccounts());
     ListPage.Part<OperationJson> found =
         call.read(state -> catalog.runningOperations(state, owner, query.page(), call.now()));
     return Response.ok(new OperationsJson(found.shown(), found.total()));
@@ -57,11 +57,9 @@ public record OperationsResource(CatalogReader catalog, Archive archive) {
   private CompletionStage<Response> cancelOperation(Call call) {
     CopyJobId id = call.id(ID, CopyJobId::new);
     call.requireNoBody();
-    // The answer is read only after the engine has allowed the cancel.
-    AccountId owner =
-        call.read(state -> state.operation(id).map(Operation::account)).orElse(call.account());
     return call.send(
-        new Command.CancelOperation(id), subject -> Response.ok(operation(call, owner, id)));
+        new Command.CancelOperation(id),
+        subject -> Response.ok(operation(call, call.account(), id)));
   }
 
   private OperationJson operation(Call call, AccountId account, CopyJobId id) {

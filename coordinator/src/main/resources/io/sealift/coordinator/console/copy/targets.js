@@ -5,7 +5,7 @@ import { bytes } from '../format.js';
 import { t } from '../texts.js';
 import { KeyOptions, keyText } from '../keys/names.js';
 import { Icon } from '../parts/basics.js';
-import { isUnlimited } from '../regions/stores.js';
+import { isUnlimited } from '../regions/facts.js';
 import { keyFor, mayKeepKey, SERVICE } from './request.js';
 
 export function Targets({ sources, wish, found, check, onWish }) {

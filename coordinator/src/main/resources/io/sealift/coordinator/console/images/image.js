@@ -1,5 +1,5 @@
 // The page of one image.
-import { html, useState } from '../html.js';
+import { html, useEffect, useState } from '../html.js';
 import { address, go } from '../address.js';
 import { api, isMissing, settled } from '../api.js';
 import { CopyDialog } from '../copy/copy.js';
@@ -27,14 +27,19 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
   const [failure, setFailure] = useState(null);
   const found = usePolled(() => api.get(path), path, (image) => (isMade(image) ? 1000 : 5000));
   const image = found.value;
+  // Only its owner's view of an image has a key. An administrator gets that view, but cannot read the image.
+  const isOverseen = Boolean(image?.keyName) && image.owner !== session.accountId;
+  useEffect(() => {
+    if (isOverseen && !view.query.for) go(address('images', view.id, { for: image.owner }), true);
+  }, [isOverseen]);
   const back = html`<a class="back" href=${address('images')}>← ${t('nav.images')}</a>`;
   if (found.failure && (!image || isMissing(found.failure))) {
     return html`<${Empty} page title=${isMissing(found.failure) ? t('image.none') : failureText(found.failure)}><p>${back}</p><//>`;
   }
-  if (!image) return html`<${Heading} title=${t('image')} back=${back} /><${Loading} />`;
-  const isOwn = image.owner === session.accountId;
+  if (!image || (isOverseen && !view.query.for)) return html`<${Heading} title=${t('image')} back=${back} /><${Loading} />`;
+  const isOwn = image.owner === session.accountId || isOverseen;
   const mayChange = mayChangeOwn && isOwn;
-  const versions = versionsAddress(image.family, { account: isOwn ? '' : image.owner, version: image.version });
+  const versions = versionsAddress(image.family, { account: isOwn ? '' : image.owner, for: view.query.for, version: image.version });
   const isAvailable = image.status === 'AVAILABLE';
   const close = () => setDialog('');
   /** Runs an action. Shows `before` while it runs and `after` when it has succeeded. */
@@ -62,12 +67,12 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
       <div class="row controls">
         ${mayChange && html`<${Menu} label=${t('actions.of', { name: nameOf(image) })} items=${[
           (isAvailable || image.status === 'DAMAGED') && { text: t('image.verify'), onPress: verify },
-          { text: t('image.tags'), onPress: () => setDialog('tags') },
+          !isOverseen && { text: t('image.tags'), onPress: () => setDialog('tags') },
           !isMade(image) && { text: t('image.delete'), danger: true, onPress: () => setDialog('delete') },
         ]} />`}
         ${mayChange && isMade(image) && html`<button type="button" class="danger" onClick=${() => setDialog('cancel')}>${t('cancel.copy')}</button>`}
         ${mayChange && ['DAMAGED', 'LOST'].includes(image.status) && html`<button type="button" class="primary" onClick=${repair}>${t('image.repair')}</button>`}
-        ${isReadable(image) && html`<button type="button" onClick=${() => setDialog('use')}>${t('use')}</button>`}
+        ${!isOverseen && isReadable(image) && html`<button type="button" onClick=${() => setDialog('use')}>${t('use')}</button>`}
         ${mayChangeOwn && isAvailable && html`<button type="button" class="primary" onClick=${() => setDialog('copy')}>${t('copy.image')}</button>`}</div><//>
     <${Said} said=${said} />
     ${failure && html`<${Alert}>${failureText(failure)}<//>`}
@@ -77,8 +82,8 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
     <section class="section disks"><h2>${t('image.disks')}</h2>
       <${Table} caption=${t('image.disks')} columns=${DISKS()} rows=${image.disks} rowKey=${(disk) => disk.snapshotId} /></section>
     ${image.holds && html`<${Holds} image=${image} mayChange=${mayChange} onChanged=${found.again} />`}
-    ${isOwn && !session.scope && html`<${ImageSharing} image=${image} mayChange=${mayChange} onChanged=${found.again} />`}
-    ${isAvailable && html`<details class="card export"><summary>${t('image.export')}</summary><p>${t('image.export.how')}</p>
+    ${isOwn && !isOverseen && !session.scope && html`<${ImageSharing} image=${image} mayChange=${mayChange} onChanged=${found.again} />`}
+    ${!isOverseen && isAvailable && html`<details class="card export"><summary>${t('image.export')}</summary><p>${t('image.export.how')}</p>
       <${Commands} lines=${[`sealift image export ${image.imageId} --output disk.qcow2`]} /></details>`}
     ${dialog === 'copy' && html`<${CopyDialog} sources=${[{ ...image, isShared: !isOwn }]} onClose=${close} onSubmitted=${(done) => {
       close();

@@ -37,6 +37,7 @@ export function RegionImages({ view, session, mayChange, narrow }) {
   const copy = (images) => setOpen({ copied: images });
   const chosen = value ? value.images.filter((image) => selected.includes(image.imageId)) : [];
   return html`<${ImagesHeading} tab="copies" region=${region} session=${session} onImported=${found.again} />
+    ${view.query.for && view.query.for !== session.accountId && html`<${Alert} kind="info">${t('images.for', { account: view.query.for })}<//>`}
     <${Said} said=${said} />
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
     <div class="filters"><${Search} label=${t('images.search')} value=${search} onSearch=${(text) => narrow({ search: text, offset: '' })} />

@@ -6,7 +6,7 @@ import { duration, rate } from '../format.js';
 import { t } from '../texts.js';
 import { Alert, Empty, failureText, Heading, Id, Loading, Progress, State, When } from '../parts/basics.js';
 import { Link } from '../parts/links.js';
-import { usePolled } from '../parts/polled.js';
+import { AUDITED_PAUSE, usePolled } from '../parts/polled.js';
 import { useWatched } from '../parts/watched.js';
 import { Cancel } from './cancel.js';
 import { Chart } from './chart.js';
@@ -17,8 +17,6 @@ import { actionsFor, Targets } from './target.js';
 
 const RETRY = 2000;
 const PAUSE = 2000;
-/** The audit log records each look at another account's job. */
-const AUDITED_PAUSE = 15000;
 const AT_REST = 600000;
 
 /** Follows the job by events while a person uses the page. Reconnects when the connection breaks. */
@@ -80,7 +78,7 @@ export function Job({ view, session, mayChange }) {
   const isOpen = mayChange && job && !job.archived;
   const path = '/v1/jobs/' + encodeURIComponent(view.id);
   const timeline = usePolled(() => api.get(path + '/timeline'), path + running, () => (!running ? AT_REST : isForeign ? AUDITED_PAUSE : PAUSE));
-  const back = html`<a class="back" href=${address('jobs', '', isForeign ? { account: job.account } : {})}>← ${t('nav.jobs')}</a>`;
+  const back = html`<a class="back" href=${address('jobs')}>← ${t('nav.jobs')}</a>`;
   if (failure) return html`<${Empty} page title=${isMissing(failure) ? t('job.none') : failureText(failure)}><p>${back}</p><//>`;
   if (!job) return html`<${Heading} title=${t('jobs.job')} back=${back} />${line === 'broken' ? html`<${Line} line=${line} />` : html`<${Loading} />`}`;
   const close = () => setOpen(null);
@@ -104,10 +102,10 @@ export function Job({ view, session, mayChange }) {
     done();
   };
   return html`<${Heading} title=${titleOf(job)} back=${back} facts=${html`<${Facts} job=${job} isForeign=${isForeign} line=${line} />`}>
-      ${isOpen && html`<${Controls} job=${job} isForeign=${isForeign} onControl=${control} onLimits=${() => setOpen({ dialog: 'limits' })} />`}<//>
+      ${isOpen && html`<${Controls} job=${job} onControl=${control} onLimits=${() => setOpen({ dialog: 'limits' })} />`}<//>
     ${refusal && html`<${Alert}>${failureText(refusal)}<//>`}
     ${running && html`<${Total} job=${job} />`}
-    <div class="section"><${Targets} job=${job} onControl=${isOpen && !isForeign && control} /></div>
+    <div class="section"><${Targets} job=${job} onControl=${isOpen && control} /></div>
     ${timeline.value && html`<div class="columns section"><${Chart} timeline=${timeline.value} running=${running} /><${Steps} timeline=${timeline.value} running=${running} /></div>
       <${Past} timeline=${timeline.value} running=${running} />`}
     ${open && open.dialog === 'limits' && html`<${Limits} job=${job} onClose=${close} onLimit=${limit} />`}
@@ -119,18 +117,18 @@ const Line = ({ line }) => html`<span role="status" class="line" data-line=${lin
 
 const Facts = ({ job, isForeign, line }) => html`<${State} state=${stateOf(job)} />
   ${isForeign && html`<span>${t('accounts.account')} ${job.account}</span>`}
-  ${!isForeign && job.sourceImageId && html`<span class="lineage">${t('job.source', { region: job.sourceRegion })} <${Link} page="images" id=${job.sourceImageId} named /></span>`}
+  ${job.sourceImageId && html`<span class="lineage">${t('job.source', { region: job.sourceRegion })} <${Link} page="images" id=${job.sourceImageId} named /></span>`}
   <span>${t('job.started')} <${When} at=${job.createdAt} /></span>
   ${job.finishedAt && html`<span>${t('job.took', { time: duration((new Date(job.finishedAt) - new Date(job.createdAt)) / 1000) })}</span>`}
   ${job.priority !== 5 && html`<span>${t('job.priority')} ${job.priority}</span>`}
   ${job.maxBytesPerSecond && html`<span>${t('job.limit')} ${rate(job.maxBytesPerSecond)}</span>`}
   <${Id} id=${job.jobId} /><${Line} line=${line} />`;
 
-function Controls({ job, isForeign, onControl, onLimits }) {
+function Controls({ job, onControl, onLimits }) {
   const possible = job.restartable ? ['retry'] : actionsFor(job.targets, job.kind);
-  const button = (action) => !isForeign && possible.includes(action) && html`<button type="button" onClick=${() => onControl(action)}>${t('do.' + action)}</button>`;
+  const button = (action) => possible.includes(action) && html`<button type="button" onClick=${() => onControl(action)}>${t('do.' + action)}</button>`;
   return html`<div class="row controls">${button('resume')} ${button('pause')} ${button('retry')}
-    ${!isForeign && job.state === 'RUNNING' && html`<button type="button" onClick=${onLimits}>${t('limits')}</button>`}
+    ${job.state === 'RUNNING' && html`<button type="button" onClick=${onLimits}>${t('limits')}</button>`}
     ${possible.includes('cancel') && html`<button type="button" class="danger" onClick=${() => onControl('cancel')}>${t('cancel.copy')}</button>`}</div>`;
 }
 

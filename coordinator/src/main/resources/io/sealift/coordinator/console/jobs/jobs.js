@@ -1,18 +1,15 @@
 // The list of jobs, newest first.
 import { html } from '../html.js';
 import { address } from '../address.js';
-import { api } from '../api.js';
+import { api, overseen } from '../api.js';
 import { t } from '../texts.js';
 import { Alert, Empty, failureText, Heading, Id, Loading, When } from '../parts/basics.js';
 import { Choice, RegionChoice } from '../parts/filters.js';
-import { usePolled } from '../parts/polled.js';
+import { AUDITED_PAUSE, usePolled } from '../parts/polled.js';
 import { Pages, Table } from '../parts/table.js';
 import { Doing, stateOf, titleOf, titleParts, totalOf, transferText } from './summary.js';
 
 const SIZE = 50;
-const EVERYBODY = '*';
-/** The audit log records each look at other accounts. */
-const AUDITED_PAUSE = 15000;
 const STATES = ['RUNNING', 'SUCCEEDED', 'PARTIALLY_SUCCEEDED', 'FAILED', 'CANCELLED', 'ARCHIVED'];
 
 export function JobName({ job }) {
@@ -42,20 +39,21 @@ export function Jobs({ view, session, mayChange, narrow }) {
   const archived = state === 'ARCHIVED';
   const region = archived ? '' : view.query.region || '';
   const offset = Number(view.query.offset) || 0;
-  const account = archived && view.query.account === EVERYBODY ? '' : view.query.account || '';
-  const accounts = [['', t('jobs.own')], ...(archived ? [] : [[EVERYBODY, t('jobs.everybody')]]), ...(account && account !== EVERYBODY ? [[account, account]] : [])];
-  const asked = { region, state, offset, limit: SIZE, ...(account === EVERYBODY ? { allAccounts: true } : { account }) };
+  const { account = '' } = view.query;
+  // The archive can be read only for one account.
+  const accounts = [...(archived ? [] : [['', t('jobs.everybody')]]), [archived ? '' : session.accountId, t('jobs.own')], ...(account && account !== session.accountId ? [[account, account]] : [])];
+  const asked = { region, state, offset, limit: SIZE, ...(account || archived ? { account } : overseen(session)) };
   const found = usePolled(() => api.get('/v1/jobs', asked), JSON.stringify(asked),
-    (answer) => (archived ? 600000 : account ? AUDITED_PAUSE : answer.jobs.some((job) => job.state === 'RUNNING') ? 1000 : 5000));
+    (answer) => (archived ? 600000 : account && account !== session.accountId ? AUDITED_PAUSE : answer.jobs.some((job) => job.state === 'RUNNING') ? 1000 : 5000));
   const answer = found.value;
   return html`<${Heading} title=${t('nav.jobs')} />
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
     <div class="filters"><${Choice} id="state" label=${t('images.state')} value=${state} options=${[['', t('jobs.all')], ...STATES.map((each) => [each, t('state.' + each)])]}
         onChoose=${(chosen) => narrow({ state: chosen, offset: '' })} />
-      ${session.role === 'ADMINISTRATOR' && html`<${Choice} id="jobs-account" label=${t('accounts.account')} value=${account} options=${accounts} onChoose=${(chosen) => narrow({ account: chosen, offset: '' })} />`}
+      ${session.role === 'ADMINISTRATOR' && html`<${Choice} id="jobs-account" label=${t('accounts.account')} value=${archived && account === session.accountId ? '' : account} options=${accounts} onChoose=${(chosen) => narrow({ account: chosen, offset: '' })} />`}
       ${!archived && html`<${RegionChoice} view=${view} narrow=${narrow} />`}</div>
     ${!answer && !found.failure && html`<${Loading} />`}
     ${answer && answer.jobs.length === 0 && html`<${Empty} title=${t('jobs.none')}><p>${archived ? t('jobs.none.archived') : html`${t(mayChange ? 'jobs.none.next' : 'none.viewer')} <a href=${address('images')}>${t('nav.images')}</a>`}</p><//>`}
-    ${answer && answer.jobs.length > 0 && html`<${Table} caption=${t('nav.jobs')} columns=${columns(Boolean(account))} rows=${answer.jobs} busy=${found.busy} rowKey=${(job) => job.jobId} />`}
+    ${answer && answer.jobs.length > 0 && html`<${Table} caption=${t('nav.jobs')} columns=${columns(answer.jobs.some((job) => job.account !== session.accountId))} rows=${answer.jobs} busy=${found.busy} rowKey=${(job) => job.jobId} />`}
     ${answer && answer.total > 0 && html`<${Pages} offset=${offset} size=${SIZE} total=${answer.total} onOffset=${(next) => narrow({ offset: next || '' })} />`}`;
 }

@@ -1,6 +1,6 @@
-// The account's unfinished work other than copies. Shows nothing if there is none.
+// Unfinished work other than copies. Shows nothing if there is none.
 import { html, useState } from '../html.js';
-import { api } from '../api.js';
+import { api, overseen } from '../api.js';
 import { knows, t } from '../texts.js';
 import { Alert, failureText, State, When } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
@@ -20,8 +20,8 @@ const columns = (onCancel) => [
   { id: 'cancel', head: html`<span class="unseen">${t('actions')}</span>`, align: 'end', cell: (operation) => onCancel && operation.cancellable && html`<button type="button" onClick=${() => onCancel(operation)}>${t('dismiss')}</button>` },
 ];
 
-export function Operations({ mayChange }) {
-  const { value, failure, again } = usePolled(() => api.get('/v1/operations', { limit: MOST }), 'operations', () => PAUSE);
+export function Operations({ session, mayChange }) {
+  const { value, failure, again } = usePolled(() => api.get('/v1/operations', { ...overseen(session), limit: MOST }), 'operations', () => PAUSE);
   const [chosen, setChosen] = useState(null);
   const cancel = async () => {
     await api.post(`/v1/operations/${encodeURIComponent(chosen.operationId)}/cancel`, {});

@@ -1,7 +1,7 @@
 // The cluster's problems, the running and failed jobs, and the regions.
 import { html } from '../html.js';
 import { address } from '../address.js';
-import { api } from '../api.js';
+import { api, overseen } from '../api.js';
 import { bytes, rate } from '../format.js';
 import { t } from '../texts.js';
 import { ImportCommand } from '../import/command.js';
@@ -14,47 +14,48 @@ import { Alert, Empty, failureText, Heading, Icon, Loading, When } from '../part
 import { usePolled } from '../parts/polled.js';
 import { Problems, useProblems } from '../parts/problems.js';
 import { Table } from '../parts/table.js';
-import { RegionTable } from '../regions/regions.js';
-import { isUnlimited } from '../regions/stores.js';
+import { isUnlimited } from '../regions/facts.js';
+import { RegionTable, Totals, useRegions } from '../regions/regions.js';
 import { someOf } from '../versions/facts.js';
 import { Restore } from './restore.js';
 
 const BUSY_PAUSE = 2000;
 const PAUSE = 5000;
 const MOST = 5;
+const MOST_REGIONS = 8;
 // How many running jobs are searched for targets with a problem.
 const SEARCHED = 100;
 const WEEK = 7 * 24 * 60 * 60 * 1000;
 
-async function load() {
-  const jobs = (state, limit = MOST) => api.get('/v1/jobs', { state, limit });
-  const [running, failed, partial, images, regions] = await Promise.all([
-    jobs('RUNNING', SEARCHED), jobs('FAILED'), jobs('PARTIALLY_SUCCEEDED'), api.get('/v1/families', { limit: 1, versions: 1 }), api.get('/v1/regions'),
+async function load(accounts) {
+  const jobs = (state, limit = MOST) => api.get('/v1/jobs', { ...accounts, state, limit });
+  const [running, failed, partial, images] = await Promise.all([
+    jobs('RUNNING', SEARCHED), jobs('FAILED'), jobs('PARTIALLY_SUCCEEDED'), api.get('/v1/families', { ...accounts, limit: 1, versions: 1 }),
   ]);
   const failures = [...failed.jobs, ...partial.jobs].filter(({ finishedAt }) => Date.now() - new Date(finishedAt) < WEEK);
   return {
     running,
     failures: failures.sort((one, other) => (one.finishedAt < other.finishedAt ? 1 : -1)).slice(0, MOST),
     images: images.total,
-    regions: regions.regions.sort((one, other) => (one.region < other.region ? -1 : 1)),
   };
 }
 
 export function Overview({ mayChange, session }) {
-  const found = usePolled(load, 'overview', ({ running }) => (running.total > 0 ? BUSY_PAUSE : PAUSE));
+  const found = usePolled(() => load(overseen(session)), 'overview', ({ running }) => (running.total > 0 ? BUSY_PAUSE : PAUSE));
   const problems = useProblems(PAUSE);
-  const { value } = found;
-  const failure = found.failure || problems.failure;
+  const regions = useRegions(session);
+  const value = found.value && regions.value && { ...found.value, regions: regions.value };
+  const failure = found.failure || regions.failure || problems.failure;
   return html`<${Heading} title=${t('nav.overview')}>
       ${mayChange && value && (value.images > 0 ? html`<a class="button primary" href=${address('images')}>${t('overview.copy')}</a>` : html`<${ImportButton} />`)}<//>
     <${Uploads} />
     ${session.role === 'ADMINISTRATOR' && html`<${Restore} />`}
     ${failure && html`<${Alert}>${failureText(failure)}<//>`}
-    ${!value && !found.failure && html`<${Loading} />`}
-    ${value && html`<${Content} ...${value} problems=${problems.value || []} mayChange=${mayChange} />`}`;
+    ${!value && !failure && html`<${Loading} />`}
+    ${value && html`<${Content} ...${value} problems=${problems.value || []} session=${session} mayChange=${mayChange} />`}`;
 }
 
-function Content({ running, failures, problems, images, regions, mayChange }) {
+function Content({ running, failures, problems, images, regions, session, mayChange }) {
   const [fullest] = regions.filter((region) => region.storeTotalBytes > 0 && !isUnlimited(region)).sort((one, other) => one.storeFreeBytes - other.storeFreeBytes);
   const sum = (field) => regions.reduce((total, region) => total + region[field], 0);
   return html`${images === 0 && html`<div class="section"><${Empty} title=${t('images.none')}>
@@ -69,8 +70,9 @@ function Content({ running, failures, problems, images, regions, mayChange }) {
     ${running.jobs.length > 0 && html`<section class="section running"><h2>${t('overview.running')}</h2>
       <${Table} caption=${t('overview.running')} columns=${RUNNING()} rows=${running.jobs.slice(0, MOST)} rowKey=${(job) => job.jobId} />
       ${running.total > MOST && html`<p class="hint"><a href=${address('jobs', '', { state: 'RUNNING' })}>${t('more', { n: running.total - MOST })}</a></p>`}</section>`}
-    <${Operations} mayChange=${mayChange} />
-    <section class="section"><h2>${t('nav.regions')}</h2><${RegionTable} regions=${regions} problems=${problems} isShort /></section>`;
+    <${Operations} session=${session} mayChange=${mayChange} />
+    <section class="section"><div class="row"><h2>${t('nav.regions')}</h2><span class="space"></span><span class="row soft"><${Totals} regions=${regions} /></span></div>
+      <${RegionTable} regions=${regions} problems=${problems} most=${MOST_REGIONS} /></section>`;
 }
 
 /** The first failed and the first waiting target of a job that still runs. */

@@ -1,6 +1,10 @@
 // Data that a page loads again and again.
 import { useEffect, useState } from '../html.js';
+import { currentView } from '../address.js';
 import { useWatched } from './watched.js';
+
+/** The audit log records each look at one other account. */
+export const AUDITED_PAUSE = 15000;
 
 /**
  * Loads a value again and again while a person uses the page. `pause(value)` sets the time between two loads, and
@@ -21,7 +25,7 @@ export function usePolled(load, key, pause) {
         const value = await load();
         if (over) return;
         setFound({ key, value });
-        next = pause(value);
+        next = Math.max(pause(value), currentView().query.for ? AUDITED_PAUSE : 0);
       } catch (failure) {
         if (over) return;
         setFound((before) => ({ key, value: before.key === key ? before.value : undefined, failure }));

@@ -13,19 +13,20 @@ export const useProblems = (pause) => usePolled(async () => (await api.get('/v1/
 export const needsPerson = ({ severity }) => severity !== 'WARNING';
 
 /** The page on which the user can act. */
-function pageOf({ code, region, image }) {
-  if (image) return address('versions', image);
-  if (code === 'IMAGES_LOST' || code === 'DISKS_DAMAGED' || code === 'SOURCE_FAULTY') return address('copies', '', { region, order: 'status' });
+function pageOf({ code, subject, region, image }) {
+  if (image) return address('versions', image.split('/').at(-1), { for: image.includes('/') ? image.split('/')[0] : '' });
+  if (code === 'IMAGES_LOST' || code === 'DISKS_DAMAGED' || code === 'SOURCE_FAULTY') return address('copies', '', { region, order: 'status', for: subject.split('/')[0] });
   if (code === 'STORE_NEARLY_FULL') return address('copies', '', { region, order: 'oldest' });
-  return address('regions', '', region ? { region } : {});
+  return address('regions', region);
 }
 
 const Line = ({ problem }) => html`<li data-code=${problem.code} data-tone=${needsPerson(problem) ? 'bad' : 'warn'}>
   <a href=${pageOf(problem)}><${Icon} name="alert" /><span class="what">${!needsPerson(problem) && html`<strong>${t('problems.warning')}</strong>`} ${problem.message}</span><${When} at=${problem.since} /></a>
   ${problem.remedy && html`<${Remedy} ...${problem.remedy} />`}</li>`;
 
-export function Problems({ problems }) {
+/** @param children further actions, below the list */
+export function Problems({ problems, children }) {
   return problems.length > 0 && html`<section class="section problems"><h2>${t('problems')}</h2>
     <ul class="plain lines">${problems.slice(0, MOST).map((problem) => html`<${Line} key=${problem.code + ' ' + problem.subject} problem=${problem} />`)}</ul>
-    ${problems.length > MOST && html`<p class="hint">${t('problems.more', { n: problems.length - MOST })}</p>`}</section>`;
+    ${problems.length > MOST && html`<p class="hint">${t('problems.more', { n: problems.length - MOST })}</p>`}${children}</section>`;
 }

@@ -1,50 +1,59 @@
-// How each region receives images: its links, its hub and its bandwidth calendar.
+// How a region receives images: its links, its hub and its bandwidth calendar.
 import { html, useState } from '../html.js';
 import { duration, rate } from '../format.js';
 import { t } from '../texts.js';
 import { State } from '../parts/basics.js';
-import { Menu } from '../parts/menu.js';
-import { Table } from '../parts/table.js';
 import { someOf } from '../versions/facts.js';
+import { FactCard } from './facts.js';
 import { ReceiveSettings } from './settings.js';
 
-/** A region shows so many of its links, unless the page shows only this region. */
-const MOST = 3;
+/** Further links are only named. */
+const MOST = 5;
 const STATES = { OPEN: 'ALIVE', CLOSED: 'SILENT', UNKNOWN: 'WAITING' };
 
 const limitText = (limit) => (limit === undefined ? t('links.unlimited') : limit === 0 ? t('scrub.off') : rate(limit));
 
-/** @param all every region, for the choice of a hub */
-export function Links({ regions, all, links, mayChange, onChanged }) {
-  const [chosen, setChosen] = useState(null);
-  const menu = (region) => html`<${Menu} label=${t('links.settings', region)} items=${[{ text: t('links.change'), onPress: () => setChosen(region) }]} />`;
-  const columns = [
-    { id: 'name', label: t('region'), cell: ({ region }) => html`<span class="name">${region}</span>` },
-    { id: 'sources', label: t('links.sources'), isWide: true, cell: (region) => html`<${Sources} ...${region} links=${links.filter(({ target }) => target === region.region)} most=${regions.length === 1 ? Infinity : MOST} />` },
-    { id: 'limit', label: t('links.now'), isLabelled: true, cell: ({ limitBytesPerSecond }) => limitText(limitBytesPerSecond) },
-    { id: 'calendar', label: t('links.calendar'), isWide: true, cell: ({ calendar }) => calendar.windows.length > 0 && html`<${Calendar} ...${calendar} />` },
-    ...(regions.some((region) => region.maxOfflineSeconds) ? [{ id: 'offline', label: t('links.offline'), isLabelled: true, cell: ({ maxOfflineSeconds }) => (maxOfflineSeconds ? duration(maxOfflineSeconds) : t('links.unlimited')) }] : []),
-    ...(mayChange ? [{ id: 'actions', label: t('actions'), cell: menu }] : []),
-  ];
-  return html`<section class="section"><h2>${t('links')}</h2>
-    <${Table} caption=${t('links')} columns=${columns} rows=${regions} rowKey=${({ region }) => 'links-' + region} />
-    ${chosen && html`<${ReceiveSettings} ...${chosen} hubs=${all.map(({ region }) => region).filter((each) => each !== chosen.region)} onClose=${() => setChosen(null)} onChanged=${onChanged} />`}</section>`;
+/** @param hubs the other regions */
+export function Links({ region, hubs, mayChange, onChanged }) {
+  const [isOpen, setOpen] = useState(false);
+  const { running, waiting, bytesPerSecond, limitBytesPerSecond, calendar, maxOfflineSeconds } = region;
+  return html`<${FactCard} id="links" title=${t('links')} action=${t('links.change')} onAction=${mayChange && (() => setOpen(true))} facts=${[
+    [t('links.sources'), html`<${Sources} ...${region} />`, true],
+    [t('image.copies'), t('links.copies', { running, waiting })],
+    [t('regions.rate'), bytesPerSecond > 0 && rate(bytesPerSecond)],
+    [t('links.now'), limitText(limitBytesPerSecond)],
+    [t('links.offline'), maxOfflineSeconds && duration(maxOfflineSeconds)],
+    [t('links.calendar'), calendar.windows.length > 0 && html`<${Calendar} ...${calendar} />`, true],
+  ]} />
+    ${isOpen && html`<${ReceiveSettings} ...${region} hubs=${hubs} onClose=${() => setOpen(false)} onChanged=${onChanged} />`}`;
 }
+
+/** The source, and the one fact that says most about the link now. A closed link that no copy needs is normal. */
+export function LinkSummary({ via, links, bytesPerSecond, limitBytesPerSecond, problems }) {
+  if (problems.some(({ code }) => code === 'LINK_CLOSED')) return html`<${State} state="SILENT" text=${t('links.CLOSED')} />`;
+  const [best] = links.filter(({ state }) => state === 'OPEN').sort((one, other) => rank(one) - rank(other) || one.roundTripMicros - other.roundTripMicros);
+  const source = via ? t('links.route', { region: via }) : best && t('links.source', { region: best.source });
+  const limit = limitBytesPerSecond === 0 ? t('links.off') : limitBytesPerSecond && t('links.most', { rate: rate(limitBytesPerSecond) });
+  const fact = bytesPerSecond > 0 ? rate(bytesPerSecond) : limit || (best && delayText(best));
+  return html`<span class="soft">${[source, fact].filter(Boolean).join(' · ') || t('links.idle')}</span>`;
+}
+
+const delayText = ({ roundTripMicros }) => `${(roundTripMicros / 1000).toFixed(roundTripMicros < 10000 ? 1 : 0)}\u00a0ms`;
 
 /** Links that carry copies are first, then the other open ones. */
 const rank = ({ state, bytesPerSecond }) => (bytesPerSecond ? 0 : state === 'OPEN' ? 1 : 2);
 
-function Sources({ via, links, most }) {
+function Sources({ via, links }) {
   const sorted = links.length === 0 && via ? [{ source: via, state: 'UNKNOWN' }] : [...links].sort((one, other) => rank(one) - rank(other));
-  const others = (state) => sorted.slice(most).filter((link) => link.state === state).map(({ source }) => source);
-  return html`<div>${sorted.slice(0, most).map((link) => html`<div key=${link.source}>
+  const others = (state) => sorted.slice(MOST).filter((link) => link.state === state).map(({ source }) => source);
+  return html`<div>${sorted.slice(0, MOST).map((link) => html`<div key=${link.source}>
       <${State} state=${STATES[link.state]} text=${via ? t('links.hub', { region: via }) : link.source} /> <span class="soft">${linkText(link)}</span></div>`)}
     ${Object.keys(STATES).filter((state) => others(state).length > 0).map((state) => html`<div key=${state} class="soft">${t('links.' + state)}: ${someOf(others(state))}</div>`)}
     ${sorted.length === 0 && html`<span class="soft">${t('links.UNKNOWN')}</span>`}</div>`;
 }
 
 function linkText({ state, address, problem, roundTripMicros, bytesPerSecond }) {
-  if (state === 'OPEN') return [`${(roundTripMicros / 1000).toFixed(1)}\u00a0ms`, bytesPerSecond && rate(bytesPerSecond)].filter(Boolean).join(' · ');
+  if (state === 'OPEN') return [delayText({ roundTripMicros }), bytesPerSecond && rate(bytesPerSecond)].filter(Boolean).join(' · ');
   return t('links.' + state) + (problem ? `: ${address} (${problem})` : '');
 }
 

@@ -1,4 +1,4 @@
-// Stored bytes and quotas. Administrators see all accounts, and change the quotas.
+// Stored bytes and quotas in a region. Administrators see all accounts, and change the quotas.
 import { html, useState } from '../html.js';
 import { address, go } from '../address.js';
 import { api } from '../api.js';
@@ -15,10 +15,10 @@ const GIB = 2 ** 30;
 const PAUSE = 30000;
 const ALMOST_FULL = 0.9;
 
-export function Usage({ regions, mayChange }) {
+export function Usage({ region, mayChange }) {
   const [chosen, setChosen] = useState(null);
   const found = usePolled(() => api.get('/v1/usage'), 'usage', () => PAUSE);
-  const rows = (found.value?.usage || []).filter(({ region }) => regions.includes(region));
+  const rows = (found.value?.usage || []).filter((row) => row.region === region);
   const menu = (row) => html`<${Menu} label=${t('actions.of', { name: `${row.accountId}, ${row.region}` })} items=${[
     { text: t('quota.set'), onPress: () => setChosen(row) },
     { text: t('nav.jobs'), onPress: () => go(address('jobs', '', { account: row.accountId })) }]} />`;
@@ -28,12 +28,11 @@ export function Usage({ regions, mayChange }) {
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
     ${found.value && rows.length === 0 && html`<p class="soft">${t('quota.empty')}</p>`}
     ${rows.length > 0 && html`<${Table} caption=${t('quota.usage')} columns=${columns} rows=${rows} rowKey=${(row) => `${row.accountId}/${row.region}`} />`}
-    ${chosen && html`<${SetQuota} ...${chosen} regions=${regions} onClose=${() => setChosen(null)} onChanged=${found.again} />`}</section>`;
+    ${chosen && html`<${SetQuota} ...${chosen} region=${region} onClose=${() => setChosen(null)} onChanged=${found.again} />`}</section>`;
 }
 
 const COLUMNS = () => [
   { id: 'name', label: t('accounts.account'), cell: ({ accountId }) => html`<span class="name">${accountId}</span>` },
-  { id: 'region', label: t('region'), cell: ({ region }) => region },
   { id: 'stored', label: t('image.stored'), align: 'end', isLabelled: true, cell: ({ storedBytes }) => bytes(storedBytes) },
   { id: 'store', label: t('quota'), isWide: true, cell: (row) => html`<${Quota} ...${row} />` },
 ];
@@ -45,17 +44,15 @@ function Quota({ storedBytes, quotaBytes }) {
     <span class=${isFull ? 'number bad' : 'number'}>${t('regions.used', { used: bytes(storedBytes), total: bytes(quotaBytes) })}</span></span>`;
 }
 
-function SetQuota({ accountId, region, quotaBytes, regions, onClose, onChanged }) {
+function SetQuota({ accountId, region, quotaBytes, onClose, onChanged }) {
   const change = async (form) => {
-    const path = `/v1/accounts/${encodeURIComponent(form.get('account').trim())}/quotas/${encodeURIComponent(form.get('region'))}`;
+    const path = `/v1/accounts/${encodeURIComponent(form.get('account').trim())}/quotas/${encodeURIComponent(region)}`;
     await (form.get('size') === '' ? api.remove(path) : api.post(path, { quotaBytes: Math.round(Number(form.get('size')) * GIB) }));
     onClose();
     onChanged();
   };
-  return html`<${Asking} title=${t('quota.set')} go=${t('save')} ready onClose=${onClose} onDo=${change}>
+  return html`<${Asking} title=${t('quota.set.in', { region })} go=${t('save')} ready onClose=${onClose} onDo=${change}>
     <${Field} id="quota-account" label=${t('accounts.account')}><input id="quota-account" name="account" required autocomplete="off" readonly=${Boolean(accountId)} defaultValue=${accountId} /><//>
-    <${Field} id="quota-region" label=${t('region')}><select id="quota-region" name="region">
-      ${(region ? [region] : regions).map((each) => html`<option key=${each} value=${each}>${each}</option>`)}</select><//>
     <${Field} id="quota-size" label=${t('quota.size')} hint=${t('quota.size.hint')}>
       <input id="quota-size" name="size" type="number" min="0" step="any" defaultValue=${quotaBytes === undefined ? '' : quotaBytes / GIB} aria-describedby="quota-size-hint" />
     <//><//>`;

@@ -105,4 +105,11 @@ const DeleteAll = (asked) => html`<${Change} ...${asked} path="/v1/versions/dele
 
 const Stop = (asked) => html`<${Change} ...${asked} path="/v1/families/stop" body=${{ name: asked.name }} danger=${t('version.stop.what')} />`;
 
-const DIALOGS = { use: UseDialog, copy: CopyDialog, rule: RuleDialog, stop: Stop, rollback: Withdraw, withdraw: Withdraw, release: Release, delete: Delete, deleteAll: DeleteAll };
+/** Carries out the remedy of a blocked release. `optional` also has the regions that are optional already. */
+function Skip(asked) {
+  const { family, name, optional } = asked;
+  const added = optional.filter((region) => !family.rule.regions.some((each) => each.region === region && each.optional));
+  return html`<${Change} ...${asked} path="/v1/families/replicate" body=${{ name, optional }}><p>${t('version.skip.what', { regions: someOf(added) })}</p><//>`;
+}
+
+const DIALOGS = { skip: Skip, use: UseDialog, copy: CopyDialog, rule: RuleDialog, stop: Stop, rollback: Withdraw, withdraw: Withdraw, release: Release, delete: Delete, deleteAll: DeleteAll };

@@ -30,6 +30,14 @@ const MOST_NAMED = 4;
 /** A few names, and how many more there are. */
 export const someOf = (names) => (names.length > MOST_NAMED + 1 ? `${names.slice(0, MOST_NAMED).join(', ')} ${t('more', { n: names.length - MOST_NAMED })}` : names.join(', '));
 
+const MINUTE = 60000;
+
+/** The copy of an expired version has a reason if something keeps it, such as a linked disk. */
+function expiryText({ deleteAt, regions }) {
+  if (new Date(deleteAt) - Date.now() > MINUTE) return t('version.expires', { when: ago(deleteAt) });
+  return t(regions.some(({ reason }) => reason) ? 'version.kept' : 'version.expired');
+}
+
 /** Where a version stands. A released version needs no word, unless it is the latest of several. */
 export function VersionStatus({ family, version }) {
   const { state, latest, pinned, deleteAt, needsUser } = version;
@@ -38,7 +46,7 @@ export function VersionStatus({ family, version }) {
   return html`<span class="row">${latest && family.versionCount > 1 && html`<span class="badge" data-tone="accent">${t('version.latest')}</span>`}
     ${state !== 'RELEASED' && html`<${State} state=${isStuck ? 'FAILED' : state} text=${t(isStuck ? 'overview.attention' : shown)} />`}
     ${pinned && html`<span class="badge">${t('version.pinned')}</span>`}
-    ${deleteAt && html`<span class="badge" data-tone="warn" title=${time(deleteAt)}>${new Date(deleteAt) > Date.now() ? t('version.expires', { when: ago(deleteAt) }) : t('version.expired')}</span>`}</span>`;
+    ${deleteAt && html`<span class="badge" data-tone="warn" title=${time(deleteAt)}>${expiryText(version)}</span>`}</span>`;
 }
 
 /** The state of a version in one region. */

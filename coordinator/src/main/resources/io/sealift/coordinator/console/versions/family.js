@@ -10,9 +10,10 @@ import { DropShare, FamilySharing } from '../images/sharing.js';
 import { ImportButton } from '../import/button.js';
 import { Uploads } from '../import/running.js';
 import { keyText } from '../keys/names.js';
-import { Alert, Digest, Empty, failureText, Heading, Icon, Loading, Remedy } from '../parts/basics.js';
+import { Alert, Digest, Empty, failureText, Heading, Icon, Loading, Remedy, State } from '../parts/basics.js';
 import { Menu } from '../parts/menu.js';
 import { usePolled } from '../parts/polled.js';
+import { Problems, useProblems } from '../parts/problems.js';
 import { Table } from '../parts/table.js';
 import { columnForUse } from '../use/dialog.js';
 import { isUsable, useActions, VersionMenu } from './actions.js';
@@ -20,13 +21,18 @@ import { factColumns, Label, regionColumns, regionsOf } from './columns.js';
 import { CopyState, isMoving, referenceOf, someOf, storedCopy } from './facts.js';
 
 const VERSIONS = 10;
+const PAUSE = 3000;
 
 export function Family({ view, session, mayChange, narrow }) {
-  const { account = session.accountId, all } = view.query;
-  const isOwn = account === session.accountId;
+  const { for: actor = session.accountId, account = actor, all } = view.query;
+  const isOwn = account === actor;
+  // An administrator who acts for another account cannot read, import or share its images.
+  const isOverseen = actor !== session.accountId;
+  const title = account === session.accountId ? view.id : `${account}/${view.id}`;
+  const problems = (useProblems(PAUSE).value || []).filter(({ image }) => image === title);
   const asked = { name: view.id, owner: isOwn ? 'self' : 'others', versions: all ? '' : VERSIONS };
-  const found = usePolled(() => api.get('/v1/families', asked), JSON.stringify(asked), ({ families }) => (families.some(isMoving) ? 1000 : 3000));
-  const [act, acting] = useActions(session.accountId, found.again);
+  const found = usePolled(() => api.get('/v1/families', asked), JSON.stringify(asked), ({ families }) => (families.some(isMoving) ? 1000 : PAUSE));
+  const [act, acting] = useActions(actor, found.again);
   const family = found.value && found.value.families.find(({ owner }) => owner === account);
   const back = html`<a class="back" href=${address('images', '', { owner: isOwn ? '' : 'others' })}>← ${t('nav.images')}</a>`;
   if (!found.value && !found.failure) return html`<${Heading} title=${view.id} back=${back} /><${Loading} />`;
@@ -35,7 +41,7 @@ export function Family({ view, session, mayChange, narrow }) {
   const latest = family.versions.find((version) => version.latest);
   const pinned = family.versions.find((version) => version.pinned);
   const opened = Number(view.query.version ?? (family.versions.find(({ state }) => state === 'CANDIDATE') || family.versions[0]).version);
-  return html`<${Heading} title=${isOwn ? family.name : `${account}/${family.name}`} back=${back}
+  return html`<${Heading} title=${title} back=${back}
       facts=${html`<span>${latest ? t('versions.latest', { name: referenceOf(family, latest) }) : t('versions.unreleased')}</span>`}>
       <div class="row controls">
         ${isOwner && html`<${Menu} label=${t('actions.of', { name: family.name })} items=${[
@@ -45,18 +51,18 @@ export function Family({ view, session, mayChange, narrow }) {
         ${isOwner && latest && family.versionCount > 1 && html`<button type="button" onClick=${() => act('rollback', family, latest)}>${t('version.rollback')}</button>`}
         ${!isOwn && !session.scope && html`<${DropShare} name=${`${account}/${family.name}`} />`}
         ${mayChange && latest && isUsable(latest) && html`<button type="button" onClick=${() => act('copy', family, latest)}>${t('copy.image')}</button>`}
-        ${isOwn && mayImport(session) && html`<${ImportButton} name=${family.name} region=${view.query.region} />`}</div><//>
+        ${isOwn && !isOverseen && mayImport(session) && html`<${ImportButton} name=${family.name} region=${view.query.region} />`}</div><//>
     ${acting}
     <${Uploads} onImported=${found.again} />
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
-    <${Next} family=${family} act=${isOwner && act} />
+    <${Next} family=${family} problems=${problems} act=${isOwner && act} />
     ${isOwn && session.scope?.allow !== 'PULL' && html`<${Rule} family=${family} act=${isOwner && act} />`}
     <section class="section versions"><h2>${t('versions')}</h2>
       <${Table} caption=${t('versions')} rows=${family.versions.map((version) => ({ family, version }))} rowKey=${({ version }) => referenceOf(family, version)}
-        columns=${columnsFor({ family, opened, isOwn, use: columnForUse(session, view.query.region, act), act: mayChange && act, onOpen: (version) => narrow({ version }) })}
+        columns=${columnsFor({ family, opened, isOwn, use: !isOverseen && columnForUse(session, view.query.region, act), act: mayChange && act, onOpen: (version) => narrow({ version }) })}
         below=${({ version }) => version.version === opened && html`<${Content} version=${version} /><${Copies} family=${family} version=${version} />`} />
       ${family.versionCount > family.versions.length && html`<p><button type="button" class="link" onClick=${() => narrow({ all: 'yes' })}>${t('versions.all', { n: family.versionCount })}</button></p>`}</section>
-    ${isOwn && !session.scope && html`<${FamilySharing} family=${family} mayChange=${mayChange} onChanged=${found.again} />`}`;
+    ${isOwn && !isOverseen && !session.scope && html`<${FamilySharing} family=${family} mayChange=${mayChange} onChanged=${found.again} />`}`;
 }
 
 const columnsFor = ({ family, opened, isOwn, use, act, onOpen }) => [
@@ -64,17 +70,21 @@ const columnsFor = ({ family, opened, isOwn, use, act, onOpen }) => [
     onClick=${() => onOpen(version.version === opened ? 0 : version.version)}><${Icon} name="down" />${version.version}</button> <${Label} version=${version} />` },
   ...factColumns(),
   ...regionColumns(regionsOf([family])),
-  use,
+  ...(use ? [use] : []),
   ...(act ? [{ id: 'actions', label: t('actions'), cell: ({ version }) => html`<${VersionMenu} family=${family} version=${version} isOwn=${isOwn} act=${act} />` }] : []),
 ];
 
-/** What the next release waits for. */
-function Next({ family, act }) {
+/** What the next release waits for. The coordinator's problems say whether it is blocked. */
+function Next({ family, problems, act }) {
   if (family.rule?.held) return html`<${Alert} kind="warn">${t('rule.held')}<//>`;
   const newer = family.versions.filter(({ version }) => version > (family.latest || 0));
   const ready = family.rule?.manual && newer.find(({ state }) => state === 'READY');
   const candidate = newer.find(({ state, waitsFor }) => state === 'CANDIDATE' && waitsFor.length > 0);
-  return html`${candidate && html`<${Alert} kind=${candidate.needsUser ? 'warn' : 'info'}>${t(candidate.needsUser ? 'version.stuck' : 'version.waits', { name: referenceOf(family, candidate), regions: someOf(candidate.waitsFor) })}<//>`}
+  const values = problems.find(({ code }) => code === 'RELEASE_BLOCKED')?.remedy?.arguments || [];
+  const optional = values.includes('--optional') && values[values.indexOf('--optional') + 1].split(',');
+  const places = candidate && { name: referenceOf(family, candidate), regions: someOf(candidate.waitsFor) };
+  return html`<${Problems} problems=${problems}>${act && optional && html`<p><button type="button" class="primary" onClick=${() => act('skip', family, undefined, { optional })}>${t('version.skip')}</button></p>`}<//>
+    ${candidate && problems.length === 0 && html`<p role="status" class="section"><${State} state="CANDIDATE" text=${t('version.next')} /> ${t('version.waits', places)}</p>`}
     ${ready && html`<${Alert} kind="info"><span class="row">${t('version.ready', { name: referenceOf(family, ready) })}
       ${act && html`<button type="button" onClick=${() => act('release', family, ready)}>${t('version.release')}</button>`}</span><//>`}`;
 }
@@ -86,16 +96,18 @@ function Rule({ family, act }) {
     ${rule ? html`<${RuleFacts} ...${rule} />` : html`<p class="soft">${t('rule.none')}</p>`}</section>`;
 }
 
-function RuleFacts({ allRegions, regions, keep, graceSeconds, manual, transfer }) {
-  const notes = ({ keyName, optional }) => [keyName !== 'default' && `${t('key')}: ${keyText(keyName)}`, optional && t('rule.optional')].filter(Boolean).join(', ');
+function RuleFacts({ allRegions, regions, keep, keepIn = {}, graceSeconds, maxWaitSeconds, manual, transfer }) {
+  const notes = ({ region, keyName, optional, leftOut }) => [keyName !== 'default' && `${t('key')}: ${keyText(keyName)}`, optional && t('rule.optional'),
+    region in keepIn && t('rule.keeps', { n: keepIn[region] }), leftOut && t('rule.absent')].filter(Boolean).join(', ');
   const named = regions.filter((each) => !allRegions || notes(each));
   return html`<dl class="facts">
     <div class="broad"><dt>${t('nav.regions')}</dt><dd><ul class="tags">${allRegions && html`<li>${t('region.all')}</li>`}
       ${named.map((each) => html`<li key=${each.region}>${each.region} ${notes(each) && html`<span class="soft">(${notes(each)})</span>`}</li>`)}</ul></dd></div>
     <div><dt>${t('rule.keep')}</dt><dd>${keep ?? t('rule.keep.all')}</dd></div>
-    ${keep && html`<div><dt>${t('rule.others')}</dt><dd>${graceSeconds > 0 ? t('rule.others.after', { time: duration(graceSeconds) }) : t('rule.others.now')}</dd></div>`}
+    ${(keep || Object.keys(keepIn).length > 0) && html`<div><dt>${t('rule.others')}</dt><dd>${graceSeconds > 0 ? t('rule.others.after', { time: duration(graceSeconds) }) : t('rule.others.now')}</dd></div>`}
     ${transfer && html`<div><dt>${t('copy.transfer')}</dt><dd>${t('transfer.' + transfer)}</dd></div>`}
-    <div><dt>${t('rule.release')}</dt><dd>${t(manual ? 'rule.manual' : 'rule.automatic')}</dd></div></dl>`;
+    <div><dt>${t('rule.release')}</dt><dd>${t(manual ? 'rule.manual' : 'rule.automatic')}
+      <div class="small soft">${maxWaitSeconds === undefined ? t('rule.waits.forever') : t('rule.waits', { time: maxWaitSeconds > 0 ? duration(maxWaitSeconds) : 0 })}</div></dd></div></dl>`;
 }
 
 /** The facts of a version that are equal in all regions. */

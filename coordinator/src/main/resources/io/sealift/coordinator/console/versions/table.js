@@ -1,12 +1,13 @@
 // The start page: which region has which version of each image.
 import { html } from '../html.js';
-import { api } from '../api.js';
+import { api, overseen } from '../api.js';
 import { t } from '../texts.js';
 import { ImagesHeading, NoImages } from '../images/heading.js';
 import { Restore } from '../overview/restore.js';
 import { Alert, failureText, Loading } from '../parts/basics.js';
 import { RegionChoice, Search } from '../parts/filters.js';
 import { usePolled } from '../parts/polled.js';
+import { Problems, useProblems } from '../parts/problems.js';
 import { Pages, Table } from '../parts/table.js';
 import { columnForUse } from '../use/dialog.js';
 import { useActions, VersionMenu } from './actions.js';
@@ -14,6 +15,7 @@ import { factColumns, Label, regionColumns, regionsOf } from './columns.js';
 import { isMoving, versionsAddress } from './facts.js';
 
 const SIZE = 50;
+const PROBLEM_PAUSE = 15000;
 const VERSIONS = 2;
 // How many of the newest versions are searched for the one that a chosen region has.
 const SEARCHED = 20;
@@ -31,25 +33,30 @@ export function Images({ view, session, mayChange, narrow }) {
   const { region = '', search = '', owner = 'self' } = view.query;
   const isOwn = owner === 'self';
   const offset = Number(view.query.offset) || 0;
-  const asked = { owner, search, versions: region ? SEARCHED : VERSIONS, offset, limit: SIZE };
+  const asked = { ...(isOwn ? overseen(session) : { owner }), search, versions: region ? SEARCHED : VERSIONS, offset, limit: SIZE };
   const found = usePolled(() => api.get('/v1/families', asked), JSON.stringify(asked), ({ families }) => (families.some(isMoving) ? 1000 : 5000));
   const [act, acting] = useActions(session.accountId, found.again);
   const { value } = found;
-  const pageOf = (family, query) => versionsAddress(family.name, { account: isOwn ? '' : family.owner, ...query });
+  const problems = (useProblems(PROBLEM_PAUSE).value || []).filter(({ image }) => image);
+  const isMine = (family) => family.owner === session.accountId;
+  // An administrator changes the images of other accounts on their pages, and cannot read them.
+  const unlessOverseen = (column) => ({ ...column, cell: (line) => (!isOwn || isMine(line.family)) && column.cell(line) });
+  const pageOf = (family, query) => versionsAddress(family.name, { [isOwn ? 'for' : 'account']: isMine(family) ? '' : family.owner, ...query });
   const regions = value && regionColumns(region ? [region] : regionsOf(value.families));
   const columns = value && [
-    { id: 'name', label: t('images.name'), cell: ({ family, isFirst }) => isFirst && html`<${Name} family=${family} isOwn=${isOwn} href=${pageOf(family)} />` },
+    { id: 'name', label: t('images.name'), cell: ({ family, isFirst }) => isFirst && html`<${Name} family=${family} isOwn=${isMine(family)} href=${pageOf(family)} />` },
     { id: 'version', label: t('version'), isLabelled: true, cell: ({ family, version }) => html`<a class="cell number" href=${pageOf(family, { version: version.version })}>${version.version}</a> <${Label} version=${version} />` },
     ...factColumns().filter(({ id }) => id !== 'stored' || regions.length <= FEW_COLUMNS),
     ...regions,
-    columnForUse(session, region, act, t('use.short')),
-    ...(mayChange ? [{ id: 'actions', label: t('actions'), cell: ({ family, version }) => html`<${VersionMenu} family=${family} version=${version} isOwn=${isOwn} act=${act}
-      more=${[{ text: t(family.rule ? 'rule.change' : 'rule.set'), onPress: () => act('rule', family) }]} />` }] : []),
+    unlessOverseen(columnForUse(session, region, act, t('use.short'))),
+    ...(mayChange ? [unlessOverseen({ id: 'actions', label: t('actions'), cell: ({ family, version }) => html`<${VersionMenu} family=${family} version=${version} isOwn=${isOwn} act=${act}
+      more=${[{ text: t(family.rule ? 'rule.change' : 'rule.set'), onPress: () => act('rule', family) }]} />` })] : []),
   ];
   return html`<${ImagesHeading} tab=${owner} region=${region} session=${session} onImported=${found.again} />
     ${session.role === 'ADMINISTRATOR' && html`<${Restore} />`}
     ${acting}
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
+    ${isOwn && html`<${Problems} problems=${problems} />`}
     <div class="filters"><${Search} label=${t('versions.search')} value=${search} onSearch=${(text) => narrow({ search: text, offset: '' })} />
       <${RegionChoice} view=${view} narrow=${narrow} /></div>
     ${!value && !found.failure && html`<${Loading} />`}

@@ -12,6 +12,7 @@ import com.sun.source.util.TreePathScanner;
 import com.sun.source.util.TreeScanner;
 import io.sealift.api.AccountApi;
 import io.sealift.api.ApiRoute;
+import io.sealift.coordinator.account.Permissions;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.io.InputStream;
@@ -146,6 +147,21 @@ public final class OpenApiPage {
         + (words.length == 1 ? "" : camelCase(words[1]));
   }
 
+  /** No endpoint reads this parameter, because the request's handler does it for all. */
+  private static void addAccount(ApiRoute<?, ?> route, ObjectNode operation) {
+    if (Permissions.isForOwner(route.toString())
+        && !operation.path("parameters").findValuesAsText("name").contains("account")) {
+      operation
+          .withArray("/parameters")
+          .addObject()
+          .put("name", "account")
+          .put("in", "query")
+          .put("description", "Acts for this account; only for administrators.")
+          .putObject("schema")
+          .put("type", "string");
+    }
+  }
+
   /**
    * Adds an operation.
    *
@@ -172,6 +188,7 @@ public final class OpenApiPage {
       scanner.body(sources.type(HTTP + "RestAuthenticator.NewSession").asType(), operation);
     }
     scanner.scan(sources.trees().getPath(endpoint), operation);
+    addAccount(declared, operation);
     if (!method.equals("post")) {
       operation.remove("requestBody");
     }

@@ -36,7 +36,7 @@ class TrialLoginTest {
         new TrialLogin(
             environment,
             trial,
-            new ProgramName("./sealift", List.of(), false, Optional.empty()),
+            new ProgramName("./sealift", List.of(), false, Optional.empty(), Optional.empty()),
             notices::add);
     login.begin();
     login.complete(LOGIN, "http://127.0.0.1:2");

@@ -77,7 +77,8 @@ record QuotaAttacks(Scene scene) {
         tally.attack(user.account() + ": " + line, call(user, line), 403, 404);
       }
     }
-    tally.attack("an administrator pauses it", call(chief, "POST /v1/jobs/" + job + "/pause"), 403);
+    tally.attack(
+        "an administrator uploads to it", call(chief, "POST /v1/imports/" + job + "/upload"), 404);
     for (String line : lines) {
       Answer answer = call(chief, line).send();
       tally.control(
@@ -98,7 +99,7 @@ record QuotaAttacks(Scene scene) {
     List<String> paths =
         List.of(
             "/v1/usage",
-            "/v1/jobs?allAccounts=true",
+            "/v1/jobs?account={bob}",
             "/v1/jobs/{import}",
             "/v1/jobs/{import}/timeline",
             "/v1/jobs/{import}/events");

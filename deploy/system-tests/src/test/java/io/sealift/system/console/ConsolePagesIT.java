@@ -41,12 +41,12 @@ class ConsolePagesIT {
               Map.entry("image", "#/images/" + WEB),
               Map.entry("image-damaged", "#/images/m-7dq2v5k8c1x4n6s9t3ga"),
               Map.entry("jobs", "#/jobs"),
-              Map.entry("jobs-all", "#/jobs?account=*"),
               Map.entry("job", "#/jobs/" + RUNNING),
               Map.entry("job-failed", "#/jobs/j-0f5k2m8t4q6s1c3e7d9a"),
               Map.entry("snapshots", "#/snapshots"),
               Map.entry("keys", "#/keys"),
-              Map.entry("regions", "#/regions"),
+              Map.entry("regions", "#/regions?thirty"),
+              Map.entry("region", "#/regions/ap-osaka"),
               Map.entry("accounts", "#/accounts"),
               Map.entry("audit", "#/audit"),
               Map.entry("design", "#/design"),
@@ -140,6 +140,17 @@ class ConsolePagesIT {
   }
 
   @Test
+  void thirtyRegionsHaveARowEachAndThoseOfflineAreFirst() throws Exception {
+    ConsoleUser user = at("#/regions?thirty");
+    assertThat(user.page().locator("tbody")).hasCount(30);
+    assertThat(user.page().locator("tbody").first()).containsText("4 behind");
+    user.row("eu-zurich").locator("a").click();
+    user.row("images/pos").locator("a").click();
+    assertThat(user.button("Roll back")).isVisible();
+    assertThat(user.button("Use this image")).hasCount(0);
+  }
+
+  @Test
   void aChangedRuleShowsItsDeletionsFirstAndKeepsItsOtherValues() throws Exception {
     ConsoleUser user = at("#/versions/web-frontend");
     user.button("Change rule").click();
@@ -213,15 +224,18 @@ class ConsolePagesIT {
     user.page().locator(".problems a").getByText("The rule cannot bring web-frontend:12").click();
 
     assertThat(user.page()).hasURL(Pattern.compile("#/versions/web-frontend$"));
+    user.button("Stop waiting").click();
+    user.confirm();
+    assertThat(user.page().locator(".said")).containsText("no longer waits");
+    assertThat(user.page().evaluate("sent[0].optional.join()")).isEqualTo("eu-zurich,ap-singapore");
   }
 
   @Test
   void theOverviewListsTheProblemsAndOffersEachRemedyForAShell() throws Exception {
     ConsoleUser user = at("#/overview");
     user.page().context().grantPermissions(List.of("clipboard-read", "clipboard-write"));
-    assertThat(user.page().locator(".problems li")).hasCount(7);
-    assertThat(user.page().locator(".trouble")).hasAttribute("data-count", "5");
-    user.examine("problems");
+    assertThat(user.page().locator(".problems li")).hasCount(8);
+    assertThat(user.page().locator(".trouble")).hasAttribute("data-count", "6");
 
     user.page().locator("[data-code=RULE_STUCK] button").click();
 
@@ -356,6 +370,7 @@ class ConsolePagesIT {
     see(user, "#/overview");
 
     assertThat(box(user.page().locator("header.top")).height).isLessThan(ONE_LINE);
+    assertThat(user.page().locator(".narrow-trouble")).isVisible();
     user.button("Pages").click();
     user.page().locator("nav").getByText("Keys").click();
 
@@ -365,11 +380,9 @@ class ConsolePagesIT {
 
   @Test
   void anAdministratorChangesTheScrubOfARegion() throws Exception {
-    ConsoleUser user = at("#/regions?region=eu-frankfurt");
-    assertThat(user.row("scrub-eu-frankfurt")).containsText("30 days");
-    user.examine("scrub");
-
-    user.act(user.row("scrub-eu-frankfurt"), "Change");
+    ConsoleUser user = at("#/regions/eu-frankfurt");
+    assertThat(user.row("scrub")).containsText("30 days");
+    user.button("Change").click();
     user.page().locator("#scrub-days").fill("7");
     user.confirm();
 
@@ -380,7 +393,6 @@ class ConsolePagesIT {
   @Test
   void theRepairOfADamagedImageLeadsToItsJob() throws Exception {
     ConsoleUser user = at("#/images/m-7dq2v5k8c1x4n6s9t3ga");
-    user.examine("image-repair");
 
     user.button("Repair").click();
     assertThat(user.page()).hasURL(Pattern.compile("#/jobs/j-"));

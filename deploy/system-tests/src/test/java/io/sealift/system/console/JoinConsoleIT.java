@@ -66,8 +66,10 @@ class JoinConsoleIT {
   }
 
   private void linksHubAndCalendar(ConsoleUser user) {
+    user.open("#/regions/north");
     user.page().getByText("Closed: 127.0.0.1:1 (connection refused)").waitFor();
-    user.act(user.row("links-south"), "Change hub and limits");
+    user.open("#/regions/south");
+    user.button("Change hub and limits").click();
     user.page().selectOption("#links-via", "north");
     user.page().fill("#links-rate", "20");
     user.button("Add a window").click();

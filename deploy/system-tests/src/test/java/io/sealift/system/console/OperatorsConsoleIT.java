@@ -166,10 +166,9 @@ class OperatorsConsoleIT {
 
   @Test
   void aRegionWhoseAgentHasGoneSaysSo() throws Exception {
-    ConsoleUser user = administrator("#/regions?region=" + SOUTH);
-    assertThat(user.row(SOUTH)).containsText("1 running");
-    assertThat(user.row(NORTH)).hasCount(0);
-    assertThat(user.row(SOUTH)).containsText("used");
+    ConsoleUser user = administrator("#/regions");
+    assertThat(user.row(SOUTH)).containsText("Online");
+    assertThat(user.row(SOUTH)).containsText("free");
 
     cluster.stopAgent(SOUTH, 1);
     try {
@@ -181,7 +180,7 @@ class OperatorsConsoleIT {
       cluster.startAgent(SOUTH, 1);
     }
 
-    assertThat(user.row(SOUTH)).containsText("1 running", user.inTime());
+    assertThat(user.row(SOUTH)).containsText("Online", user.inTime());
   }
 
   @Test
@@ -346,7 +345,7 @@ class OperatorsConsoleIT {
     Locator menu = user.menu(user.page().locator("tbody").first());
     assertThat(menu.getByRole(AriaRole.MENUITEM)).hasText("Show images");
     user.open("#/regions");
-    assertThat(user.row(NORTH)).containsText("running");
+    assertThat(user.row(NORTH)).containsText("Online");
     user.open("#/accounts");
     assertThat(user.heading("Page not found")).isVisible();
   }
@@ -365,7 +364,7 @@ class OperatorsConsoleIT {
         .put("digest", ClusterClient.ANY_DIGEST);
     String jobId = greedy.post("/v1/imports", request).path("jobId").asText();
 
-    ConsoleUser user = administrator("#/regions?region=" + SOUTH);
+    ConsoleUser user = administrator("#/regions/" + SOUTH);
     user.button("Set quota").click();
     user.page().locator("#quota-account").fill("greedy");
     user.page().locator("#quota-size").fill("2");
@@ -375,13 +374,13 @@ class OperatorsConsoleIT {
     assertThat(greedy.get("/v1/usage").at("/usage/0/quotaBytes").asLong()).isEqualTo(2L << 30);
 
     user.row(jobId).locator("a.name").click();
-    assertThat(user.page().locator(".controls button")).hasCount(1);
+
     user.examine("job-foreign");
-    user.page().locator(".controls button").click();
+    user.button("Cancel copy").click();
     user.confirm();
     assertThat(user.top()).containsText("Cancelled");
 
-    user.open("#/regions");
+    user.open("#/regions/" + SOUTH);
     user.act(user.row("greedy/" + SOUTH), "Set quota");
     user.page().locator("#quota-size").fill("");
     user.confirm();

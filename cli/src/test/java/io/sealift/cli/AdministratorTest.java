@@ -1,0 +1,66 @@
+package io.sealift.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.coordinator.api.MemoryCoordinator;
+import org.junit.jupiter.api.Test;
+
+/** An administrator sees and repairs the images and jobs of another account. */
+final class AdministratorTest extends WithCoordinator {
+  @Test
+  void listsAndStatusShowAllAccounts() {
+    engine.hold("south");
+    String job = copying("south");
+    key = MemoryCoordinator.ADMINISTRATOR;
+
+    assertThat(run("image list").out()).contains("alice/web");
+    assertThat(json("image list alice/web").at("/families/0/name").asText()).isEqualTo("alice/web");
+    assertThat(json("image list --account alice").at("/families/0/name").asText()).isEqualTo("web");
+    assertThat(run("job list").out()).contains("ACCOUNT", "alice", job);
+    assertThat(json("status").path("runningJobs").asInt()).isOne();
+  }
+
+  @Test
+  void theRemedyInTheListWorksAsPrinted() {
+    engine.hold("south");
+    String job = copying("south");
+    key = MemoryCoordinator.ADMINISTRATOR;
+    json("job pause " + job);
+
+    String remedy = "job resume %s --account alice".formatted(job);
+    assertThat(run("image list").out()).contains("sealift " + remedy);
+    assertThat(json(remedy).at("/targets/0/state").asText()).isNotEqualTo("PAUSED");
+  }
+
+  @Test
+  void versionsAndRulesChangeForTheNamedAccount() {
+    imported("web");
+    imported("web");
+    key = MemoryCoordinator.ADMINISTRATOR;
+
+    assertThat(run("image rollback web:2 --account alice").out()).contains("latest is web:1");
+    assertThat(run("image repair web:1 --account alice").out()).contains("no known damage");
+    assertThat(json("image show web --account alice").toString()).contains("alice");
+    json("image replicate web --to south --account alice");
+    assertEnded(run("image show mail --account alice"), 3, "sealift image list --account alice");
+
+    key = MemoryCoordinator.ALICE;
+    assertThat(run("image list").out()).contains("web goes to");
+  }
+
+  @Test
+  void anIdAloneDeletesNoImageOfAnotherAccount() {
+    String image = imported("web");
+    key = MemoryCoordinator.ADMINISTRATOR;
+
+    assertThat(run("image delete " + image).exitCode()).isNotZero();
+    assertThat(run("image delete %s --account alice".formatted(image)).out()).contains("deleted");
+  }
+
+  @Test
+  void onlyAdministratorsActForOthers() {
+    assertThat(run("image list --account administrator").err()).contains("administrator");
+    assertThat(run("image list --account administrator").exitCode()).isNotZero();
+    assertThat(run("image list --account alice").exitCode()).isZero();
+  }
+}
