@@ -193,7 +193,7 @@
     '/v1/usage': () => ({ usage: [{ accountId: 'ci', region: ZURICH, storedBytes: 470 * 2 ** 30, quotaBytes: 500 * 2 ** 30 },
       { accountId: 'platform', region: SINGAPORE, storedBytes: 310 * 2 ** 30, quotaBytes: 2 ** 40 }, { accountId: 'platform', region: ZURICH, storedBytes: 120 * 2 ** 30 }] }),
     '/v1/links': () => ({ links: [...[DUBLIN, OSAKA, VIRGINIA].map((name, i) => ({ source: FRANKFURT, target: name, state: 'OPEN', roundTripMicros: 24000 * (1 + 3 * i), bytesPerSecond: (118 - 30 * i) * MIB })),
-      ...shops.map((each, i) => ({ source: FRANKFURT, target: each.region, state: 'OPEN', roundTripMicros: 9000 + 2300 * i })),
+      ...shops.map((each, i) => ({ source: FRANKFURT, target: each.region, state: 'OPEN', roundTripMicros: 9000 + 2300 * i, bytesPerSecond: 2 * MIB })),
       { source: VIRGINIA, target: FRANKFURT, state: 'CLOSED', address: 'virginia.example:7420', problem: 'no answer' }] }),
     '/v1/certificates': () => ({ hasAuthority: true, certificates: [] }),
     '/v1/operations': () => list('operations', [{ operationId: 'j-1', kind: 'VERIFICATION', subject: 'web-frontend:9', cancellable: true }, { operationId: 'j-2', kind: 'KEY_ROTATE', subject: 'prod', cancellable: false }]

@@ -42,6 +42,7 @@ final class AdministratorTest extends WithCoordinator {
     assertThat(run("image repair web:1 --account alice").out()).contains("no known damage");
     assertThat(json("image show web --account alice").toString()).contains("alice");
     json("image replicate web --to south --account alice");
+    assertEnded(run("image repair alice/web:1"), 3, "manage it with --account alice");
     assertEnded(run("image show mail --account alice"), 3, "sealift image list --account alice");
 
     key = MemoryCoordinator.ALICE;

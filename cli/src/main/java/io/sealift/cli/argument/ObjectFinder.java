@@ -175,7 +175,12 @@ public record ObjectFinder(ApiClient client) {
         kind == Kind.JOB
             ? "an archived job needs its whole id, as does another account's; for recent jobs"
             : "to see all";
-    return CommandFailure.notFound("no %s \"%s\"%s".formatted(kind.noun, given, where))
+    String foreign =
+        given.contains("/") && kind == Kind.IMAGE
+            ? " (if it is not shared, an administrator can manage it with --account %s)"
+                .formatted(given.substring(0, given.indexOf('/')))
+            : "";
+    return CommandFailure.notFound("no %s \"%s\"%s%s".formatted(kind.noun, given, where, foreign))
         .with(Remedy.of(advice, kind.noun + " list"));
   }
 

@@ -12,17 +12,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.AccountRole;
-import io.sealift.api.ApiRoute;
 import io.sealift.api.ImageStatus;
 import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
 import io.sealift.api.KeyPermission;
 import io.sealift.api.KeyRingCondition;
-import io.sealift.api.TransferApi;
-import io.sealift.api.VersionApi;
 import io.sealift.authority.CertificateAuthority;
 import io.sealift.coordinator.TestAgents;
-import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
@@ -384,27 +380,5 @@ final class ProblemsTest extends ProblemsFixture {
         .contains(
             "sealift_problems{code=\"RULE_STUCK\",severity=\"NEEDS_PERSON\"} 1",
             "sealift_problems{code=\"NO_AGENT\",severity=\"NEEDS_PERSON\"} 0");
-  }
-
-  @Test
-  void aRemedySaysWhoCanRunIt() throws Exception {
-    api.cluster.put(new UnknownStore(WEST));
-    assertThat(problem(BOB_KEY, ProblemCode.STORE_UNKNOWN).at("/remedy/purpose").asText())
-        .endsWith("(ask an administrator)");
-    assertThat(problem(ADMIN_KEY, ProblemCode.STORE_UNKNOWN).at("/remedy/purpose").asText())
-        .doesNotContain("ask");
-  }
-
-  @Test
-  void anAdministratorSeesAnotherAccountsImageButGetsNoTicketAndGivesNoShare() throws Exception {
-    api.cluster.image("web", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
-    assertThat(api.send(ADMIN_KEY, "GET", "/v1/images/m-web", "").status()).isEqualTo(200);
-    for (ApiRoute<?, ?> route : List.of(TransferApi.DOWNLOAD_IMAGE, TransferApi.READ_IMAGE)) {
-      String path = route.of("m-web").path();
-      assertThat(api.send(ADMIN_KEY, "POST", path, "").status()).isEqualTo(404);
-      assertThat(api.send(ADMIN_KEY, "POST", path + "?account=alice", "").status()).isEqualTo(400);
-    }
-    assertThat(List.of(VersionApi.SHARE_IMAGE, VersionApi.CHANGE_SHARES, VersionApi.DROP_SHARE))
-        .noneMatch(route -> Permissions.isForOwner(route.toString()));
   }
 }

@@ -32,7 +32,7 @@ export function Links({ region, hubs, mayChange, onChanged }) {
 export function LinkSummary({ via, links, bytesPerSecond, limitBytesPerSecond, problems }) {
   if (problems.some(({ code }) => code === 'LINK_CLOSED')) return html`<${State} state="SILENT" text=${t('links.CLOSED')} />`;
   const [best] = links.filter(({ state }) => state === 'OPEN').sort((one, other) => rank(one) - rank(other) || one.roundTripMicros - other.roundTripMicros);
-  const source = via ? t('links.route', { region: via }) : best && t('links.source', { region: best.source });
+  const source = via ? t('links.route', { region: via }) : best && (best.bytesPerSecond ? t('links.source', { region: best.source }) : t('links.OPEN'));
   const limit = limitBytesPerSecond === 0 ? t('links.off') : limitBytesPerSecond && t('links.most', { rate: rate(limitBytesPerSecond) });
   const fact = bytesPerSecond > 0 ? rate(bytesPerSecond) : limit || (best && delayText(best));
   return html`<span class="soft">${[source, fact].filter(Boolean).join(' · ') || t('links.idle')}</span>`;

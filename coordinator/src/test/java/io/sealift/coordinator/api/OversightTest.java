@@ -1,0 +1,43 @@
+package io.sealift.coordinator.api;
+
+import static io.sealift.coordinator.api.ApiFixture.ADMIN_KEY;
+import static io.sealift.coordinator.api.ApiFixture.BOB_KEY;
+import static io.sealift.coordinator.api.TestCluster.ALICE;
+import static io.sealift.coordinator.api.TestCluster.WEST;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.api.ApiRoute;
+import io.sealift.api.ImageStatus;
+import io.sealift.api.TransferApi;
+import io.sealift.api.VersionApi;
+import io.sealift.coordinator.account.Permissions;
+import io.sealift.coordinator.problem.ProblemCode;
+import io.sealift.coordinator.state.UnknownStore;
+import io.sealift.copy.KeyReference;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What an administrator may do for another account, and who is told to ask one. */
+final class OversightTest extends ProblemsFixture {
+  @Test
+  void aRemedySaysWhoCanRunIt() throws Exception {
+    api.cluster.put(new UnknownStore(WEST));
+    assertThat(problem(BOB_KEY, ProblemCode.STORE_UNKNOWN).at("/remedy/purpose").asText())
+        .endsWith("(ask an administrator)");
+    assertThat(problem(ADMIN_KEY, ProblemCode.STORE_UNKNOWN).at("/remedy/purpose").asText())
+        .doesNotContain("ask");
+  }
+
+  @Test
+  void anAdministratorSeesAnotherAccountsImageButGetsNoTicketAndGivesNoShare() throws Exception {
+    api.cluster.image("web", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
+    assertThat(api.send(ADMIN_KEY, "GET", "/v1/images/m-web", "").status()).isEqualTo(200);
+    for (ApiRoute<?, ?> route : List.of(TransferApi.DOWNLOAD_IMAGE, TransferApi.READ_IMAGE)) {
+      String path = route.of("m-web").path();
+      assertThat(api.send(ADMIN_KEY, "POST", path, "").status()).isEqualTo(404);
+      assertThat(api.send(ADMIN_KEY, "POST", path + "?account=alice", "").status()).isEqualTo(400);
+    }
+    assertThat(List.of(VersionApi.SHARE_IMAGE, VersionApi.CHANGE_SHARES, VersionApi.DROP_SHARE))
+        .noneMatch(route -> Permissions.isForOwner(route.toString()));
+  }
+}
