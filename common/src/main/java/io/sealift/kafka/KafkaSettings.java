@@ -245,9 +245,10 @@ public final class KafkaSettings {
    */
   public KafkaSettings withLongFetches() {
     Map<String, String> properties = new HashMap<>(extra);
-    long waitMillis = AgentMessage.REST.toMillis();
+    long waitMillis = AgentMessage.REST.plusSeconds(10).toMillis(); // Until the next announcement.
     properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, Long.toString(waitMillis));
     properties.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, Long.toString(waitMillis + 20_000));
+    properties.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, "3600000"); // An error also renews it.
     return new KafkaSettings(bootstrapServers, properties);
   }
 

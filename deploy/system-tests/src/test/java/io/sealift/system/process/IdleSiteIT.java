@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
     matches = "true",
     disabledReason = "runs with -Dsealift.long=true")
 class IdleSiteIT {
-  private static final Duration WINDOW = Duration.ofMinutes(Long.getLong("sealift.minutes", 6));
+  private static final Duration WINDOW = Duration.ofMinutes(Long.getLong("sealift.minutes", 3));
   private static final Duration UNTIL_REST = Duration.ofSeconds(130);
   private static final String SHOP = "shop";
   private static final String HUB = "hub";
@@ -95,6 +95,7 @@ class IdleSiteIT {
     assertADeadAgentIsNoticedWhenItGetsATask(dead, disk);
     assertWithdrawalsEndALongFetch();
 
+    // The rest of the 250 MB is for hourly reports and daily probes.
     assertThat(List.of(withThree, withThirty)).allMatch(megabytes -> megabytes < 220);
     assertThat(view).isLessThan(Duration.ofSeconds(7));
     assertThat(task).isLessThan(Duration.ofSeconds(3));

@@ -17,7 +17,7 @@ final class SiteNetwork implements AutoCloseable {
 
   static final String SERVER_ADDRESS = NET + 1;
 
-  /** Packets to this address leave an agent's interface, and vanish. */
+  /** Packets to this address leave an agent's interface, and end at the bridge. */
   static final String UNREACHABLE = NET + 254;
 
   private final List<String> regions = new ArrayList<>();
@@ -31,7 +31,7 @@ final class SiteNetwork implements AutoCloseable {
         "sh",
         "-ec",
 """
-ip -n $0 link add switch up type bridge
+ip -n $0 link add switch up address 02:00:00:00:00:01 type bridge
 ip link add $0 up type veth peer server netns $0
 ip -n $0 link set server up master switch
 ip address add $1/24 dev $0
