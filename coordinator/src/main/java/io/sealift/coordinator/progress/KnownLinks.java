@@ -14,7 +14,6 @@ import java.util.stream.Collectors;
  * The last probes of each region. A probe counts only while both of its agents run. Thread-safe.
  */
 public final class KnownLinks {
-
   private final LiveAgents agents;
   private final Map<RegionId, Map<RegionId, LinkProbe>> reports = new ConcurrentHashMap<>();
 

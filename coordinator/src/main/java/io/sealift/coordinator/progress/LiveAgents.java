@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The agents that were heard recently, and which of them should answer a call. */
 public final class LiveAgents extends AgentRegistry {
-
   /** Longer than a restart of an agent or of this coordinator takes. */
   private static final Duration ABSENCE = Duration.ofMinutes(1);
 
@@ -109,8 +108,9 @@ public final class LiveAgents extends AgentRegistry {
   }
 
   private synchronized boolean isInDoubt(RegionId region, Instant now) {
+    Instant owned = now.isBefore(ownedSince) ? Instant.MIN : ownedSince; // The clock went back.
     return claims.getOrDefault(region, Map.of()).values().stream().anyMatch(it -> it.isRecent(now))
-        || of(region).stream().anyMatch(it -> it.at().isBefore(ownedSince) && it.isAlive(now));
+        || of(region).stream().anyMatch(it -> it.at().isBefore(owned) && it.isAlive(now));
   }
 
   /** Returns a refused machine that still claims an id. */

@@ -81,6 +81,13 @@ class RollCallsTest {
   }
 
   @Test
+  void anOwnerWhoseClockWasAheadKeepsNoAgentAwake() {
+    agents.engineClaimed(at(1_000_000));
+
+    assertThat(due(5)).isEmpty();
+  }
+
+  @Test
   void aNewOwnerOfTheEngineNeedsEveryAgent() {
     agents.engineClaimed(at(5));
 
