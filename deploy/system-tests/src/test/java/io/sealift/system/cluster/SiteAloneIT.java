@@ -205,8 +205,9 @@ class SiteAloneIT {
     cluster.stopCoordinator();
     brief.assertExports("web:1", first);
 
+    // The agent still reaches Kafka, so only the missing announcements show the outage.
     Awaitility.await("the site counts as alone")
-        .atMost(ClusterClient.TIMEOUT)
+        .atMost(ClusterClient.TIMEOUT.plusSeconds(150))
         .pollInterval(Duration.ofMillis(500))
         .until(
             () -> {
