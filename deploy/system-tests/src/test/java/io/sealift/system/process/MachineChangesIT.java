@@ -42,7 +42,7 @@ class MachineChangesIT {
     sites.start(SOUTH, AGENT);
     user.here("image", "import", disk.toString(), "--region", NORTH, "--name", "web");
     user.here("image", "replicate", "web", "--to", SOUTH);
-    awaitImageIn(SOUTH);
+    awaitImage("web:1", SOUTH);
   }
 
   @AfterEach
@@ -52,6 +52,9 @@ class MachineChangesIT {
 
   @Test
   void aNewMachineJoinsWithOneLineAndIsRefilled() {
+    user.here("image", "import", disk.toString(), "--region", SOUTH, "--name", "local");
+    user.here("image", "replicate", "local", "--to", NORTH);
+    awaitImage("local:1", NORTH);
     assertThat(user.runHere("region", "add", SOUTH, "--replace").err())
         .contains("has a running agent");
     sites.stop(SOUTH, AGENT);
@@ -64,7 +67,8 @@ class MachineChangesIT {
     user.here(sites.on("new", line));
     sites.start("new", AGENT);
 
-    awaitImageIn(SOUTH);
+    awaitImage("web:1", SOUTH);
+    awaitImage("local:1", SOUTH);
     assertThat(FileTree.files(sites.directory("new"))).anyMatch(f -> f.toString().endsWith(".seg"));
     until(() -> user.runHere("status").exitCode() == 0);
     assertThat(user.get("/v1/sites").findValues("agents")).allMatch(agents -> agents.size() == 1);
@@ -101,18 +105,18 @@ class MachineChangesIT {
     until(() -> user.get("/v1/agents").findValuesAsText("controlEndpoint").size() == 2);
     assertThat(user.get("/v1/agents").findValuesAsText("controlEndpoint"))
         .allMatch(endpoint -> endpoint.startsWith("[0:0:0:0:0:0:0:1]:"));
-    awaitImageIn(SOUTH);
+    awaitImage("web:1", SOUTH);
     Path next = DiskImages.writeSparse(work.resolve("next.raw"), 2, 1, 2);
     user.here("image", "import", next.toString(), "--region", NORTH, "--name", "web", "--wait");
-    user.assertExportIsSame("web", SOUTH, next);
+    user.assertExportIsSame("web:2", SOUTH, next);
   }
 
-  private void awaitImageIn(String region) {
+  private void awaitImage(String image, String region) {
     String[] export = {
-      "image", "export", "web:1", "-r", region, "-o", work.resolve("try.raw").toString(), "--force"
+      "image", "export", image, "-r", region, "-o", work.resolve("try.raw").toString(), "--force"
     };
     until(() -> user.runHere(export).exitCode() == 0);
-    user.assertExportIsSame("web:1", region, disk);
+    user.assertExportIsSame(image, region, disk);
   }
 
   private static void until(Callable<Boolean> condition) {
