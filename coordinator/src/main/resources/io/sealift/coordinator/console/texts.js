@@ -471,6 +471,7 @@ const texts = {
   'stores.unlimited': 'No size limit',
   'stores.single': 'This region can have only one agent: {reason}',
   'stores.ring': 'Key ring',
+  'backup.elsewhere': 'Sealift cannot see whether you have copied it to another machine.',
   'backup.never': 'Never',
   'backup.unsaved': '(newer keys: {n})',
   'restore': 'The cluster was restored or rebuilt',

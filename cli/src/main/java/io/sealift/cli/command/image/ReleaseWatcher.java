@@ -167,7 +167,7 @@ record ReleaseWatcher(
       if (awaited.contains(copy) || reasons.containsKey(region)) {
         String reason = copy.reason().orElse("");
         if (!reason.equals(reasons.put(region, reason)) && !reason.isEmpty()) {
-          notes.accept(reason(copy));
+          waits.print(reason(copy));
         }
 
         display.report(

@@ -8,7 +8,8 @@ const health = (kind, isBad) => html`<${State} state=${isBad ? 'SILENT' : 'ALIVE
 
 function Backup({ lastAt, unsavedKeys }) {
   if (!lastAt) return html`<span class="bad">${t('backup.never')}</span>`;
-  return html`<${When} at=${lastAt} /> ${unsavedKeys > 0 && html`<span class="bad">${t('backup.unsaved', { n: unsavedKeys })}</span>`}`;
+  return html`<${When} at=${lastAt} /> ${unsavedKeys > 0 && html`<span class="bad">${t('backup.unsaved', { n: unsavedKeys })}</span>`}
+    <div class="soft">${t('backup.elsewhere')}</div>`;
 }
 
 /** Only running agents report most of these facts. */
