@@ -140,7 +140,7 @@
     // The state of the older versions in Osaka.
     const osaka = /osaka=(\w+)/.exec(location.hash)?.[1] || 'AVAILABLE';
     const older = (names) => everywhere(names).map((each) => (each.region === OSAKA ? { ...each, state: osaka } : each));
-    const ruled = [...complete, ZURICH].sort().map((name) => ({ region: name, keyName: 'default', optional: name === ZURICH, versionsBehind: { [ZURICH]: 2, 'site-17': 1 }[name] ?? 0, ...(name === DUBLIN && under(keys[1])) }));
+    const ruled = [...complete, ZURICH].sort().map((name) => ({ region: name, keyName: 'default', optional: name === ZURICH, versionsBehind: { [ZURICH]: 2, 'site-17': 1 }[name] ?? running.filter((each) => each.region === name).length, ...(name === DUBLIN && under(keys[1])) }));
     return { name: web.name, owner: 'platform', latest: 11, versionCount: 6, shares: [{ account: 'partner' }, { account: 'qa', version: 11 }], rule: { allRegions: false, regions: ruled, keep: 2, graceSeconds: DAY, manual: false, held: false }, versions: [
       version(12, 2 * HOUR, [...[web, ...running].map(held), ...everywhere(further), missing(ZURICH)], { state: 'CANDIDATE', label: web.label, digest: web.digest, waitsFor: running.map((each) => each.region) }),
       version(11, 7 * DAY, [...everywhere(complete), missing(ZURICH)], { latest: true, label: 'build 4630' }),

@@ -42,7 +42,7 @@ final class AdministratorTest extends WithCoordinator {
     assertThat(run("image repair web:1 --account alice").out()).contains("no known damage");
     assertThat(json("image show web --account alice").toString()).contains("alice");
     json("image replicate web --to south --account alice");
-    assertEnded(run("image repair alice/web:1"), 3, "manage it with --account alice");
+    assertEnded(run("image repair alice/web:1"), 3, "manage it as: web:1 --account alice");
     assertEnded(run("image show mail --account alice"), 3, "sealift image list --account alice");
 
     key = MemoryCoordinator.ALICE;
@@ -54,7 +54,8 @@ final class AdministratorTest extends WithCoordinator {
     String image = imported("web");
     key = MemoryCoordinator.ADMINISTRATOR;
 
-    assertThat(run("image delete " + image).exitCode()).isNotZero();
+    assertEnded(
+        run("image delete " + image), 3, "image delete %s --account alice".formatted(image));
     assertThat(run("image delete %s --account alice".formatted(image)).out()).contains("deleted");
   }
 

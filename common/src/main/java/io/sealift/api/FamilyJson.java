@@ -58,7 +58,7 @@ public record FamilyJson(
    * @param keyId absent for the default key
    * @param optional whether a release does not wait for it
    * @param leftOut whether it, or its hub, has been absent for longer than releases wait
-   * @param versionsBehind how many released versions are newer than its newest one
+   * @param versionsBehind how many released or waiting versions are newer than its newest one
    */
   public record RuleRegion(
       RegionId region,

@@ -177,8 +177,8 @@ public record ObjectFinder(ApiClient client) {
             : "to see all";
     String foreign =
         given.contains("/") && kind == Kind.IMAGE
-            ? " (if it is not shared, an administrator can manage it with --account %s)"
-                .formatted(given.substring(0, given.indexOf('/')))
+            ? " (if it is not shared, an administrator can manage it as: %s --account %s)"
+                .formatted(given.substring(given.indexOf('/') + 1), given.split("/", -1)[0])
             : "";
     return CommandFailure.notFound("no %s \"%s\"%s%s".formatted(kind.noun, given, where, foreign))
         .with(Remedy.of(advice, kind.noun + " list"));

@@ -45,6 +45,7 @@ record ImageChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, 
         .collect(groupingBy(Snapshot::account, TreeMap::new, toList()))
         .forEach((owner, disks) -> found.add(damaged(region, owner, disks)));
     state.images().ownedBy(owner -> true, region, ImageStatus.LOST).stream()
+        .filter(this::isMissed)
         .collect(groupingBy(Image::account, TreeMap::new, toList()))
         .forEach((owner, images) -> found.add(lost(region, owner, images)));
     if (shown.keyProtection().filter(keys -> keys.unprotectedSnapshots() > 0).isPresent()) {
@@ -130,10 +131,25 @@ record ImageChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, 
         : String.join(", ", first);
   }
 
-  private static Finding lost(RegionId region, AccountId owner, List<Image> images) {
+  /** A repair of an expired or withdrawn version would only waste the link. */
+  private boolean isMissed(Image lost) {
+    Version version = Version.of(state, lost.version());
+    return !version.has(Version.Status.WITHDRAWN)
+        && !version.expiredAt().containsKey(lost.region());
+  }
+
+  private Finding lost(RegionId region, AccountId owner, List<Image> images) {
     String what = Counted.of(images.size(), "lost image");
+    Image first = images.get(0);
+    FamilyVersions family = new FamilyVersions(state, first.version().family());
     return owned(ProblemCode.IMAGES_LOST, region, owner, what, images)
-        .remedy(repair("delete each, or repair it", images.get(0)));
+        .remedy(
+            family.images(first.version()).anyMatch(family::isUsable)
+                ? repair("delete each, or repair it", first)
+                : Remedy.of(
+                    "no other region has a usable copy; to give it up",
+                    "image delete",
+                    first.imageId()));
   }
 
   private static Remedy repair(String purpose, Image image) {

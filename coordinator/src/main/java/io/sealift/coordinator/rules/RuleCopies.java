@@ -1,5 +1,6 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.BandwidthCalendar;
 import io.sealift.api.ImageStatus;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
@@ -125,7 +126,14 @@ public record RuleCopies(
   /** Returns why a release waits for the region, unless it only waits for a copy that works. */
   public Optional<Blocked> holdUp(VersionId version, RegionId region) {
     Optional<Version.Copy> last = Version.of(state(), version).copyTo(region);
+    BandwidthCalendar calendar = RegionSettings.of(state(), region).calendar();
     return absence(region)
+        .or(
+            () ->
+                calendar
+                    .whyOff(region, now)
+                    .filter(any -> calendar.nextChange(now).isEmpty())
+                    .map(why -> new Blocked(why, false)))
         .or(
             () ->
                 last.isPresent() && step(version, region) instanceof Blocked failed

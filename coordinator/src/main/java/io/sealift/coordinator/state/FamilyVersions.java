@@ -116,11 +116,13 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
         .findFirst();
   }
 
-  /** Returns how many released versions are newer than the region's newest usable one. */
+  /** Counts the released or waiting versions that are newer than the region's newest usable one. */
   public int behind(RegionId region) {
     return (int)
         newestFirst()
-            .filter(this::isReleased)
+            .filter(
+                version ->
+                    isReleased(version) || (version.status().isOpen() && isFinished(version)))
             .takeWhile(version -> in(version.id(), region).filter(this::isUsable).isEmpty())
             .count();
   }

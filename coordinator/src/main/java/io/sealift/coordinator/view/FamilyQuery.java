@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  *     digest
  * @param owner the account's own families (default), or those with an image that is shared with it
  * @param versions 1 to 100000; how many of the newest versions each family shows, besides the
- *     latest of each region. By default, all
+ *     candidate and the latest of each region. By default, all
  * @param allAccounts adds the families of all other accounts, as their owners see them; only for
  *     administrators
  */

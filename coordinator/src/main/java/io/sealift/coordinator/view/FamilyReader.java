@@ -85,7 +85,8 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
   /**
    * Returns a family under a rule, which need not be its current one.
    *
-   * @param newest how many of the newest versions are shown, besides the latest of each region
+   * @param newest how many of the newest versions are shown, besides the candidate and the latest
+   *     of each region
    */
   public FamilyJson json(
       FamilyVersions family, Optional<ReplicationRule> rule, int newest, Instant now) {
@@ -97,6 +98,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
                     KeptVersions.of(family, found)));
     List<Version> all = family.newestFirst().toList();
     Optional<Version> latest = family.latest();
+    Stream<Version> candidate = all.stream().filter(each -> each.has(Version.Status.CANDIDATE));
     return new FamilyJson(
         family.id().name(),
         family.id().account(),
@@ -104,7 +106,11 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
         all.size(),
         rule.map(found -> json(family, found)),
         CatalogViews.shares(family),
-        Stream.of(all.stream().limit(newest), latest.stream(), newestOfRegions(family, all))
+        Stream.of(
+                all.stream().limit(newest),
+                latest.stream(),
+                candidate,
+                newestOfRegions(family, all))
             .flatMap(versions -> versions)
             .distinct()
             .sorted(Comparator.comparing(Version::number).reversed())

@@ -325,6 +325,7 @@ const texts = {
   'region.offline': 'Offline',
   'region.seen': 'Last seen {when}',
   'region.current': 'Up to date',
+  'region.unruled': 'No rule copies here',
   'region.behind': '{n} behind',
   'region.catching': '{n} behind, copying',
   'region.lacks': 'Versions behind',

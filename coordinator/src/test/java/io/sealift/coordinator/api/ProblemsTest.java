@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.AccountRole;
+import io.sealift.api.BandwidthCalendar;
 import io.sealift.api.ImageStatus;
 import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
@@ -28,6 +29,7 @@ import io.sealift.coordinator.state.KeyRingBackup;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionAbsence;
+import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
@@ -168,6 +170,10 @@ final class ProblemsTest extends ProblemsFixture {
             Map.of(),
             List.of()));
     assertThat(listed(ALICE_KEY)).isEmpty();
+    var off = new BandwidthCalendar(Optional.of(0L), List.of(), "UTC");
+    api.cluster.put(new RegionSettings(WEST, empty(), off, empty()));
+    assertThat(problem(ALICE_KEY, ProblemCode.RELEASE_BLOCKED).path("message").asText())
+        .contains("until its bandwidth calendar is changed");
     api.cluster.put(new RegionAbsence(WEST, NOW, empty(), 0));
 
     JsonNode own = problem(ALICE_KEY, ProblemCode.RELEASE_BLOCKED);
@@ -204,8 +210,12 @@ final class ProblemsTest extends ProblemsFixture {
     assertThat(listed(BOB_KEY)).isEmpty();
     JsonNode lost = problem(ADMIN_KEY, ProblemCode.IMAGES_LOST);
     assertThat(lost.path("message").asText()).contains("1 lost image: m-gone:1 (m-gone)");
-    assertThat(remedy(ProblemCode.IMAGES_LOST))
-        .isEqualTo("image repair m-gone:1 --region east --account alice");
+    assertThat(remedy(ProblemCode.IMAGES_LOST)).isEqualTo("image delete m-gone --account alice");
+
+    Version gone =
+        api.view.read(state -> Version.of(state, state.image("m-gone").orElseThrow().version()));
+    api.cluster.put(gone.withStatus(Version.Status.WITHDRAWN));
+    assertThat(listed(ALICE_KEY)).containsExactly("DISKS_DAMAGED alice/east");
   }
 
   @Test

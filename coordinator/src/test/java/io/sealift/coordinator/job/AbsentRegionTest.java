@@ -59,6 +59,7 @@ class AbsentRegionTest {
     web.stop(WEST);
     web.imports(2);
     assertThat(web.availableIn(SOUTH)).containsExactly(1, 2, 3);
+    assertThat(web.versions.behind(WEST)).as("before their release").isEqualTo(2);
 
     web.pass(Duration.ofDays(1).minusSeconds(63));
     assertThat(web.latest()).isEqualTo(1);

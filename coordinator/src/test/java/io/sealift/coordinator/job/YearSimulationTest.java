@@ -92,7 +92,8 @@ class YearSimulationTest {
       latest.add(web.latest());
       releasesWithoutASite +=
           sites.stream()
-                  .anyMatch(site -> site.speed >= FAST && web.versions.behind(site.region) > 0)
+                  .filter(site -> site.speed >= FAST && web.latest() > 0)
+                  .anyMatch(site -> !web.availableIn(site.region).contains(web.latest()))
               ? 1
               : 0;
       if (step > 3 * LONG_ENOUGH && step % 10 == 0) {

@@ -40,9 +40,17 @@ public final class RegionAdd extends ClientCommand {
               + " settings, and rules refill it.")
   private boolean replace;
 
+  @Option(
+      names = "--force",
+      description = "With --replace, also give up the only copy of an image.")
+  private boolean force;
+
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     RegionId id = RegionOption.parse("REGION", region);
+    if (force && !replace) {
+      throw CommandFailure.usage("--force: needs --replace");
+    }
     if (replace) {
       replace(client, id);
       return;
@@ -68,6 +76,12 @@ public final class RegionAdd extends ClientCommand {
 
   private void replace(ApiClient client, RegionId id)
       throws IOException, InterruptedException, CommandFailure {
+    List<String> onlyHere = client.call(RegionApi.GET_REGION_REMOVAL.of(id)).onlyCopies();
+    if (!onlyHere.isEmpty() && !force) {
+      throw CommandFailure.refused(
+          "%s has the only copy of these; if its disk is really lost, add --force:%n%s"
+              .formatted(id, String.join("\n", onlyHere)));
+    }
     OperationJson losses =
         new Operations(this, client).ended(client.call(RegionApi.REPLACE_MACHINE.of(id)));
     losses.lines().orElse(List.of()).forEach(this::note);

@@ -2,6 +2,7 @@ package io.sealift.coordinator.api.http;
 
 import io.sealift.api.ImageApi;
 import io.sealift.api.RefusedException;
+import io.sealift.api.Remedy;
 import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
@@ -26,14 +27,24 @@ final class Oversight {
       return call;
     }
     Optional<AccountId> owner = named.map(Oversight::account);
-    // An administrator's list also has the ids of others, and a script may delete all in it.
-    boolean needsName = call.audit().action().equals(ImageApi.DELETE_IMAGE.toString());
-    if (owner.isEmpty() && call.isAdministrator() && !needsName) {
+    if (owner.isEmpty() && call.isAdministrator()) {
       owner = call.read(state -> ownerInPath(state, call));
+      owner
+          .filter(other -> !other.equals(call.account()))
+          .ifPresent(other -> refuseDeletion(call, other));
     }
     AccountId account = owner.orElse(call.account());
     call.requireSightOf(Optional.of(account));
     return call.withAccount(account);
+  }
+
+  /** An administrator's list also has the ids of others, and a script may delete all in it. */
+  private static void refuseDeletion(Call call, AccountId owner) {
+    if (call.audit().action().equals(ImageApi.DELETE_IMAGE.toString())) {
+      String id = call.pathParameters().getOrDefault("imageId", "");
+      throw RefusedException.notFound("imageId", "%s belongs to account %s".formatted(id, owner))
+          .remedy("to delete it anyway", "image delete", id, Remedy.ACCOUNT, owner);
+    }
   }
 
   private static AccountId account(String name) {

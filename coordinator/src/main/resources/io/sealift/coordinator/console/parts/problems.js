@@ -16,7 +16,7 @@ export const needsPerson = ({ severity }) => severity !== 'WARNING';
 function pageOf({ code, subject, region, image }) {
   if (image) return address('versions', image.split('/').at(-1), { for: image.includes('/') ? image.split('/')[0] : '' });
   if (code === 'IMAGES_LOST' || code === 'DISKS_DAMAGED' || code === 'SOURCE_FAULTY') return address('copies', '', { region, order: 'status', for: subject.split('/')[0] });
-  if (code === 'STORE_NEARLY_FULL') return address('copies', '', { region, order: 'oldest' });
+  if (code === 'WEBHOOK_FAILING') return address('accounts');
   return address('regions', region);
 }
 

@@ -14,8 +14,8 @@ export function Online({ agents, lastSeenAt }) {
 }
 
 /** Being behind is normal while a copy runs. */
-export function Behind({ versionsBehind, running, agents }) {
-  if (!versionsBehind) return html`<span class="soft">${t('region.current')}</span>`;
+export function Behind({ hasRule, versionsBehind, running, agents }) {
+  if (!versionsBehind) return html`<span class="soft">${t(hasRule ? 'region.current' : 'region.unruled')}</span>`;
   const isMoving = agents > 0 && running > 0;
   return html`<${State} state=${isMoving ? 'RUNNING' : 'HELD'} text=${t(isMoving ? 'region.catching' : 'region.behind', { n: versionsBehind })} />`;
 }

@@ -21,20 +21,18 @@ async function loadRegions() {
   return regions.map((each) => ({ ...each, links: links.filter(({ target }) => target === each.region) }));
 }
 
-/** A version counts before its release too, if that waits for the region. */
-function lag(family, region) {
-  const released = family.rule?.regions.find((each) => each.region === region)?.versionsBehind || 0;
-  const awaited = family.versions.filter(({ state, waitsFor }) => state === 'CANDIDATE' && waitsFor.includes(region));
-  return { family, count: released + awaited.length };
-}
+/** How far the region is behind with each name whose rule covers it. */
+const lags = (families, region) => families.flatMap((family) => (family.rule?.regions || [])
+  .filter((each) => each.region === region).map(({ versionsBehind }) => ({ family, count: versionsBehind })));
 
 /** Polls the regions, each with its incoming `links`, the names that it is `behind` with, and their `versionsBehind`. */
 export function useRegions(session) {
   const found = usePolled(loadRegions, 'regions', () => PAUSE);
   const names = usePolled(() => api.get('/v1/families', { ...overseen(session), versions: 2 }), 'rules', () => RULES_PAUSE);
   const withLag = (each) => {
-    const behind = names.value.families.map((family) => lag(family, each.region)).filter(({ count }) => count > 0);
-    return { ...each, behind, versionsBehind: behind.reduce((sum, { count }) => sum + count, 0) };
+    const ruled = lags(names.value.families, each.region);
+    const behind = ruled.filter(({ count }) => count > 0);
+    return { ...each, hasRule: ruled.length > 0, behind, versionsBehind: behind.reduce((sum, { count }) => sum + count, 0) };
   };
   return { value: names.value && found.value?.map(withLag), failure: found.failure || names.failure, again: found.again };
 }

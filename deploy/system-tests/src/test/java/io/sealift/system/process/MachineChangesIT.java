@@ -53,6 +53,8 @@ class MachineChangesIT {
   @Test
   void aNewMachineJoinsWithOneLineAndIsRefilled() {
     user.here("image", "import", disk.toString(), "--region", SOUTH, "--name", "local");
+    assertThat(user.runHere("region", "add", SOUTH, "--replace").err())
+        .contains("has the only copy", "local:1");
     user.here("image", "replicate", "local", "--to", NORTH);
     awaitImage("local:1", NORTH);
     assertThat(user.runHere("region", "add", SOUTH, "--replace").err())
