@@ -131,11 +131,17 @@ record ImageChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, 
         : String.join(", ", first);
   }
 
-  /** A repair of an expired or withdrawn version would only waste the link. */
+  /** Nobody misses an expired or withdrawn version, or one that the region has got again. */
   private boolean isMissed(Image lost) {
     Version version = Version.of(state, lost.version());
     return !version.has(Version.Status.WITHDRAWN)
-        && !version.expiredAt().containsKey(lost.region());
+        && !version.expiredAt().containsKey(lost.region())
+        && new FamilyVersions(state, version.id().family())
+            .images(version.id())
+            .noneMatch(
+                other ->
+                    other.region().equals(lost.region())
+                        && other.status() == ImageStatus.AVAILABLE);
   }
 
   private Finding lost(RegionId region, AccountId owner, List<Image> images) {

@@ -11,6 +11,7 @@ import io.sealift.file.Directories;
 import io.sealift.site.broker.FreePort;
 import io.sealift.tls.TlsCertificate;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -223,6 +224,22 @@ class ServerInitTest {
 
     assertThat(repeat().out()).contains("Your saved login was kept");
     assertThat(file).hasContent(rotated);
+  }
+
+  @Test
+  void aRunningServerKeepsItsHostIfTheNewOneDoesNotLeadToIt() throws Exception {
+    init("--host 127.0.0.2 --region north");
+    Path settings = server().resolve("coordinator.properties");
+    String before = Files.readString(settings);
+    int port =
+        Integer.parseInt(
+            before.replaceFirst("(?s).*\\nkafka.bootstrap-servers = 127.0.0.2:(\\d+).*", "$1"));
+
+    try (ServerSocket broker = new ServerSocket(port, 5, InetAddress.getByName("127.0.0.2"))) {
+      assertThat(run("server init --host 127.0.0.3 --dir " + server()).err())
+          .contains("127.0.0.3:%d does not lead".formatted(broker.getLocalPort()));
+    }
+    assertThat(settings).hasContent(before);
   }
 
   @Test

@@ -146,6 +146,9 @@ record Installation(
               + Role.configuredIn(MachineLayout.PACKAGE.settings()).keySet().stream()
                   .map(Role::service)
                   .collect(Collectors.joining(" ")));
+      if (Files.exists(MachineLayout.PACKAGE.settings().resolve("backup-passphrase"))) {
+        steps.add("systemctl enable --now sealift-backup.timer");
+      }
     } else {
       steps.add("# Start Kafka, the coordinators and the agents, if they do not run.");
     }

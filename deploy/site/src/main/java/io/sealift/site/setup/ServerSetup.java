@@ -11,6 +11,7 @@ import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.copy.AgentId;
 import io.sealift.copy.IdFormat;
 import io.sealift.copy.RegionId;
+import io.sealift.kafka.KafkaRoute;
 import io.sealift.kafka.Principals;
 import io.sealift.protocol.Endpoint;
 import io.sealift.site.broker.BrokerConfig;
@@ -112,6 +113,12 @@ public record ServerSetup(
       return List.of();
     }
     requireAuthority();
+    // A broker for this machine alone does not listen at the new address yet.
+    if (!old.equals("127.0.0.1") && asSaved().brokerAnswers() && !brokerAnswers()) {
+      throw CommandFailure.refused(
+          "--host: %s does not lead to this server's Kafka; check the name and the firewall"
+              .formatted(brokerAddress()));
+    }
     new SystemServices(layout).stop(roles());
     createCertificates(region, false);
     replaceHost(coordinator, AuthoritySettings.JOIN_URL.name(), old);
@@ -129,6 +136,14 @@ public record ServerSetup(
         "The server is now %s. Unless %s still leads to it, users log in again, and each other site needs:"
             .formatted(host, old),
         "  %s join %s".formatted(program, ShellWord.quoted(url())));
+  }
+
+  private boolean brokerAnswers() {
+    try {
+      return !KafkaRoute.ownAddress(brokerAddress()).isEmpty();
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   /** Keeps an address of another machine, such as a proxy. */
