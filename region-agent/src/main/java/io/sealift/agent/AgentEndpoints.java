@@ -85,7 +85,7 @@ final class AgentEndpoints {
     return Endpoint.of(host(), settings.ports().advertisedControl().orElse(controlPort));
   }
 
-  /** The control port at the machine's own address, whatever the settings name. */
+  /** The control port at the machine's own address, even if the settings name another. */
   Endpoint own() {
     return Endpoint.of(ownHost, controlPort);
   }
