@@ -28,7 +28,7 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
   const found = usePolled(() => api.get(path), path, (image) => (isMade(image) ? 1000 : 5000));
   const image = found.value;
   // Only its owner's view of an image has a key. An administrator gets that view, but cannot read the image.
-  const isOverseen = Boolean(image?.keyName) && image.owner !== session.accountId;
+  const isOverseen = session.role === 'ADMINISTRATOR' && Boolean(image?.keyName) && image.owner !== session.accountId;
   useEffect(() => {
     if (isOverseen && !view.query.for) go(address('images', view.id, { for: image.owner }), true);
   }, [isOverseen]);
