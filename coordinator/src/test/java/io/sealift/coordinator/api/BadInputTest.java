@@ -199,8 +199,8 @@ final class BadInputTest extends UnwantedRequests {
 
   @ParameterizedTest
   @CsvSource({
-    "/v1/images?size=1, 'query: parameters can only be keyId, limit, name, offset, order, owner,"
-        + " region, resourceGroup, search, sourceImageId'",
+    "/v1/images?size=1, 'query: parameters can only be account, keyId, limit, name, offset, order,"
+        + " owner, region, resourceGroup, search, sourceImageId'",
     "/v1/agents?x=1, query: this request takes no parameters",
     "/v1/images?name=a&name=b, name: is given twice"
   })

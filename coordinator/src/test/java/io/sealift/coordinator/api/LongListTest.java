@@ -157,12 +157,12 @@ final class LongListTest {
 
   @ParameterizedTest
   @CsvSource({
-    "/v1/images?name[]=a, 'query: parameters can only be keyId, limit, name, offset, order,"
-        + " owner, region, resourceGroup, search, sourceImageId'",
-    "/v1/images?name%5B%5D=a, 'query: parameters can only be keyId, limit, name, offset, order,"
-        + " owner, region, resourceGroup, search, sourceImageId'",
+    "/v1/images?name[]=a, 'query: parameters can only be account, keyId, limit, name, offset,"
+        + " order, owner, region, resourceGroup, search, sourceImageId'",
+    "/v1/images?name%5B%5D=a, 'query: parameters can only be account, keyId, limit, name, offset,"
+        + " order, owner, region, resourceGroup, search, sourceImageId'",
     "/v1/images?name=a&name=a, name: is given twice",
-    "/v1/images?Name=a, 'query: parameters can only be keyId, limit, name, offset, order,"
+    "/v1/images?Name=a, 'query: parameters can only be account, keyId, limit, name, offset, order,"
         + " owner, region, resourceGroup, search, sourceImageId'",
   })
   void otherSpellingsOfAQueryAreUnknown(String target, String message) throws Exception {

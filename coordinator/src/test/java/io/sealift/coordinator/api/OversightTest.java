@@ -11,8 +11,11 @@ import io.sealift.api.ImageStatus;
 import io.sealift.api.TransferApi;
 import io.sealift.api.VersionApi;
 import io.sealift.coordinator.account.Permissions;
+import io.sealift.coordinator.job.lifecycle.Rebuilding;
 import io.sealift.coordinator.problem.ProblemCode;
+import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.UnknownStore;
+import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyReference;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -39,5 +42,18 @@ final class OversightTest extends ProblemsFixture {
     }
     assertThat(List.of(VersionApi.SHARE_IMAGE, VersionApi.CHANGE_SHARES, VersionApi.DROP_SHARE))
         .noneMatch(route -> Permissions.isForOwner(route.toString()));
+  }
+
+  @Test
+  void anAdministratorCancelsTheOperationOfAnotherAccount() throws Exception {
+    CopyJobId id = new CopyJobId("j-other");
+    api.cluster.put(
+        Operation.begun(
+            id, ALICE, TestCluster.EAST, Rebuilding.begun(Operation.Effect.ADD), TestCluster.NOW));
+
+    assertThat(api.send(ADMIN_KEY, "POST", "/v1/operations/j-other/cancel", "").status())
+        .isEqualTo(200);
+
+    assertThat(api.engine.sent()).extracting(FakeEngine.Sent::account).containsExactly(ALICE);
   }
 }

@@ -124,14 +124,13 @@ class WaitingOperationTest {
   }
 
   @Test
-  void anAdministratorCancelsTheOperationOfAnotherAccount() {
+  void onlyTheOwnerCancelsSoTheApiSendsAnAdministratorsCancelAsTheOwner() {
     CopyJobId id = verify(cluster.image(0));
     Account administrator = TestAccounts.account(TestCluster.BOLD, AccountRole.ADMINISTRATOR);
     cluster.state.apply(administrator.key(), administrator);
 
-    cluster.done(TestCluster.BOLD, new Command.CancelOperation(id));
-
-    assertThat(cluster.operation(id).state()).isEqualTo(OperationState.CANCELLED);
+    assertThat(cluster.refusal(TestCluster.BOLD, new Command.CancelOperation(id)))
+        .endsWith("there is no operation " + id);
   }
 
   /** Its task may wait in Kafka for a day, and an agent runs a task without a directive. */
