@@ -113,7 +113,7 @@ class TaskPagesIT {
             .path("jobId")
             .asText();
     administrator.run(
-        commands("access.md", "Jobs of other accounts").stream()
+        commands("access.md", "Images and jobs of other accounts").stream()
             .map(line -> line.replace("JOB", job))
             .toList());
     cluster.client().awaitJob(job, now -> now.path("state").asText().equals("CANCELLED"));
