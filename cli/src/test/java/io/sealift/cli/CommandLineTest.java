@@ -58,8 +58,8 @@ class CommandLineTest extends WithCoordinator {
     assertThat(CliRun.of(Map.of(), "imag", "list").err()).contains("did you mean image?");
     assertThat(CliRun.of(Map.of(), "image", "list", "--regon", "a").err())
         .contains("did you mean --region?");
-    assertThat(CliRun.of(Map.of(), "nonsense").err())
-        .startsWith("sealift: unknown command \"nonsense\"")
+    assertThat(CliRun.of(Map.of(), "qwerty").err())
+        .startsWith("sealift: unknown command \"qwerty\"")
         .doesNotContain("did you mean");
   }
 

@@ -35,6 +35,7 @@ class ImageListTest extends WithCoordinator {
             "web   1 (latest, pinned)  3 h ago  1.0 MiB  16.4 KiB  ok     key disabled  ok",
             "",
             "web goes to south=prod, west; keeps all versions",
+            "web is behind in south (2 versions), west (1 version)",
             "web:2 in south: key prod is disabled; give the rule another key, or enable this one:"
                 + " sealift key enable prod --region south",
             "web:1 in south: its key is disabled; to enable it: sealift key enable " + key);

@@ -33,7 +33,12 @@ class NewerCoordinatorTest extends WithTransfers {
 
   private void addFields() {
     proxy.alter(
-        ".*", answer -> objects(answer).forEach(object -> object.putObject(FIELD).put("since", 2)));
+        ".*",
+        answer -> {
+          objects(answer).forEach(object -> object.putObject(FIELD).put("since", 2));
+          // Its keys are regions, not fields.
+          answer.findValues("keepIn").forEach(map -> ((ObjectNode) map).remove(FIELD));
+        });
   }
 
   /** Replaces the values of all enums, unless they are in a field with this name. */
