@@ -25,6 +25,7 @@ jobs:
           - KafkaPortAttackIT
           - PortAttackIT
           - WrongClockIT
+          - LastingHarmIT
           - CloneIT
           - MachineChangesIT
           - LargeBaseIT

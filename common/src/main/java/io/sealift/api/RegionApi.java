@@ -19,7 +19,7 @@ public final class RegionApi {
       ApiRoute.get("/v1/problems", ProblemsJson.class);
   public static final ApiRoute<NewRegion, AddedRegion> ADD_REGION =
       ApiRoute.post("/v1/regions", AddedRegion.class);
-  public static final ApiRoute<Empty, OperationAccepted> REPLACE_MACHINE =
+  public static final ApiRoute<RemovalQuery, OperationAccepted> REPLACE_MACHINE =
       ApiRoute.postOnce("/v1/regions/:region/replace-machine", OperationAccepted.class);
   public static final ApiRoute<RegionsChange, Empty> CHANGE_REGIONS =
       ApiRoute.post("/v1/region-settings", Empty.class);

@@ -1,5 +1,7 @@
 package io.sealift.coordinator.rules;
 
+import java.util.function.Predicate;
+
 import io.sealift.api.ImportedFrom;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
@@ -47,7 +49,8 @@ public record AccessKeyLegacy(ClusterState state, AccountId account, String acce
   }
 
   private Stream<Version> changed(UnaryOperator<Version> change) {
-    return versions().filter(version -> !change.apply(version).equals(version)).map(change);
+    return versions()
+        .flatMap(version -> Stream.of(change.apply(version)).filter(Predicate.not(version::equals)));
   }
 
   /** A false checksum would make an honest import of that file skip its download. */

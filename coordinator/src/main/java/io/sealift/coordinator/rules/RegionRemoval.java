@@ -110,15 +110,7 @@ public record RegionRemoval(ClusterState state, RegionId region) {
     if (force) {
       return;
     }
-    if (!cost.onlyCopies().isEmpty()) {
-      throw RefusedException.conflict(
-          "region",
-          "%s has the only copy of %s%s; copy it to another region, or add --force"
-              .formatted(
-                  region,
-                  cost.onlyCopies().get(0),
-                  cost.onlyCopies().size() > 1 ? ", and of others" : ""));
-    }
+    requireOtherCopies();
     if (cost.offlineLimit()) {
       throw RefusedException.conflict(
               "region",
@@ -130,6 +122,22 @@ public record RegionRemoval(ClusterState state, RegionId region) {
           "region",
           "the store of %s may have images that the catalogue does not know; wait for its comparison, or add --force"
               .formatted(region));
+    }
+  }
+
+  /** Refuses to give up the region's store while it has the only copy of an image. */
+  public void requireOtherCopies() {
+    List<String> onlyHere = of().onlyCopies();
+    if (!onlyHere.isEmpty()) {
+      throw RefusedException.conflict(
+          "region",
+          "%s has the only copy of %s%s; copy it to another region, or add --force to lose it"
+              .formatted(
+                  region,
+                  onlyHere.get(0),
+                  onlyHere.size() > 1
+                      ? ", and of others ('sealift region remove %s --dry-run' lists them)".formatted(region)
+                      : ""));
     }
   }
 }

@@ -199,15 +199,18 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
 
   /** Returns the version and all that have or claim its build, the oldest first. */
   public List<Version> equalTo(Version version) {
-    List<Build> own = claimedBuilds(version.id()).distinct().toList();
+    List<Build> own = normalBuilds(version.id()).toList();
     return newestFirst()
         .filter(
             other ->
                 other.number() == version.number()
-                    || claimedBuilds(other.id())
-                        .anyMatch(build -> own.stream().anyMatch(build::isSameAs)))
+                    || normalBuilds(other.id()).anyMatch(own::contains))
         .sorted(Comparator.comparing(Version::number))
         .toList();
+  }
+
+  private Stream<Build> normalBuilds(VersionId version) {
+    return claimedBuilds(version).map(Build::normal).distinct();
   }
 
   /** Maps each version that has or claims the build of an earlier one to the earliest. */
@@ -215,8 +218,8 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
     Map<Build, VersionId> firsts = new HashMap<>();
     Map<VersionId, VersionId> repeats = new HashMap<>();
     for (VersionId version : newestFirst().map(Version::id).sorted().toList()) {
-      claimedBuilds(version)
-          .map(build -> firsts.computeIfAbsent(build.normal(), same -> version))
+      normalBuilds(version)
+          .map(build -> firsts.computeIfAbsent(build, same -> version))
           .filter(first -> !first.equals(version))
           .min(Comparator.naturalOrder())
           .ifPresent(first -> repeats.put(version, first));

@@ -70,8 +70,8 @@ class RegionsTest {
     web.slow.add(SOUTH);
     cluster.pass(Duration.ofMinutes(5));
 
-    web.administer(new RegionCommand.ReplaceMachine(SOUTH, 1));
-    web.administer(new RegionCommand.ReplaceMachine(SOUTH, 1));
+    web.administer(new RegionCommand.ReplaceMachine(SOUTH, 1, false));
+    web.administer(new RegionCommand.ReplaceMachine(SOUTH, 1, false));
 
     assertThat(Region.active(cluster.state, SOUTH).map(Region::principal))
         .contains("agent-south-1.2");
@@ -83,13 +83,25 @@ class RegionsTest {
   }
 
   @Test
+  void theMachineWithAnOnlyCopyIsReplacedOnlyByForce() {
+    cluster.pass(Duration.ofMinutes(5));
+
+    assertThat(web.administer(new RegionCommand.ReplaceMachine(NORTH, 1, false)))
+        .contains("north has the only copy of web:1", "--force");
+    assertThat(web.availableIn(NORTH)).containsExactly(1);
+
+    web.administer(new RegionCommand.ReplaceMachine(NORTH, 1, true));
+    assertThat(web.availableIn(NORTH)).isEmpty();
+  }
+
+  @Test
   void theMachineOfARunningOrUnknownRegionIsNotReplaced() {
     cluster.agents(NORTH, 1, 1);
 
-    assertThat(web.administer(new RegionCommand.ReplaceMachine(NORTH, 1)))
+    assertThat(web.administer(new RegionCommand.ReplaceMachine(NORTH, 1, false)))
         .contains("has a running agent");
-    assertThat(web.administer(new RegionCommand.ReplaceMachine(EAST, 1))).contains("east");
-    assertThat(web.refusal(new RegionCommand.ReplaceMachine(SOUTH, 1))).contains("administrator");
+    assertThat(web.administer(new RegionCommand.ReplaceMachine(EAST, 1, false))).contains("east");
+    assertThat(web.refusal(new RegionCommand.ReplaceMachine(SOUTH, 1, false))).contains("administrator");
     assertThat(web.availableIn(NORTH)).containsExactly(1);
   }
 

@@ -1,5 +1,7 @@
 package io.sealift.cli.command.region;
 
+import java.util.Optional;
+
 import io.sealift.api.OperationJson;
 import io.sealift.api.RegionApi;
 import io.sealift.api.RegionApi.AddedRegion;
@@ -76,14 +78,9 @@ public final class RegionAdd extends ClientCommand {
 
   private void replace(ApiClient client, RegionId id)
       throws IOException, InterruptedException, CommandFailure {
-    List<String> onlyHere = client.call(RegionApi.GET_REGION_REMOVAL.of(id)).onlyCopies();
-    if (!onlyHere.isEmpty() && !force) {
-      throw CommandFailure.refused(
-          "%s has the only copy of these; if its disk is really lost, add --force:%n%s"
-              .formatted(id, String.join("\n", onlyHere)));
-    }
+    var request = new RegionApi.RemovalQuery(Optional.of(force));
     OperationJson losses =
-        new Operations(this, client).ended(client.call(RegionApi.REPLACE_MACHINE.of(id)));
+        new Operations(this, client).ended(client.call(RegionApi.REPLACE_MACHINE.of(id), request));
     losses.lines().orElse(List.of()).forEach(this::note);
     losses.result().ifPresent(this::note);
     printCommand(client, id, "The old machine of %s has no access any more.".formatted(id));

@@ -53,7 +53,7 @@ public record RegionChangesResource(RegionTopics topics) {
    */
   private CompletionStage<Response> replaceMachine(Call call) {
     RegionId region = known(call).region();
-    call.requireNoBody();
+        boolean force = call.body(RemovalQuery.class).force().orElse(false);
     if (topics.lowestGeneration() <= 1) {
       throw RefusedException.conflict(
               "region", "this coordinator cannot end the old machine's access to Kafka")
@@ -61,7 +61,7 @@ public record RegionChangesResource(RegionTopics topics) {
               "start the new agent with an empty store, and run", "region accept-store", region);
     }
     return call.send(
-        new RegionCommand.ReplaceMachine(region, topics.lowestGeneration()),
+        new RegionCommand.ReplaceMachine(region, topics.lowestGeneration(), force),
         OperationsResource::accepted);
   }
 

@@ -124,6 +124,9 @@ public record RegionDecider(DecisionContext context) implements Decider {
               new Operation.StoreReplacement(List.of()),
               "region %s still waits for its new machine".formatted(region));
     }
+        if (!command.force()) {
+      new RegionRemoval(state(), region).requireOtherCopies();
+    }
     String operation =
         new KeyRingReplacement(context).giveUp(caller, region, Operation.Effect.ADD, true);
     Stream.of(RegionStore.KIND, KeyRingBackup.KIND, UnknownStore.KIND, UnreadSnapshots.KIND)

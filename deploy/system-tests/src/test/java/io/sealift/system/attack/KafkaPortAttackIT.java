@@ -1,5 +1,9 @@
 package io.sealift.system.attack;
 
+import org.apache.kafka.clients.admin.Admin;
+
+import java.util.Set;
+
 import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -329,6 +333,32 @@ class KafkaPortAttackIT {
     }
     assertThatThrownBy(() -> write(as("shop"), 1 << 20))
         .hasCauseInstanceOf(RecordTooLargeException.class);
+  }
+
+    /** Otherwise a site could make another one download data over its slow or metered link. */
+  @Test
+  void noSiteWritesToATopicThatAnotherSiteReads() throws Exception {
+    join("neighbour");
+    Map<String, Object> properties = as("shop").producer();
+    properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none");
+    properties.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, false);
+    try (Admin neighbour = Admin.create(as("neighbour").admin());
+        var shop = new KafkaProducer<String, byte[]>(properties)) {
+      // Kafka lists each topic for which the client has any right.
+      Set<String> topics =
+          Awaitility.await()
+              .atMost(RECOVERY)
+              .until(
+                  () -> neighbour.listTopics().names().get(),
+                  names -> names.contains(Topics.copyTasks(new RegionId("neighbour"))));
+
+      for (String topic : topics) {
+        assertThatThrownBy(
+                () -> shop.send(new ProducerRecord<>(topic, "x", new byte[1])).get(), topic)
+            .as(topic)
+            .hasCauseInstanceOf(TopicAuthorizationException.class);
+      }
+    }
   }
 
   /** Lasts longer than producer ids and tombstones, so that memory and disk reach their peak. */

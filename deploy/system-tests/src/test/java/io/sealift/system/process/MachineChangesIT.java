@@ -53,11 +53,10 @@ class MachineChangesIT {
   @Test
   void aNewMachineJoinsWithOneLineAndIsRefilled() {
     user.here("image", "import", disk.toString(), "--region", SOUTH, "--name", "local");
-    assertThat(user.runHere("region", "add", SOUTH, "--replace").err())
-        .contains("has the only copy", "local:1");
+    
     user.here("image", "replicate", "local", "--to", NORTH);
     awaitImage("local:1", NORTH);
-    assertThat(user.runHere("region", "add", SOUTH, "--replace").err())
+    assertThat(user.runHere("region", "add", SOUTH, "--replace", "--force").err())
         .contains("has a running agent");
     sites.stop(SOUTH, AGENT);
     until(() -> user.runHere("region", "add", SOUTH, "--replace").exitCode() == 0);
