@@ -56,7 +56,7 @@ public final class ConnectionGuard {
   /** New connections in a second, for each port: of one known address, and of all others. */
   static final int KNOWN_STARTS = 200;
 
-    static final int STRANGER_STARTS = 100;
+  static final int STRANGER_STARTS = 100;
 
   /** One stranger's part of these. It suffices for an agent that connects for the first time. */
   private static final int ONE_STRANGERS_STARTS = 64;
@@ -92,7 +92,8 @@ public final class ConnectionGuard {
             .ticker(time)
             .expireAfterWrite(Duration.ofSeconds(1))
             .executor(Runnable::run)
-            .build(port -> new HandshakeBudget(KNOWN_STARTS, ONE_STRANGERS_STARTS, STRANGER_STARTS));
+            .build(
+                port -> new HandshakeBudget(KNOWN_STARTS, ONE_STRANGERS_STARTS, STRANGER_STARTS));
   }
 
   /** Returns the place of a request's connection. Needs the Vert.x of {@link WatchedTransport}. */

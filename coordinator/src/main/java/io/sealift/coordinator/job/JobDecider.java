@@ -288,7 +288,7 @@ public final class JobDecider {
     TaskClock clock = new TaskClock(context(changes, now));
     if (lastRound.plus(ROUND_INTERVAL).isBefore(changes.time())) {
       lastRound = changes.time();
-      roster.regions().forEach(visits::add);
+      roster.regions(changes.time()).forEach(visits::add);
     }
     List<RegionId> regions = visits.next(changes.state());
     List<Decision> due = new ArrayList<>(clock.checks(regions));

@@ -1,7 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import java.util.function.Predicate;
-
 import io.sealift.api.ImportedFrom;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
@@ -13,6 +11,7 @@ import io.sealift.coordinator.state.Version.Importer;
 import io.sealift.copy.AccountId;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -50,7 +49,8 @@ public record AccessKeyLegacy(ClusterState state, AccountId account, String acce
 
   private Stream<Version> changed(UnaryOperator<Version> change) {
     return versions()
-        .flatMap(version -> Stream.of(change.apply(version)).filter(Predicate.not(version::equals)));
+        .flatMap(
+            version -> Stream.of(change.apply(version)).filter(Predicate.not(version::equals)));
   }
 
   /** A false checksum would make an honest import of that file skip its download. */

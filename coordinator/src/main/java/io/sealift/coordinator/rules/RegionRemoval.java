@@ -136,7 +136,8 @@ public record RegionRemoval(ClusterState state, RegionId region) {
                   region,
                   onlyHere.get(0),
                   onlyHere.size() > 1
-                      ? ", and of others ('sealift region remove %s --dry-run' lists them)".formatted(region)
+                      ? ", and of others ('sealift region remove %s --dry-run' lists them)"
+                          .formatted(region)
                       : ""));
     }
   }

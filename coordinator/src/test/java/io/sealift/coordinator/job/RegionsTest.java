@@ -101,7 +101,8 @@ class RegionsTest {
     assertThat(web.administer(new RegionCommand.ReplaceMachine(NORTH, 1, false)))
         .contains("has a running agent");
     assertThat(web.administer(new RegionCommand.ReplaceMachine(EAST, 1, false))).contains("east");
-    assertThat(web.refusal(new RegionCommand.ReplaceMachine(SOUTH, 1, false))).contains("administrator");
+    assertThat(web.refusal(new RegionCommand.ReplaceMachine(SOUTH, 1, false)))
+        .contains("administrator");
     assertThat(web.availableIn(NORTH)).containsExactly(1);
   }
 

@@ -1,7 +1,5 @@
 package io.sealift.cli.command.region;
 
-import java.util.Optional;
-
 import io.sealift.api.OperationJson;
 import io.sealift.api.RegionApi;
 import io.sealift.api.RegionApi.AddedRegion;
@@ -18,6 +16,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.kafka.Principals;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

@@ -53,7 +53,7 @@ public record RegionChangesResource(RegionTopics topics) {
    */
   private CompletionStage<Response> replaceMachine(Call call) {
     RegionId region = known(call).region();
-        boolean force = call.body(RemovalQuery.class).force().orElse(false);
+    boolean force = call.body(RemovalQuery.class).force().orElse(false);
     if (topics.lowestGeneration() <= 1) {
       throw RefusedException.conflict(
               "region", "this coordinator cannot end the old machine's access to Kafka")

@@ -11,13 +11,13 @@ import io.sealift.protocol.LinkProbe;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,18 +72,20 @@ public final class AgentRoster {
   }
 
   private final Map<RegionId, Region> regions = new HashMap<>();
+  private final Set<RegionId> withAgents = new TreeSet<>();
   private final Map<RegionId, Contact> contacts = new HashMap<>();
   private final Map<RegionId, Set<RegionId>> closed = new HashMap<>();
 
-  /** The regions that had agents at the last look. */
-  public Stream<RegionId> regions() {
-    return regions.keySet().stream()
-        .filter(id -> !regions.getOrDefault(id, new Region()).agents.isEmpty())
-        .sorted();
+  /** The regions that have agents. One that has lost them is returned once more. */
+  public List<RegionId> regions(Instant time) {
+    List<RegionId> all = List.copyOf(withAgents);
+    withAgents.removeIf(id -> agents(id, time) == 0);
+    return all;
   }
 
   public void heard(AgentRegistered agent, Instant time) {
     Region region = at(agent.region(), time);
+    withAgents.add(agent.region());
     int known = region.agents.size();
     region.remove(agent.agentId());
     if (region.agents.size() < AgentRegistry.MOST_OF_REGION) {

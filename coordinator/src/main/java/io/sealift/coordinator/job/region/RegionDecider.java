@@ -124,7 +124,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
               new Operation.StoreReplacement(List.of()),
               "region %s still waits for its new machine".formatted(region));
     }
-        if (!command.force()) {
+    if (!command.force()) {
       new RegionRemoval(state(), region).requireOtherCopies();
     }
     String operation =

@@ -1,9 +1,5 @@
 package io.sealift.system.attack;
 
-import org.apache.kafka.clients.admin.Admin;
-
-import java.util.Set;
-
 import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -25,10 +21,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -335,7 +333,7 @@ class KafkaPortAttackIT {
         .hasCauseInstanceOf(RecordTooLargeException.class);
   }
 
-    /** Otherwise a site could make another one download data over its slow or metered link. */
+  /** Otherwise a site could make another one download data over its slow or metered link. */
   @Test
   void noSiteWritesToATopicThatAnotherSiteReads() throws Exception {
     join("neighbour");

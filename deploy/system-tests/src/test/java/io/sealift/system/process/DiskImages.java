@@ -34,12 +34,12 @@ public final class DiskImages {
     SplittableRandom random = new SplittableRandom(seed);
     byte[] stretch = new byte[STRETCH_BYTES];
     try (RandomAccessFile disk = new RandomAccessFile(file.toFile(), "rw")) {
-            // Also the smallest disk has data, so that two seeds never give the same version.
+      // Also the smallest disk has data, so that two seeds never give the same version.
       for (int at = 0; at < Math.max(1, mebibytes - 1); at++) {
         if (at % STRETCHES_PER_HOLE != STRETCHES_PER_HOLE - 1) {
           random.nextBytes(stretch);
           disk.seek((long) at << 20);
-                    disk.write(stretch);
+          disk.write(stretch);
         }
       }
       disk.setLength(((long) mebibytes << 20) - 512);

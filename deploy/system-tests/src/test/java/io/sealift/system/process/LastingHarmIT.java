@@ -1,48 +1,45 @@
 package io.sealift.system.process;
 
-import org.awaitility.Awaitility;
-
-import org.junit.jupiter.api.AfterAll;
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeAll;
-import io.sealift.client.ClientSettings;
-import io.sealift.system.cluster.ClusterClient;
-import java.time.Duration;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import java.nio.file.Files;
-import java.util.HashMap;
-import java.io.IOException;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import java.util.Map;
-import java.nio.file.Path;
-import io.sealift.client.RestFailure;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import io.sealift.system.fault.WallClocks;
-
-
 import static io.sealift.system.process.JoinedSites.SERVER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.RestFailure;
+import io.sealift.system.cluster.ClusterClient;
+import io.sealift.system.fault.WallClocks;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A stolen access key or a wrong clock destroys nothing. It waits for real grace periods; unit tests
- * such as {@code StolenKeyTest} check the same rules quickly.
+ * A stolen access key or a wrong clock destroys nothing. It waits for real grace periods; unit
+ * tests such as {@code StolenKeyTest} check the same rules quickly.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -165,7 +162,7 @@ class LastingHarmIT {
     // A rule looks at its grace periods again when its family changes.
     atServer.json("image", "pin", "db:2");
 
-        assertStays(atServer, "db:1", Duration.ofSeconds(20));
+    assertStays(atServer, "db:1", Duration.ofSeconds(20));
   }
 
   private static void assertStays(Terminal terminal, String version, Duration time) {
@@ -178,7 +175,13 @@ class LastingHarmIT {
 
   private void keepOne(String name, Duration grace) {
     owner.here(
-        "image", "replicate", name, "--to", SERVER, "--keep=1", "--grace=" + grace.toSeconds() + "s");
+        "image",
+        "replicate",
+        name,
+        "--to",
+        SERVER,
+        "--keep=1",
+        "--grace=" + grace.toSeconds() + "s");
   }
 
   private ClientSettings withNewKey(String scope) throws Exception {

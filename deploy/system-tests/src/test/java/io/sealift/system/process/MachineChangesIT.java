@@ -53,7 +53,7 @@ class MachineChangesIT {
   @Test
   void aNewMachineJoinsWithOneLineAndIsRefilled() {
     user.here("image", "import", disk.toString(), "--region", SOUTH, "--name", "local");
-    
+
     user.here("image", "replicate", "local", "--to", NORTH);
     awaitImage("local:1", NORTH);
     assertThat(user.runHere("region", "add", SOUTH, "--replace", "--force").err())
