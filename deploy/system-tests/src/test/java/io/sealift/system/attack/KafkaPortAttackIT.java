@@ -1,5 +1,7 @@
 package io.sealift.system.attack;
 
+import static io.sealift.system.attack.HostileRequests.fetchOfAnInventedTopic;
+import static io.sealift.system.attack.HostileRequests.produce;
 import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -30,8 +32,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.header.Header;
@@ -39,12 +39,8 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
-import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -222,19 +218,6 @@ class KafkaPortAttackIT {
     }
   }
 
-  private static ProduceRequestData produce(
-      String name, int partitions, String compression, SimpleRecord... records) {
-    var batch = MemoryRecords.withRecords(Compression.of(compression).build(), records);
-    var topic = new TopicProduceData().setName(name);
-    topic
-        .partitionData()
-        .addAll(
-            nCopies(partitions, new ProduceRequestData.PartitionProduceData().setRecords(batch)));
-    var request = new ProduceRequestData().setAcks((short) 1);
-    request.topicData().add(topic);
-    return request;
-  }
-
   @Test
   void aSiteCannotFillTheSessionsOfFetches() throws IOException {
     KafkaWire.Dialer site = join("reader");
@@ -253,12 +236,6 @@ class KafkaPortAttackIT {
               }
             })
         .isInstanceOf(IOException.class);
-  }
-
-  private static FetchRequestData fetchOfAnInventedTopic() {
-    var topic = new FetchRequestData.FetchTopic().setTopicId(Uuid.randomUuid());
-    topic.partitions().add(new FetchRequestData.FetchPartition());
-    return new FetchRequestData().setSessionEpoch(0).setTopics(List.of(topic));
   }
 
   @Test
@@ -370,8 +347,8 @@ class KafkaPortAttackIT {
       idle.send(new ProducerRecord<>(REPORTS, "x", new byte[1])).get();
 
       var joins =
-          CompletableFuture.runAsync(() -> repeat(joiner, end, KafkaPortAttackIT::joinAndLeave));
-      repeat(writer, end, KafkaPortAttackIT::writeAsANewProducer);
+          CompletableFuture.runAsync(() -> repeat(joiner, end, HostileRequests::joinAndLeave));
+      repeat(writer, end, HostileRequests::writeAsANewProducer);
       joins.get();
 
       idle.send(new ProducerRecord<>(REPORTS, "x", new byte[1])).get();
@@ -393,28 +370,5 @@ class KafkaPortAttackIT {
         LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
       }
     }
-  }
-
-  private static void joinAndLeave(KafkaWire wire) throws IOException {
-    RegionId region = new RegionId("joiner");
-    var member =
-        new ShareGroupHeartbeatRequestData()
-            .setGroupId(Topics.agentGroup(region))
-            .setMemberId(Uuid.randomUuid().toString())
-            .setRackId("r".repeat(3800))
-            .setSubscribedTopicNames(List.of(Topics.copyTasks(region)));
-    assertThat(wire.ask(member, 1).errorCounts()).containsOnlyKeys(Errors.NONE);
-    wire.ask(member.setMemberEpoch(-1).setRackId(null), 1);
-  }
-
-  private static void writeAsANewProducer(KafkaWire wire) throws IOException {
-    var records =
-        MemoryRecords.withIdempotentRecords(
-            Compression.NONE, System.nanoTime(), (short) 0, 0, new SimpleRecord(new byte[0]));
-    var topic = new TopicProduceData().setName(Topics.reports(new RegionId("writer")));
-    topic.partitionData().add(new PartitionProduceData().setRecords(records));
-    var request = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(30_000);
-    request.topicData().add(topic);
-    assertThat(wire.ask(request, 9).errorCounts()).containsOnlyKeys(Errors.NONE);
   }
 }
