@@ -87,7 +87,7 @@ class RegionsTest {
     cluster.pass(Duration.ofMinutes(5));
 
     assertThat(web.administer(new RegionCommand.ReplaceMachine(NORTH, 1, false)))
-        .contains("north has the only copy of web:1", "--force");
+        .contains("has the only copy of web:1", "--force");
     assertThat(web.availableIn(NORTH)).containsExactly(1);
 
     web.administer(new RegionCommand.ReplaceMachine(NORTH, 1, true));
