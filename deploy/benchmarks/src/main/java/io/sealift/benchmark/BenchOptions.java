@@ -15,10 +15,8 @@ import picocli.CommandLine.Option;
 final class BenchOptions {
   static final String VERSIONS = "versions";
   static final String DEBIAN = "debian";
-  static final String SERVE = "serve";
-  static final String BOOT = "boot";
   static final String SCRUB = "scrub";
-  private static final String SCALE = "scale";
+
   private static final Set<Peer> QUICK_PEERS = Set.of(Peer.SOCAT, Peer.OPENSSL);
 
   /** Where the images are stored. */
@@ -91,9 +89,7 @@ final class BenchOptions {
       paramLabel = "TEXT",
       description =
           "Run only cases with one of these texts in their name. debian: only imports and exports"
-              + " of a Debian disk. versions: only its new versions. scale: only the limits of a"
-              + " large cluster. serve: only reads from image serve. boot: only a boot beside a"
-              + " running copy. Default: all but scale.")
+              + " of a Debian disk. versions: only its new versions. Default: all.")
   List<String> only = List.of();
 
   /** Whether to measure a part that a quick run does only on request. */
@@ -101,12 +97,8 @@ final class BenchOptions {
     return only.isEmpty() ? !quick : only.contains(part);
   }
 
-  boolean wantsScale() {
-    return only.contains(SCALE);
-  }
-
   boolean wantsImages() {
-    return only.isEmpty() || !List.of(VERSIONS, DEBIAN, SERVE, BOOT, SCALE).containsAll(only);
+    return only.isEmpty() || !List.of(VERSIONS, DEBIAN).containsAll(only);
   }
 
   /** Whether to measure images in this place. A quick run uses only one place. */

@@ -8,7 +8,6 @@ import io.sealift.benchmark.measure.Rounds;
 import io.sealift.benchmark.measure.WorkDirectory;
 import io.sealift.benchmark.peer.Programs;
 import io.sealift.benchmark.product.BenchCluster;
-import io.sealift.benchmark.scale.ScaleRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +22,7 @@ final class BenchRun {
   private static final long GIB = 1L << 30;
 
   /** Space for the image, two copies of it, and some reserve. */
-  static final long SPACE_FACTOR = 4;
+  private static final long SPACE_FACTOR = 4;
 
   private static final String SENT = "bytes sent";
   private static final int ROUNDS = 5;
@@ -67,17 +66,6 @@ final class BenchRun {
     if (options.wants(BenchOptions.DEBIAN) || options.wants(BenchOptions.VERSIONS)) {
       new VersionRun(options, rounds, progress)
           .measure(inMemory ? options.memoryDirectory : disk, inMemory, this::add);
-    }
-    ServeRun serve =
-        new ServeRun(options, inMemory ? options.memoryDirectory : disk, progress, this::add);
-    if (options.wants(BenchOptions.SERVE)) {
-      serve.reads(rounds, inMemory);
-    }
-    if (options.wants(BenchOptions.BOOT)) {
-      serve.boot();
-    }
-    if (options.wantsScale()) {
-      new ScaleRun(options.quick, progress).measure(disk, this::add);
     }
     return groups;
   }

@@ -12,15 +12,9 @@ import io.sealift.benchmark.measure.Outcome;
 import io.sealift.benchmark.measure.Ratios;
 import io.sealift.benchmark.measure.Rounds;
 import io.sealift.benchmark.peer.Peer;
-import io.sealift.benchmark.product.AgentCopy;
 import io.sealift.benchmark.product.ApiCopy;
-import io.sealift.benchmark.product.BenchAgent;
 import io.sealift.benchmark.product.BenchCluster;
 import io.sealift.benchmark.product.SourceImage;
-import io.sealift.benchmark.product.TaskTopic;
-import io.sealift.kafka.KafkaSettings;
-import io.sealift.kafka.TopicProvisioner;
-import io.sealift.site.broker.EmbeddedKafka;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,8 +26,8 @@ import java.util.function.Consumer;
 
 /**
  * Measures copies of one image after the other, in one place. Each image has these groups of cases:
- * agents and other programs, the machine's limits, whole jobs, and commands. The cluster is stopped
- * during the first two groups, because even an idle cluster polls for tasks.
+ * other programs, the machine's limits, whole jobs, and commands. The cluster is stopped during the
+ * first two groups, because even an idle cluster polls for tasks.
  */
 record ImageRun(
     BenchOptions options,
@@ -53,14 +47,13 @@ record ImageRun(
     boolean hasGoals = isRandom && place == BenchOptions.Place.MEMORY;
     try (SourceImage source = SourceImage.importInto(cluster, image)) {
       cluster.stop();
-      List<Outcome> copies = agents(image, source);
-      // Measured after the agents, because these cases would distort the JIT compiler's profiles of
-      // copies.
+      List<Outcome> others = otherPrograms(image);
+
       List<Outcome> limits = isRandom ? limits(image) : List.of();
       withFloors(limits).report(title + "limits", done);
-      agentRatios(new Ratios(copies), limits, hasGoals).report(title + "agents", done);
+
       cluster.resume();
-      wholeJobs(image, source, limits, hasGoals).report(title + "whole jobs", done);
+      wholeJobs(image, source, others, limits, hasGoals).report(title + "copies", done);
       UserRun user = new UserRun(rounds, cluster, work, limits);
       if (options.wantsCommands()) {
         user.commands(source, memory(image)).report(title + "new processes", done);
@@ -74,57 +67,34 @@ record ImageRun(
     Files.deleteIfExists(image.file());
   }
 
-  @SuppressWarnings("try") // The agents only have to run.
-  private List<Outcome> agents(TestImage image, SourceImage source)
-      throws IOException, InterruptedException {
+  private List<Outcome> otherPrograms(TestImage image) throws IOException, InterruptedException {
     Path copies = Files.createDirectories(work.resolve("copies"));
-    // These agents have their own broker, and no coordinator, because it would delete snapshots
-    // that
-    // it does not know. The source region uses the store of the cluster.
-    Path home = work.resolve("agents");
-    try (EmbeddedKafka broker =
-        new EmbeddedKafka(Files.createDirectories(home.resolve("kafka")), 0)) {
-      KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
-      new TopicProvisioner(kafka.admin())
-          .provision(List.of(BenchCluster.SOURCE, BenchCluster.TARGET), (short) 1);
-      try (BenchAgent from =
-              BenchAgent.start(BenchCluster.SOURCE, cluster.region(BenchCluster.SOURCE), kafka);
-          BenchAgent to = BenchAgent.start(BenchCluster.TARGET, home.resolve("target"), kafka);
-          TaskTopic topic = new TaskTopic(kafka)) {
-        List<Case> cases = new ArrayList<>();
-        List<Outcome> missing = new ArrayList<>();
-        cases.add(new AgentCopy(source, topic).asCase());
-        for (Peer peer : options.peers()) {
-          if (peer.missing().isPresent()) {
-            missing.add(new Outcome.NotMeasured(peer.label(), peer.missing().get()));
-          } else {
-            cases.add(peer.copy(image.file(), copies));
-          }
-        }
-        List<Outcome> outcomes = new ArrayList<>(measure(options.chosen(cases), image));
-        outcomes.addAll(missing);
-        return outcomes;
+    List<Case> cases = new ArrayList<>();
+    List<Outcome> outcomes = new ArrayList<>();
+    for (Peer peer : options.peers()) {
+      if (peer.missing().isPresent()) {
+        outcomes.add(new Outcome.NotMeasured(peer.label(), peer.missing().get()));
+      } else {
+        cases.add(peer.copy(image.file(), copies));
       }
     }
-  }
-
-  private static Ratios agentRatios(Ratios ratios, List<Outcome> limits, boolean hasGoals) {
-    ratios.toFloor(
-        AgentCopy.NAME,
-        Floor.COPY.in(limits),
-        Optional.of(Requirements.AGENTS_TO_FLOOR).filter(any -> hasGoals));
-    ratios.toTime(AgentCopy.NAME, Peer.SOCAT.label(), Optional.empty());
-    ratios.toTime(AgentCopy.NAME, Peer.OPENSSL.label(), Optional.empty());
-    ratios.require(hasGoals ? Requirements.speeds() : List.of());
-    return ratios;
+    outcomes.addAll(0, measure(cases, image));
+    return outcomes;
   }
 
   private Ratios wholeJobs(
-      TestImage image, SourceImage source, List<Outcome> limits, boolean hasGoals)
+      TestImage image,
+      SourceImage source,
+      List<Outcome> others,
+      List<Outcome> limits,
+      boolean hasGoals)
       throws IOException, InterruptedException {
     try (SourceImage small = SourceImage.forWarmUps(cluster, new ImageMaker(work).small())) {
       List<Case> cases = List.of(new ApiCopy(source).unlimited(small));
-      Ratios ratios = new Ratios(measure(options.chosen(cases), image));
+      List<Outcome> all = new ArrayList<>(measure(options.chosen(cases), image));
+      all.addAll(others);
+      Ratios ratios = new Ratios(all);
+      options.peers().forEach(peer -> ratios.toTime(ApiCopy.NAME, peer.label(), Optional.empty()));
       Optional<Double> most =
           Optional.of(Requirements.JOB_TO_FLOOR)
               .filter(any -> hasGoals && image.sizeBytes() >= Requirements.JOB_BYTES);

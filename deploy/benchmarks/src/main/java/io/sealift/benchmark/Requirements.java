@@ -1,18 +1,13 @@
 package io.sealift.benchmark;
 
 import io.sealift.benchmark.measure.Requirement;
-import io.sealift.benchmark.peer.Peer;
-import io.sealift.benchmark.product.AgentCopy;
 import io.sealift.benchmark.product.ApiCopy;
 import io.sealift.benchmark.version.DebianVersion;
 import java.util.List;
 
 /** What Sealift must reach. */
 final class Requirements {
-  /** Processor time of a copy between agents, divided by its floor. */
-  static final double AGENTS_TO_FLOOR = 1.3;
-
-  /** The same for a whole job with at least {@link #JOB_BYTES}. */
+  /** Processor time of a job with at least {@link #JOB_BYTES}, divided by its floor. */
   static final double JOB_TO_FLOOR = 1.5;
 
   static final long JOB_BYTES = 4L << 30;
@@ -38,35 +33,12 @@ final class Requirements {
   /** The traffic of the Debian disk's first copy on a fast link, in percent of its data. */
   static final double FAST_COPY_PERCENT = 45;
 
-  /** Speed of a download from {@code image serve}, divided by that of an export. */
-  static final double SERVED_TO_EXPORT = 0.7;
-
-  /** Calls to the key service for reading a whole disk. */
-  static final double UNWRAPS = 2;
-
-  /** Resident memory of {@code image serve} with 20 readers. */
-  static final double SERVER_MIB = 400;
-
-  /** How much later a guest is up beside its running copy than from a local file. */
-  static final double BOOT_DELAY_SECONDS = 30;
-
-  static final double BOOT_MIB = 100;
-
-  /**
-   * The guest must be up before the copy has more progress than this. Progress is a whole number,
-   * so this means less than half.
-   */
-  static final double BOOT_COPY_PERCENT = 49;
-
   private Requirements() {}
 
   /** For an image of random bytes in a memory file system. */
   static List<Requirement> speeds() {
 
     return List.of(
-        new Requirement.Speed(AgentCopy.NAME, Peer.QEMU_LUKS.label(), 4),
-        new Requirement.Speed(AgentCopy.NAME, Peer.RCLONE.label(), 6),
-        new Requirement.Speed(AgentCopy.NAME, Peer.RESTIC.label(), 10),
         new Requirement.Speed(ApiCopy.nameWithScrub(true), ApiCopy.nameWithScrub(false), 0.8));
   }
 

@@ -127,25 +127,6 @@ public final class Programs {
       return processes.get(0).toHandle();
     }
 
-    /** Waits for a whole line of output with this text, and returns the line from there on. */
-    public String awaitText(String text, Duration timeout)
-        throws IOException, InterruptedException {
-      long deadline = System.nanoTime() + timeout.toNanos();
-      while (true) {
-        boolean isLast = !handle().isAlive() || System.nanoTime() - deadline > 0;
-        String said = Files.readString(output, StandardCharsets.ISO_8859_1);
-        int start = said.indexOf(text);
-        int end = said.indexOf('\n', start);
-        if (start >= 0 && end >= 0) {
-          return said.substring(start, end);
-        }
-        if (isLast) {
-          throw complaint("did not print '%s'".formatted(text));
-        }
-        TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-      }
-    }
-
     /** Waits until a program listens on a TCP port of this machine, without connecting to it. */
     public void awaitListener(int port) throws IOException, InterruptedException {
       String wanted = ":%04X ".formatted(port);

@@ -19,7 +19,6 @@ import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.StrictJson;
 import io.sealift.site.Sealift;
-import io.sealift.site.layout.Role;
 import io.sealift.site.trial.TrialCluster;
 import io.sealift.site.trial.TrialSettings;
 import io.sealift.tls.TrustedAuthorities;
@@ -63,13 +62,9 @@ public final class BenchCluster implements AutoCloseable {
 
   /** Starts a cluster with one agent in each region, and returns when they are registered. */
   public static BenchCluster start(Path directory) throws IOException, InterruptedException {
-    return start(directory, Optional.empty());
-  }
 
-  /** Starts a cluster like {@link #start(Path)}, perhaps with another Kafka. */
-  public static BenchCluster start(Path directory, Optional<String> kafkaServers)
-      throws IOException, InterruptedException {
-    return new BenchCluster(new TrialSettings(directory, List.of(SOURCE, TARGET), kafkaServers));
+    return new BenchCluster(
+        new TrialSettings(directory, List.of(SOURCE, TARGET), Optional.empty()));
   }
 
   /** Stops the cluster but keeps its files, so that it does not disturb other measurements. */
@@ -138,13 +133,6 @@ public final class BenchCluster implements AutoCloseable {
   /** The requests for blocks that the source agent has got from servers. */
   double readRequests() throws IOException {
     return counted("sealift_agent_read_requests_total", "");
-  }
-
-  /** Stops the target's agent, and returns the lines of a configuration for another process. */
-  List<String> handOverTarget() throws IOException {
-    AgentId agent = AgentId.of(TARGET, 1);
-    cluster.stopAgent(agent);
-    return Files.readAllLines(Role.AGENT.fileIn(region(TARGET)));
   }
 
   ApiClient client() {
