@@ -101,6 +101,15 @@ groups:
           summary: >-
             Two machines run the same agent
           runbook: docs/operations/alerts.md#sealiftagentcloned
+      - alert: SealiftHostLate
+        expr: max(sealift_problems{code=~"HOST_LATE|HOST_SILENT",severity="NEEDS_PERSON"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            A host may lack the latest version of an image
+          runbook: docs/operations/alerts.md#sealifthostlate
       # Compares with the last hour, so that an agent that never returns causes only one alert.
       - alert: SealiftAgentSilent
         expr: >-

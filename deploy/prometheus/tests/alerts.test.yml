@@ -802,6 +802,28 @@ tests:
     alert_rule_test:
       - eval_time: 10m
         alertname: SealiftAgentCloned
+  - name: SealiftHostLate
+    interval: 1m
+    input_series:
+      - series: 'sealift_problems{code="HOST_SILENT",severity="NEEDS_PERSON",instance="c:1"}'
+        values: '1x40'
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: SealiftHostLate
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+            exp_annotations:
+              summary: "A host may lack the latest version of an image"
+              runbook: "docs/operations/alerts.md#sealifthostlate"
+  - name: SealiftHostLate is quiet
+    interval: 1m
+    input_series:
+      - series: 'sealift_problems{code="HOST_LATE",severity="WARNING"}'
+        values: '1x40'
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: SealiftHostLate
   - name: SealiftSourceFaulty
     interval: 1m
     input_series:

@@ -34,7 +34,7 @@ java_options() {
       # The heap holds 128 MiB of blocks. The whole process stays below 400 MiB.
       options+=(-Xms208m -Xmx256m -Xmn16m -XX:MaxDirectMemorySize=128m -XX:+UseSerialGC -Dsealift.log.level=INFO)
       options+=(-XX:Tier4InvocationThreshold=60000 -XX:Tier4CompileThreshold=60000) ;;
-    "image import" | "image digest" | "image export" | "disk create")
+    "image import" | "image digest" | "image export" | "image follow" | "disk create")
       # Only the second compiler uses the processor's instructions for digests. It must leave most other code alone.
       options+=(-Xmx384m -Xmn32m -XX:+UseSerialGC -XX:CompileThresholdScaling=4)
       options+=(-XX:Tier4InvocationThreshold=60000 -XX:Tier4CompileThreshold=60000)
@@ -79,10 +79,10 @@ class_path() {
       context | login | version)
       # These compare and compress blocks, and unpack files.
       case "${2-}" in
-        import | digest | export | serve | create) jars+=("$library"/{caffeine,hash4j,zstd-jni}-*.jar) ;;
+        import | digest | export | follow | serve | create) jars+=("$library"/{caffeine,hash4j,zstd-jni}-*.jar) ;;
       esac
       case "${2-}" in serve) jars+=("$library"/{vertx,netty}-*.jar) ;; esac
-      case "${2-}" in import | digest) jars+=("$library"/{commons-{codec,compress,io,lang3},xz}-*.jar) ;; esac ;;
+      case "${2-}" in import | digest | follow) jars+=("$library"/{commons-{codec,compress,io,lang3},xz}-*.jar) ;; esac ;;
     *) jars+=("$library/*") ;;
   esac
   # The ciphers' jar is signed. On the class path, Java would check the signature at each start, and not archive it.

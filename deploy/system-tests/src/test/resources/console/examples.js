@@ -141,7 +141,10 @@
     const osaka = /osaka=(\w+)/.exec(location.hash)?.[1] || 'AVAILABLE';
     const older = (names) => everywhere(names).map((each) => (each.region === OSAKA ? { ...each, state: osaka } : each));
     const ruled = [...complete, ZURICH].sort().map((name) => ({ region: name, keyName: 'default', optional: name === ZURICH, versionsBehind: { [ZURICH]: 2, 'site-17': 1 }[name] ?? running.filter((each) => each.region === name).length, ...(name === DUBLIN && under(keys[1])) }));
-    return { name: web.name, owner: 'platform', latest: 11, versionCount: 6, shares: [{ account: 'partner' }, { account: 'qa', version: 11 }], rule: { allRegions: false, regions: ruled, keep: 2, graceSeconds: DAY, manual: false, held: false }, versions: [
+    const host = (name, where, more) => ({ host: name, region: where, entry: 'web-frontend-proxmox', state: 'CURRENT', version: 11, reportedAt: ago(20 * 60), ...more });
+    const hosts = [...complete.map((name) => host('pve1', name)), host('pve1', ZURICH, { state: 'WAITING', version: 9 }), host('pve3', DUBLIN, { state: 'SILENT', version: 9, reportedAt: ago(9 * DAY) }),
+      host('pve2', FRANKFURT, { state: 'BEHIND', version: 9, error: 'qm set has failed with exit code 255: lvcreate: not enough free space in thin pool pve/data' })];
+    return { name: web.name, owner: 'platform', hosts, latest: 11, versionCount: 6, shares: [{ account: 'partner' }, { account: 'qa', version: 11 }], rule: { allRegions: false, regions: ruled, keep: 2, graceSeconds: DAY, manual: false, held: false }, versions: [
       version(12, 2 * HOUR, [...[web, ...running].map(held), ...everywhere(further), missing(ZURICH)], { state: 'CANDIDATE', label: web.label, digest: web.digest, waitsFor: running.map((each) => each.region) }),
       version(11, 7 * DAY, [...everywhere(complete), missing(ZURICH)], { latest: true, label: 'build 4630' }),
       version(10, 14 * DAY, everywhere(complete), { state: 'WITHDRAWN', label: 'build 4588', deleteAt: ago(-5 * HOUR) }),

@@ -11,6 +11,7 @@ import io.sealift.cli.command.catalog.SnapshotDelete;
 import io.sealift.cli.command.copy.CopyCommand;
 import io.sealift.cli.command.image.DigestCommand;
 import io.sealift.cli.command.image.ImageExport;
+import io.sealift.cli.command.image.ImageFollow;
 import io.sealift.cli.command.image.ImageImport;
 import io.sealift.cli.command.image.ImageServe;
 import io.sealift.cli.command.image.ImageVerify;
@@ -72,6 +73,7 @@ record ObjectCommands(LongFunction<SnapshotGeometry> geometry) {
     image.add("share", ImageShare::new);
     image.add("unshare", ImageUnshare::new);
     image.add("export", ImageExport::new);
+    image.add("follow", ImageFollow::new);
     image.add("serve", ImageServe::new);
     image.add("digest", () -> new DigestCommand(geometry));
     image.add("verify", ImageVerify::new);

@@ -21,6 +21,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -54,6 +55,27 @@ public final class ApiJson {
       return type.cast(decode(StrictJson.mapper().readTree(json), type, "the top level"));
     } catch (JsonProcessingException e) {
       throw new IOException("it is not JSON", e);
+    }
+  }
+
+  /** Decodes the array that another program has printed, with its fields' names in lower case. */
+  public static <T> List<T> decodeRows(String json, Class<T> type, String program)
+      throws IOException {
+    try {
+      JsonNode array = StrictJson.mapper().readTree(json);
+      if (!array.isArray()) {
+        throw new IOException("it is no list");
+      }
+      List<T> rows = new ArrayList<>();
+      for (JsonNode row : array) {
+        ObjectNode lower = NODES.objectNode();
+        row.forEachEntry((name, value) -> lower.set(name.toLowerCase(Locale.ROOT), value));
+        rows.add(type.cast(decode(lower, type, "a row")));
+      }
+      return rows;
+    } catch (IOException e) {
+      throw new IOException(
+          "cannot read the answer of %s: %s".formatted(program, e.getMessage()), e);
     }
   }
 

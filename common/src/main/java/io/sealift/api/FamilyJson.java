@@ -14,6 +14,7 @@ import java.util.function.UnaryOperator;
  *
  * @param latest the version that the bare name means; absent if none is released
  * @param versions the newest first
+ * @param hosts the account's hosts that follow the name; absent if there are none
  */
 @RecordBuilder
 public record FamilyJson(
@@ -23,7 +24,8 @@ public record FamilyJson(
     int versionCount,
     Optional<Rule> rule,
     List<ShareJson> shares,
-    List<VersionJson> versions)
+    List<VersionJson> versions,
+    Optional<List<FollowApi.FollowerJson>> hosts)
     implements FamilyJsonBuilder.With {
 
   /**

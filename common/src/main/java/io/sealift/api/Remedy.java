@@ -20,7 +20,7 @@ public record Remedy(String purpose, String command, List<String> arguments) {
   private static final Pattern TAKES_ACCOUNT =
       Pattern.compile(
           "image"
-              + " (list|show|copy|replicate|rollback|withdraw|release|pin|unpin|verify|repair|delete)|key"
+              + " (list|show|copy|replicate|rollback|withdraw|release|pin|unpin|verify|repair|delete|follow)|key"
               + " (list|show|enable|cancel-deletion)|(job|operation) [a-z]+");
 
   public Remedy {

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param latest whether the bare name means this image in its region
  * @param notice for those who give the bare name: that the region is behind, or that a newer
  *     version is on its way
+ * @param releasedLater for the latest image: the released versions that the region still lacks
  * @param replaces the failed or lost copies that linked disks may still name
  * @param refusal why the image must not be read now
  */
@@ -26,6 +27,7 @@ public record SiteImage(
     Open<VersionJson.VersionState> state,
     boolean latest,
     Optional<String> notice,
+    List<Integer> releasedLater,
     List<ImageId> replaces,
     Optional<Refusal> refusal) {
   /** Whether a reader who names this id gets this image. */

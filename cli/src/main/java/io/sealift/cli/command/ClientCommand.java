@@ -30,7 +30,7 @@ public abstract class ClientCommand extends TerminalCommand {
       throws IOException, InterruptedException, CommandFailure;
 
   @Override
-  protected final void run() throws IOException, InterruptedException, CommandFailure {
+  protected void run() throws IOException, InterruptedException, CommandFailure {
     ClusterFinder.Cluster cluster = options.cluster(environment(), this::note);
     clusterSource = cluster.source();
     console = cluster.console().resolve("console/");

@@ -68,7 +68,7 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
   }
 
   /** Finds the image that a name, an id or the beginning of an id means. */
-  SiteImage find(String text) throws RestFailure {
+  public SiteImage find(String text) throws RestFailure {
     // A text that looks like an id is never a name, so that a deleted image finds no other one.
     Optional<SiteImage> named =
         ImageName.parse(text).filter(any -> !WHOLE_ID.matcher(text).matches()).flatMap(this::named);

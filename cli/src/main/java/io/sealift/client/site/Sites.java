@@ -183,8 +183,13 @@ public final class Sites {
   /** Asks for a disk's passphrase, which only a site has. */
   public <Q, A> A call(String region, ApiRoute<Q, A> route, Q request)
       throws IOException, InterruptedException {
+    return askOnlySite(region, site -> site.call(route, request));
+  }
+
+  /** Asks a question that the head office must not answer in the site's place. */
+  public <A> A askOnlySite(String region, AtSite<A> question)
+      throws IOException, InterruptedException {
     var unused = known();
-    AtSite<A> question = site -> site.call(route, request);
     try {
       return question.ask(require(region));
     } catch (IOException refusal) {

@@ -3,6 +3,7 @@ package io.sealift.coordinator.account;
 import io.sealift.api.AccountApi;
 import io.sealift.api.AccountRole;
 import io.sealift.api.ApiRoute;
+import io.sealift.api.FollowApi;
 import io.sealift.api.HoldApi;
 import io.sealift.api.ImageApi;
 import io.sealift.api.ImportRequest;
@@ -56,6 +57,8 @@ public final class Permissions {
           TransferApi.DOWNLOAD_IMAGE.toString(),
           TransferApi.READ_IMAGE.toString(),
           TransferApi.REPORT_MISMATCH.toString(),
+          FollowApi.REPORT_HOST.toString(),
+          FollowApi.REMOVE_HOST.toString(),
           HoldApi.ADD_HOLD.toString(),
           HoldApi.REMOVE_HOLD.toString(),
           "ecs:DescribeRegions",

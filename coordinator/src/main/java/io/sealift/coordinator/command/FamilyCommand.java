@@ -1,5 +1,6 @@
 package io.sealift.coordinator.command;
 
+import io.sealift.api.FollowApi;
 import io.sealift.api.VersionApi.RuleChange;
 import java.util.List;
 import java.util.Optional;
@@ -51,6 +52,12 @@ public sealed interface FamilyCommand extends Command {
 
   /** Ends shares that the caller has received. Outcome: as for {@link ChangeShares}. */
   record DropShare(String image) implements FamilyCommand {}
+
+  /** Notes the result of a host's pass. */
+  record ReportHost(FollowApi.HostReport report) implements FamilyCommand {}
+
+  /** Forgets the reports of a host. */
+  record RemoveHost(FollowApi.HostRemoval host) implements FamilyCommand {}
 
   /** The actions of {@link ChangeVersion}. */
   enum VersionAction {

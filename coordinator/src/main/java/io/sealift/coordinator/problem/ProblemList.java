@@ -33,6 +33,7 @@ public final class ProblemList implements AutoCloseable {
   private final CoordinatorHealth health;
   private final InstantSource clock;
   private final RuleScan<Finding> rules = new RuleScan<>();
+  private final HostChecks hosts = new HostChecks();
   private final Map<String, Instant> firstSeen = new HashMap<>();
   private final Schedule timer = new Schedule("problems");
 
@@ -85,6 +86,7 @@ public final class ProblemList implements AutoCloseable {
           all.forEach(region -> images.checkRegion(region, found));
           images.faultySources(found);
           found.addAll(rules.next(state, images::stuckRule));
+          hosts.check(state, found);
           ClusterChecks.clocks(state, regions.agents(), now, found);
           ClusterChecks.restore(state, found);
           ClusterChecks.backups(all, found);

@@ -141,7 +141,7 @@ final class ViewProjection {
   }
 
   /** What the bare name means for one account in a region. */
-  private record Latest(ImageId image, Optional<String> notice) {}
+  private record Latest(ImageId image, Optional<String> notice, List<Integer> releasedLater) {}
 
   /** Adds one entry for the owner, and one for all other accounts that see the image alike. */
   private void addImage(
@@ -173,7 +173,12 @@ final class ViewProjection {
 
   private static Optional<Latest> latest(FamilyVersions family, RegionId region) {
     ImageReference name = new ImageReference(family, Optional.empty(), Optional.empty());
-    return family.latestIn(region).map(image -> new Latest(image.imageId(), name.notice(image)));
+    return family
+        .latestIn(region)
+        .map(
+            image ->
+                new Latest(
+                    image.imageId(), name.notice(image), family.releasedAfter(image.version())));
   }
 
   private SiteImage seenBy(
@@ -188,6 +193,7 @@ final class ViewProjection {
         Open.of(VersionState.valueOf(Version.of(state, image.version()).status().name())),
         asLatest.isPresent(),
         asLatest.flatMap(Latest::notice),
+        asLatest.map(Latest::releasedLater).orElse(List.of()),
         family
             .images(image.version())
             .filter(other -> family.replacement(other).equals(Optional.of(image)))

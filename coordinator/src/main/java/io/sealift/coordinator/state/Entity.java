@@ -53,6 +53,7 @@ public sealed interface Entity
         Family,
         FamilyShare,
         HeldFamily,
+        Follower,
         Hold,
         Version,
         Suspended {

@@ -116,6 +116,15 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
         .findFirst();
   }
 
+  /** Returns the numbers of the released versions that are newer than this one. */
+  public List<Integer> releasedAfter(VersionId version) {
+    return newestFirst()
+        .takeWhile(other -> other.number() > version.number())
+        .filter(this::isReleased)
+        .map(Version::number)
+        .toList();
+  }
+
   /** Counts the released or waiting versions that are newer than the region's newest usable one. */
   public int behind(RegionId region) {
     return (int)

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.view;
 
 import io.sealift.api.FamilyJson;
+import io.sealift.api.FollowApi;
 import io.sealift.api.ImageJson;
 import io.sealift.api.ImageStatus;
 import io.sealift.api.Open;
@@ -19,6 +20,7 @@ import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Follower;
 import io.sealift.coordinator.state.HeldFamily;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
@@ -115,7 +117,24 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
             .distinct()
             .sorted(Comparator.comparing(Version::number).reversed())
             .map(version -> json(family, ruled, version, latest.equals(Optional.of(version)), now))
-            .toList());
+            .toList(),
+        Optional.of(hosts(family)).filter(hosts -> !hosts.isEmpty()));
+  }
+
+  private static List<FollowApi.FollowerJson> hosts(FamilyVersions family) {
+    ClusterState state = family.state();
+    return Follower.of(state, family.viewer(), family.id()).stream()
+        .map(
+            host ->
+                new FollowApi.FollowerJson(
+                    host.report().region(),
+                    host.report().host(),
+                    host.report().entry(),
+                    Open.of(host.state(state)),
+                    host.report().version(),
+                    host.report().error(),
+                    ClockReading.timeOfDay(state, host.heardAt())))
+        .toList();
   }
 
   /** Returns the next copies of a rule, given the agents that this coordinator has heard. */

@@ -41,7 +41,11 @@ public record ScopedFamilies(AccessScope scope) {
         whole.versionCount() - whole.versions().size() + versions.size(),
         whole.rule().filter(rule -> scope.allow() == KeyPermission.PUSH),
         List.of(),
-        versions);
+        versions,
+        whole
+            .hosts()
+            .map(all -> all.stream().filter(host -> scope.covers(host.region())).toList())
+            .filter(hosts -> !hosts.isEmpty()));
   }
 
   // Lists every component on purpose: a new one must not reach a key with a scope unnoticed.

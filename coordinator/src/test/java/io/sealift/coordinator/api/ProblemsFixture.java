@@ -1,16 +1,22 @@
 package io.sealift.coordinator.api;
 
+import static io.sealift.coordinator.api.TestCluster.ALICE;
 import static io.sealift.coordinator.api.TestCluster.EAST;
 import static io.sealift.coordinator.api.TestCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.AccountRole;
+import io.sealift.api.KeyPermission;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.problem.ProblemCode;
+import io.sealift.coordinator.state.AccessScope;
+import io.sealift.coordinator.state.Account;
 import io.sealift.copy.RegionId;
 import io.sealift.signature.AccessKey;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,6 +43,18 @@ abstract class ProblemsFixture {
     for (RegionId region : heard) {
       api.agents.heard(TestAgents.agent("a-" + region, region, 1, 1, api.now), api.now);
     }
+  }
+
+  AccessKey scoped(KeyPermission allow, RegionId region, String image) {
+    AccessKey key = new AccessKey("ak-scoped", "scoped-secret");
+    AccessScope scope = new AccessScope(allow, List.of(region), List.of(image));
+    String sealed = api.sealer.seal(key.id(), key.secret());
+    api.cluster.account(
+        ALICE,
+        AccountRole.OPERATOR,
+        new Account.StoredAccessKey(
+            key.id(), sealed, true, Optional.of(scope), Optional.empty(), Optional.empty()));
+    return key;
   }
 
   Stream<JsonNode> problems(AccessKey caller) throws Exception {

@@ -11,7 +11,6 @@ import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.api.AccountRole;
 import io.sealift.api.BandwidthCalendar;
 import io.sealift.api.ImageStatus;
 import io.sealift.api.JobKind;
@@ -21,8 +20,6 @@ import io.sealift.api.KeyRingCondition;
 import io.sealift.authority.CertificateAuthority;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.problem.ProblemCode;
-import io.sealift.coordinator.state.AccessScope;
-import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyRingBackup;
@@ -51,7 +48,6 @@ import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.BackupCoverage;
 import io.sealift.protocol.LinkProbe;
 import io.sealift.protocol.SourceSnapshot;
-import io.sealift.signature.AccessKey;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -80,17 +76,6 @@ final class ProblemsTest extends ProblemsFixture {
     return Stream.concat(Stream.of(remedy.path("command")), remedy.path("arguments").valueStream())
         .map(JsonNode::asText)
         .collect(Collectors.joining(" "));
-  }
-
-  private AccessKey scoped(KeyPermission allow, RegionId region, String image) {
-    AccessKey key = new AccessKey("ak-scoped", "scoped-secret");
-    AccessScope scope = new AccessScope(allow, List.of(region), List.of(image));
-    String sealed = api.sealer.seal(key.id(), key.secret());
-    api.cluster.account(
-        ALICE,
-        AccountRole.OPERATOR,
-        new Account.StoredAccessKey(key.id(), sealed, true, Optional.of(scope), empty(), empty()));
-    return key;
   }
 
   /** Alice's rule for web cannot copy to the west, because that store is unknown. */

@@ -29,6 +29,8 @@ final class RolesTest {
           "POST /v1/tokens",
           "POST /v1/sign-in-links",
           "POST /v1/shares/drop",
+          "POST /v1/families/hosts",
+          "POST /v1/families/hosts/remove",
           "POST /v1/images/:imageId/holds",
           "DELETE /v1/images/:imageId/holds/:holdId",
           "POST /v1/images/:imageId/download",

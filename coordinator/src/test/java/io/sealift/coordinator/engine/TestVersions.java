@@ -1,11 +1,13 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.api.Build;
+import io.sealift.api.FollowApi;
 import io.sealift.api.ImportedFrom;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyShare;
+import io.sealift.coordinator.state.Follower;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.ReplicationRule;
@@ -29,6 +31,21 @@ final class TestVersions {
   private static final FamilyId WEB = new FamilyId(new AccountId("acme"), "web");
 
   private TestVersions() {}
+
+  private static Follower follower() {
+    return new Follower(
+        WEB,
+        WEB.account(),
+        new FollowApi.HostReport(
+            "web",
+            TestEntities.SOUTH,
+            "pve1",
+            "web-proxmox",
+            true,
+            Optional.of(7),
+            Optional.of("no space")),
+        TestEntities.AT);
+  }
 
   static Map<String, Entity> all() {
     ReplicationRule rule =
@@ -58,6 +75,8 @@ final class TestVersions {
             "/vms/vm1.qcow2",
             TestEntities.AT,
             List.of("ak-host")),
+        "follower",
+        follower(),
         "region-absence",
         new RegionAbsence(TestEntities.SOUTH, TestEntities.AT, Optional.of(TestEntities.AT), 3_600),
         "family-share",

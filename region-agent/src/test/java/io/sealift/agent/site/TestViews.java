@@ -77,6 +77,7 @@ public final class TestViews {
             new Open<>("RELEASED"),
             true,
             Optional.empty(),
+            List.of(),
             List.of(new ImageId("m-old" + family)),
             refusal);
     return new SharedText(List.of(ACME), SignedImage.of(site, COORDINATOR));

@@ -6,9 +6,11 @@ import picocli.CommandLine.TypeConversionException;
 
 /** The option {@code --connections} of transfers. */
 final class Connections implements ITypeConverter<Integer> {
+  static final int USUAL = 3;
+
   @Option(
       names = "--connections",
-      defaultValue = "3",
+      defaultValue = "" + USUAL,
       paramLabel = "N",
       converter = Connections.class,
       description = "Number of parallel connections, 1 to 16; 3 by default.")

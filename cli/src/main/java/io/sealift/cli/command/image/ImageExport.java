@@ -93,7 +93,8 @@ public final class ImageExport extends ClientCommand {
         sites.ask(image.region(), site -> site.readable(image.name()), () -> image.image(client));
     noteVersion(named);
     ImageJson found = named.image();
-    DiskDownload.Route route = route(sites, found, isStream ? 1 : connections.count);
+    DiskDownload.Route route =
+        route(sites, found, isStream ? 1 : connections.count, transfer, this::note);
     List<DiskDownload> downloads = chooseDisks(route, found.imageId().value(), kind);
     UsedCluster cluster = new UsedCluster(client.endpoint(), sites.session().accountId());
     note(cluster.line(clusterSource()));
@@ -125,7 +126,12 @@ public final class ImageExport extends ClientCommand {
     }
   }
 
-  private DiskDownload.Route route(Sites sites, ImageJson found, int connectionCount)
+  static DiskDownload.Route route(
+      Sites sites,
+      ImageJson found,
+      int connectionCount,
+      TransferOption transfer,
+      Consumer<String> notes)
       throws IOException, InterruptedException, CommandFailure {
 
     DownloadOffers offers =
@@ -133,13 +139,13 @@ public final class ImageExport extends ClientCommand {
             sites,
             found,
             () -> sites.client().call(TransferApi.DOWNLOAD_IMAGE.of(found.imageId())),
-            line -> note("warning: " + line));
+            line -> notes.accept("warning: " + line));
     if (!found.status().is(ImageStatus.AVAILABLE)) {
       offers.preferOffice();
     }
     DownloadJson answer = offers.ask();
     if (!answer.region().equals(found.region())) {
-      note(
+      notes.accept(
           "reading from region %s, because region %s had wrong data"
               .formatted(answer.region(), found.region()));
     }

@@ -2,6 +2,8 @@ package io.sealift.cli.command.version;
 
 import io.sealift.api.FamilyJson;
 import io.sealift.api.FamilyJson.RuleRegion;
+import io.sealift.api.FollowApi.FollowerJson;
+import io.sealift.api.FollowApi.FollowerState;
 import io.sealift.api.ImageStatus;
 import io.sealift.api.Open;
 import io.sealift.api.ShareJson;
@@ -42,6 +44,7 @@ final class FamilyTable {
   private record Row(String name, VersionJson version, Map<String, VersionCopy> copies) {}
 
   private final List<FamilyJson> families;
+  private final Optional<String> region;
   private final List<Row> rows = new ArrayList<>();
 
   /**
@@ -51,6 +54,7 @@ final class FamilyTable {
    */
   FamilyTable(List<FamilyJson> families, Optional<String> region) {
     this.families = List.copyOf(families);
+    this.region = region;
     for (FamilyJson family : families) {
       String name = family.name();
       for (VersionJson version : family.versions()) {
@@ -82,6 +86,7 @@ final class FamilyTable {
     List<String> notes = new ArrayList<>();
     families.forEach(family -> rule(family).ifPresent(notes::add));
     families.forEach(family -> addBehind(family, notes));
+    families.forEach(family -> addHosts(family, notes, now));
     families.forEach(family -> addShares(family, notes));
     rows.forEach(row -> addReasons(row, notes, printout.program(), now));
     if (!notes.isEmpty()) {
@@ -187,6 +192,42 @@ final class FamilyTable {
     if (!regions.isEmpty()) {
       notes.add(family.name() + " is behind in " + String.join(", ", regions));
     }
+  }
+
+  /** Counts the hosts with the latest version, and names each other one. */
+  private void addHosts(FamilyJson family, List<String> notes, Instant now) {
+    List<FollowerJson> hosts =
+        family.hosts().orElse(List.of()).stream()
+            .filter(host -> region.map(host.region().value()::equals).orElse(true))
+            .toList();
+    if (hosts.isEmpty()) {
+      return;
+    }
+    long current = hosts.stream().filter(host -> host.state().is(FollowerState.CURRENT)).count();
+    String latest = family.latest().map(number -> ":" + number).orElse("");
+    notes.add(
+        "%s%s is on %d of %s"
+            .formatted(family.name(), latest, current, Counted.of(hosts.size(), "host")));
+    for (FollowerJson host : hosts) {
+      if (!host.state().is(FollowerState.CURRENT) || host.error().isPresent()) {
+        String has =
+            host.version().map(number -> family.name() + ":" + number).orElse("no version");
+        notes.add(
+            "  %s in %s (%s) has %s: %s"
+                .formatted(host.host(), host.region(), host.entry(), has, why(host, now)));
+      }
+    }
+  }
+
+  private static String why(FollowerJson host, Instant now) {
+    if (host.state().is(FollowerState.SILENT)) {
+      return "its last report came " + Amounts.age(host.reportedAt(), now);
+    }
+    return host.error()
+        .orElse(
+            host.state().is(FollowerState.WAITING)
+                ? "its region is behind"
+                : "waits for its next pass");
   }
 
   private static void addShares(FamilyJson family, List<String> notes) {

@@ -63,7 +63,8 @@ record SiteLists(SiteCatalog site, Optional<String> search) {
         versions.size(),
         Optional.empty(),
         List.of(),
-        versions.stream().map(SiteLists::version).toList());
+        versions.stream().map(SiteLists::version).toList(),
+        Optional.empty());
   }
 
   private static VersionJson version(SiteImage entry) {

@@ -105,6 +105,7 @@ final class ConsoleFiles {
           "versions/columns.js",
           "versions/facts.js",
           "versions/family.js",
+          "versions/hosts.js",
           "versions/rule.js",
           "versions/table.js");
 

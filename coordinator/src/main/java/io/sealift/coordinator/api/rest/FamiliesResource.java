@@ -1,6 +1,7 @@
 package io.sealift.coordinator.api.rest;
 
 import io.sealift.api.FamilyJson;
+import io.sealift.api.FollowApi;
 import io.sealift.api.ImageJson;
 import io.sealift.api.RefusedException;
 import io.sealift.api.VersionApi;
@@ -72,6 +73,8 @@ public record FamiliesResource(FamilyReader families) {
         .post(VersionApi.PIN_VERSION, changeVersion(VersionAction.PIN))
         .post(VersionApi.UNPIN_VERSION, changeVersion(VersionAction.UNPIN))
         .post(VersionApi.DELETE_VERSIONS, this::deleteVersions)
+        .forViewersToo(FollowApi.REPORT_HOST, this::reportHost)
+        .forViewersToo(FollowApi.REMOVE_HOST, this::removeHost)
         .get(VersionApi.LOOK_UP_IMAGE, this::lookUpImage, ImageLookup.class);
   }
 
@@ -277,6 +280,26 @@ public record FamiliesResource(FamilyReader families) {
             body.keepSnapshots().orElse(false) ? Retention.KEEP : Retention.DELETE,
             body.force()),
         count -> Response.ok(new VersionsDeleted(Integer.parseInt(count))));
+  }
+
+  /** Notes the version that a host's template has, or why its last pass has failed. */
+  private CompletionStage<Response> reportHost(Call call) {
+    FollowApi.HostReport body = call.body(FollowApi.HostReport.class);
+    requireScope(call, body.image(), body.region());
+    return call.send(new FamilyCommand.ReportHost(body), name -> Response.empty());
+  }
+
+  /** Forgets a host until its next report. */
+  private CompletionStage<Response> removeHost(Call call) {
+    FollowApi.HostRemoval body = call.body(FollowApi.HostRemoval.class);
+    requireScope(call, body.image(), body.region());
+    return call.send(new FamilyCommand.RemoveHost(body), name -> Response.empty());
+  }
+
+  private static void requireScope(Call call, String image, RegionId region) {
+    call.audit().names("region", region.value());
+    Permissions.requireRegion(call.identity(), region.value());
+    var unused = call.read(state -> reference(state, call, image));
   }
 
   /** Returns the image that a name means. */

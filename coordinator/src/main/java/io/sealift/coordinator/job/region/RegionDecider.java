@@ -17,6 +17,7 @@ import io.sealift.coordinator.rules.RegionRemoval;
 import io.sealift.coordinator.rules.RegionRules;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Follower;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.KeyAlias;
@@ -177,6 +178,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
     removeAll(CopyTask.class, CopyTask.KIND, task -> task.region().equals(region));
     removeAll(Garbage.class, Garbage.KIND, garbage -> garbage.region().equals(region));
     removeAll(Mismatch.class, Mismatch.KIND, report -> report.reporter().isRegion(region));
+    removeAll(Follower.class, Follower.KIND, host -> host.report().region().equals(region));
     removeAll(Quota.class, Quota.KIND, quota -> quota.region().equals(region));
     removeAll(KeyAlias.class, KeyAlias.KIND, alias -> alias.region().equals(region));
     for (RegionKey key : state().references().keysIn(region)) {

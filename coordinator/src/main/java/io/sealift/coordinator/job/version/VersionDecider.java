@@ -48,6 +48,10 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
       return new ShareDecider(context).change(account, shares);
     } else if (command instanceof FamilyCommand.DropShare drop) {
       return new ShareDecider(context).drop(account, drop.image());
+    } else if (command instanceof FamilyCommand.ReportHost report) {
+      return new FollowerDecider(context, account).note(report.report());
+    } else if (command instanceof FamilyCommand.RemoveHost remove) {
+      return new FollowerDecider(context, account).remove(remove.host());
     }
     return delete((FamilyCommand.DeleteVersions) command);
   }

@@ -5,7 +5,7 @@ import { t } from '../texts.js';
 import { isMade } from '../images/facts.js';
 import { Alert, CommandBlock, failureText, Field, Loading, LoginHint } from '../parts/basics.js';
 import { Dialog } from '../parts/dialog.js';
-import { PLATFORMS, stepsOf, UNTESTED, WITHOUT_URL } from './recipes.js';
+import { PLATFORMS, stepsOf, WITH_TEMPLATE } from './recipes.js';
 
 /** A copy can be read while it runs. An import cannot. */
 export const isReadable = (image) => image.status === 'AVAILABLE' || (isMade(image) && Boolean(image.sourceImageId));
@@ -53,9 +53,10 @@ export function UseDialog({ name, version, copies, region, session, onClose }) {
 
 function Steps({ platform, image, isShared }) {
   if (!isReadable(image)) return html`<${Alert}>${t('use.not', { region: image.region })}<//>`;
-  const hasUrl = !WITHOUT_URL.includes(platform);
-  const hints = [UNTESTED.includes(platform) && t('use.untested', { platform }), hasUrl && t('use.secret'), hasUrl && image.disks.length > 1 && t('use.disks'), t('use.key')];
-  return html`${isMade(image) && html`<${Alert} kind="info">${t('use.early')}<//>`}
+  const hasUrl = platform === 'wget';
+  const follows = WITH_TEMPLATE.includes(platform);
+  const hints = [follows && t('use.template'), follows && t('use.untested', { platform }), hasUrl && t('use.secret'), hasUrl && image.disks.length > 1 && t('use.disks'), t('use.key')];
+  return html`${follows && html`<${Alert} kind="info">${t('use.latest')}<//>`}${!follows && isMade(image) && html`<${Alert} kind="info">${t('use.early')}<//>`}
     <ol class="steps">${stepsOf(platform, image, { isShared, isEarly: isMade(image) }).map(({ text, lines }) => html`<li key=${text}>${t(text)}<${CommandBlock} lines=${lines} /></li>`)}</ol>
     <p class="hint">${hints.filter(Boolean).join(' ')}</p><${LoginHint} />`;
 }

@@ -1,10 +1,10 @@
-// The commands that start a VM from an image. They follow docs/start-a-vm.md.
+// The commands that start a VM from an image. They follow docs/start-a-vm.md and docs/templates.md.
 import { quoted } from '../parts/basics.js';
-const GIB = 2 ** 30;
+
 const MOST_LETTERS = 40;
 
-/** A name for files and for the objects of all platforms, such as "web-7". */
-const stemOf = ({ family, version }) => `${(family.slice(0, MOST_LETTERS).toLowerCase().match(/[a-z0-9]+/g) || ['image']).join('-')}-${version}`;
+/** A name that files and all platforms accept, such as "web". */
+const plainName = ({ family }) => (family.slice(0, MOST_LETTERS).toLowerCase().match(/[a-z0-9]+/g) || ['image']).join('-');
 
 /** The ID replaces a name that would read as an option, or that a terminal would not show. */
 function sourceOf({ imageId, owner, family, version, region }, isShared) {
@@ -21,13 +21,7 @@ function onDisk({ source, stem, isShared, isEarly }, start) {
 
 const shown = (field) => `$(sealift disk show vm1.qcow2 --json | jq -r ${quoted(field)})`;
 
-const serveHere = ({ source, stem }) => step('use.serve', `sealift image serve ${source} --url-file ${stem}.urls`);
-
-const serveToOthers = (facts) => step('use.serve.others', `${serveHere(facts).lines[0]} --listen :443 --host "$(hostname -f)" --certificate site.pem --private-key site.key`);
-
-const withUrl = ({ stem }, text, ...lines) => step(text, `URL=$(head -1 ${stem}.urls)`, ...lines);
-
-const download = ({ stem }) => `wget -O ${stem}.qcow2 "$URL"`;
+const follow = ({ followed, name, needsName }, text, into) => step(text, `sealift image follow ${followed} --into ${into}${needsName ? ` --as ${name}` : ''}`);
 
 const qemuMachine = ({ isArm, isUefi }) => (isArm ? 'aarch64 -machine virt -bios /usr/share/qemu-efi-aarch64/QEMU_EFI.fd' : `x86_64${isUefi ? ' -bios /usr/share/ovmf/OVMF.fd' : ''}`);
 
@@ -37,37 +31,30 @@ const RECIPES = {
   QEMU: (vm) => onDisk(vm, step('use.qemu', `eval "qemu-system-${qemuMachine(vm)} -accel kvm -accel tcg -cpu max -m 2048 -nographic ${shown('.qemu')}"`)),
   libvirt: (vm) => onDisk(vm, step('use.libvirt', `eval "${shown('.libvirtSecret[]')}"`,
     `eval "virt-install --name vm1 --memory 2048 --import --osinfo linux2022 --noautoconsole${vm.isUefi ? ' --boot uefi' : ''} ${shown('.virtInstall')}"`)),
-  Proxmox: (vm) => [serveHere(vm), withUrl(vm, 'use.proxmox',
-    `pvesh create /nodes/localhost/storage/local/download-url --content import --filename ${vm.file} --url "$URL"`,
+  Proxmox: (vm) => [follow(vm, 'use.follow', 'proxmox:local-lvm'), step('use.start',
     'VM=$(pvesh get /cluster/nextid)',
-    `qm create "$VM" --name vm1 --memory 2048 --net0 virtio,bridge=vmbr0 --boot order=virtio0 --virtio0 local-lvm:0,import-from=local:import/${vm.file}${vm.isUefi ? ' --bios ovmf --efidisk0 local-lvm:1,efitype=4m' : ''}`,
+    `qm clone "$(qm list | awk '$2 == "${vm.name}" {print $1}')" "$VM" --name vm1`,
+    'qm set "$VM" --sshkeys key.pub',
     'qm start "$VM"')],
-  KubeVirt: (vm) => [serveToOthers(vm), withUrl(vm, 'use.start',
-    `virtctl create vm --name vm1 --memory 2Gi --volume-import "type:http,url:$URL,size:${vm.gibibytes}Gi" > vm1.yaml`,
+  KubeVirt: (vm) => [follow(vm, 'use.follow.registry', `registry:registry.example/vm/${vm.name}`), step('use.start',
+    `virtctl create vm --name vm1 --memory 2Gi --volume-containerdisk src:registry.example/vm/${vm.name}:latest --ssh-key "$(cat key.pub)" > vm1.yaml`,
     vm.isUefi ? `kubectl patch --local -f vm1.yaml --type merge -p '${KUBEVIRT_UEFI}' -o yaml | kubectl create -f -` : 'kubectl create -f vm1.yaml')],
-  OpenStack: (vm) => [serveToOthers(vm), withUrl(vm, 'use.glance',
-    `glance image-create-via-import --name ${vm.stem} --disk-format qcow2 --container-format bare --import-method web-download --uri "$URL"${vm.isUefi ? ' --property hw_firmware_type=uefi' : ''}${vm.isArm ? ' --property hw_architecture=aarch64' : ''}`),
-  step('use.nova', `openstack server create --image ${vm.stem} --flavor m1.small --network private vm1`)],
-  Incus: (vm) => [serveHere(vm), withUrl(vm, 'use.start', download(vm),
-    `printf 'architecture: ${vm.isArm ? 'aarch64' : 'x86_64'}\\ncreation_date: %s\\n' "$(date +%s)" > metadata.yaml`,
-    'tar -czf metadata.tar.gz metadata.yaml',
-    `incus image import metadata.tar.gz ${vm.stem}.qcow2 --alias ${vm.imageId}`,
-    `incus launch ${vm.imageId} vm1 --vm -c security.secureboot=false${vm.isUefi ? '' : ' -c security.csm=true'}`)],
-  wget: (vm) => [serveHere(vm), withUrl(vm, 'use.download', download(vm))],
+  OpenStack: (vm) => [follow(vm, 'use.follow.glance', 'glance'), step('use.nova', `openstack server create --image ${vm.name} --flavor m1.small --network private --key-name mykey vm1`)],
+  Incus: (vm) => [follow(vm, 'use.follow', 'incus'), step('use.start',
+    `incus launch ${vm.name} vm1 --vm -c cloud-init.user-data="#cloud-config\nssh_authorized_keys: ['$(cat key.pub)']"`)],
+  wget: ({ source, stem }) => [step('use.serve', `sealift image serve ${source} --url-file ${stem}.urls`), step('use.download', `URL=$(head -1 ${stem}.urls)`, `wget -O ${stem}.qcow2 "$URL"`)],
 };
 
 export const PLATFORMS = Object.keys(RECIPES);
-export const UNTESTED = ['Proxmox', 'KubeVirt', 'OpenStack', 'Incus'];
-export const WITHOUT_URL = ['QEMU', 'libvirt'];
+export const WITH_TEMPLATE = ['Proxmox', 'KubeVirt', 'OpenStack', 'Incus'];
 
 /** Returns [{text, lines}]: the name of an instruction, and its commands. `isEarly` means that the image's copy still runs. */
 export const stepsOf = (platform, image, { isShared, isEarly }) => RECIPES[platform]({
   source: sourceOf(image, isShared),
-  stem: stemOf(image),
-  // Two names can have one stem. A platform that keeps an older file must not start the wrong image.
-  file: `${image.imageId}.qcow2`,
-  imageId: image.imageId,
-  gibibytes: Math.ceil(image.disks[0].sizeBytes / GIB),
+  followed: `${quoted((isShared ? image.owner + '/' : '') + image.family)} --region ${quoted(image.region)}`,
+  name: plainName(image),
+  needsName: plainName(image) !== image.family,
+  stem: `${plainName(image)}-${image.version}`,
   isUefi: /uefi/i.test(image.bootMode),
   isArm: /arm64/i.test(image.architecture),
   isShared,

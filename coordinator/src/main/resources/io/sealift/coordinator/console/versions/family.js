@@ -19,6 +19,7 @@ import { columnForUse } from '../use/dialog.js';
 import { isUsable, useActions, VersionMenu } from './actions.js';
 import { factColumns, Label, regionColumns, regionsOf } from './columns.js';
 import { CopyState, isMoving, referenceOf, someOf, storedCopy } from './facts.js';
+import { Hosts } from './hosts.js';
 
 const VERSIONS = 10;
 const PAUSE = 3000;
@@ -56,6 +57,7 @@ export function Family({ view, session, mayChange, narrow }) {
     <${Uploads} onImported=${found.again} />
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
     <${Next} family=${family} problems=${problems} act=${isOwner && act} />
+    ${family.hosts && html`<${Hosts} family=${family} name=${isOwn ? family.name : `${account}/${family.name}`} mayChange=${mayChange} onChanged=${found.again} />`}
     ${isOwn && session.scope?.allow !== 'PULL' && html`<${Rule} family=${family} act=${isOwner && act} />`}
     <section class="section versions"><h2>${t('versions')}</h2>
       <${Table} caption=${t('versions')} rows=${family.versions.map((version) => ({ family, version }))} rowKey=${({ version }) => referenceOf(family, version)}

@@ -13,6 +13,7 @@ import { columnForUse } from '../use/dialog.js';
 import { useActions, VersionMenu } from './actions.js';
 import { factColumns, Label, regionColumns, regionsOf } from './columns.js';
 import { isMoving, versionsAddress } from './facts.js';
+import { hostsText } from './hosts.js';
 
 const SIZE = 50;
 const PROBLEM_PAUSE = 15000;
@@ -69,6 +70,6 @@ export function Images({ view, session, mayChange, narrow }) {
 
 function Name({ family, isOwn, href }) {
   const name = isOwn ? family.name : `${family.owner}/${family.name}`;
-  const facts = [family.rule && t('rule.is'), family.versionCount > family.versions.length && t('versions.count', { n: family.versionCount })].filter(Boolean);
+  const facts = [family.rule && t('rule.is'), family.versionCount > family.versions.length && t('versions.count', { n: family.versionCount }), hostsText(family)].filter(Boolean);
   return html`<span class="titled"><a class="name whole" href=${href}>${name}</a> ${facts.length > 0 && html`<span class="small soft">${facts.join(' · ')}</span>`}</span>`;
 }

@@ -38,6 +38,7 @@ record ScopeAttacks(Scene scene) {
               "POST /v1/(tokens|sign-in-links|images/\\{imageId}/(download|read|mismatch))",
               "POST /v1/images/\\{imageId}/holds",
               "DELETE /v1/images/\\{imageId}/holds/.*",
+              "POST /v1/families/hosts(/remove)?",
               "\\w+ /v1/sessions/.*",
               "ecs:Describe(Regions|Images|ImageFromFamily)"));
 

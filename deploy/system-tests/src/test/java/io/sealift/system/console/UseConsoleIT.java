@@ -131,14 +131,14 @@ class UseConsoleIT {
   }
 
   @Test
-  void theUntestedRecipesAreThoseOfTheManual() throws IOException {
+  void theCommandsForTemplatesAreThoseOfTheGuide() throws IOException {
     ConsoleUser user = open(cluster.administratorKey(), "#/versions/web");
     for (String platform : List.of("KubeVirt", "OpenStack", "Incus", "Proxmox")) {
       String shown = String.join("\n", copySteps(user, platform));
       String manual =
-          String.join("\n", PageCommands.of(Path.of("../../docs/start-a-vm.md"), platform));
-      assertThat(shown.replace(web, "web").replace("web-1", "web").replace("size:1Gi", "size:20Gi"))
-          .endsWith(manual.replace("\\\n  ", ""));
+          String.join("\n", PageCommands.of(Path.of("../../docs/templates.md"), platform));
+      assertThat(shown.replace("--region north", "--region south"))
+          .isEqualTo(manual.replace("\\\n  ", "").replace("debian-12", "web"));
       user.measure(platform);
     }
     user.examine("use");

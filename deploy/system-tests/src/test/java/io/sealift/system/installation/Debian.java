@@ -48,6 +48,11 @@ public final class Debian {
     return machines().resolve("qemu") + ":" + minimal();
   }
 
+  /** A Debian 13 with Incus and a registry, and with Glance if that is wanted. */
+  static String withPlatforms(boolean hasGlance) {
+    return build("platforms/build-debian", hasGlance ? "platforms-glance" : "platforms").toString();
+  }
+
   private static Path machines() {
     return build("machines/build-debian", "machines");
   }

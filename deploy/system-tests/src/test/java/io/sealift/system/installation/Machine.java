@@ -11,6 +11,16 @@ record Machine(Lab lab, String name) {
   private static final String EXPLAIN =
       "trap '[ $? = 0 ] || journalctl --no-pager --lines 60 --unit \"sealift*\"' EXIT\n";
 
+  /** Applies to all units whose names start with "sealift-". The options only save time. */
+  static final String QUICK_START =
+      """
+      mkdir /etc/systemd/system/sealift-.service.d
+      cat >/etc/systemd/system/sealift-.service.d/quick.conf <<END
+      [Service]
+      Environment="JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=128m"
+      END
+      """;
+
   /** Waits for a state of machines. Each question starts processes, so it asks seldom. */
   static ConditionFactory await() {
     return Awaitility.await()

@@ -32,16 +32,6 @@ class TwoSitesIT {
   private static final String CLOSED = "shop.example";
   private static final List<String> NAMES = List.of(BOTH.get(0), BOTH.get(1), CLOSED);
 
-  /** Applies to all units whose names start with "sealift-". The options only save time. */
-  private static final String QUICK_START =
-      """
-      mkdir /etc/systemd/system/sealift-.service.d
-      cat >/etc/systemd/system/sealift-.service.d/quick.conf <<END
-      [Service]
-      Environment="JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=128m"
-      END
-      """;
-
   private final Map<String, Machine> machines = new TreeMap<>();
   private Optional<Lab> lab = Optional.empty();
 
@@ -53,7 +43,7 @@ class TwoSitesIT {
       machines.put(name, opened.start(name, Debian.withQemu()));
     }
     machines.put(CLOSED, opened.startBehindNat(CLOSED, Debian.withQemu()));
-    machines.values().forEach(machine -> machine.run(QUICK_START, "cp /mnt/*.deb ."));
+    machines.values().forEach(machine -> machine.run(Machine.QUICK_START, "cp /mnt/*.deb ."));
     run(
         "north.example",
         List.of(

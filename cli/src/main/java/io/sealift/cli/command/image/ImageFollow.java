@@ -1,0 +1,290 @@
+package io.sealift.cli.command.image;
+
+import io.sealift.api.FollowApi;
+import io.sealift.api.FollowApi.HostReport;
+import io.sealift.api.Remedy;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.CommandFailures;
+import io.sealift.client.ApiClient;
+import io.sealift.client.ApiJson;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.HostName;
+import io.sealift.client.RestFailure;
+import io.sealift.client.follow.FollowEntry;
+import io.sealift.client.follow.FollowPass;
+import io.sealift.client.follow.FollowTimers;
+import io.sealift.client.follow.FollowTimers.Saved;
+import io.sealift.client.follow.HostPrograms;
+import io.sealift.client.follow.LastPass;
+import io.sealift.client.follow.Platform;
+import io.sealift.client.report.Amounts;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.site.Sites;
+import io.sealift.file.Directories;
+import io.sealift.protocol.ForeignText;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code image follow}: makes a pass, and adds, lists and ends the timers that repeat it. */
+@Command(
+    name = "follow",
+    description = {
+      "Keep a template on this host equal to the region's latest version.",
+      "It makes one pass now, and installs a timer that repeats it every five minutes.",
+      "Sealift does not encrypt the templates, or its own copy of the last version.",
+      "Without arguments, it lists the entries of this host."
+    })
+public final class ImageFollow extends ClientCommand {
+  @Parameters(arity = "0..1", paramLabel = "NAME", description = "The image: web, or ACCOUNT/web.")
+  private String image = "";
+
+  @Mixin private FollowOptions options = new FollowOptions();
+
+  @Option(names = "--once", description = "Make one pass, and install nothing.")
+  private boolean once;
+
+  @Option(names = "--stop", description = "End this host's entry. Its templates stay.")
+  private boolean stop;
+
+  @Option(
+      names = "--host",
+      paramLabel = "HOST",
+      description = "With --stop and --region: only forget the reports of this host.")
+  private @Nullable String host;
+
+  @Override
+  protected void run() throws IOException, InterruptedException, CommandFailure {
+    if ((host != null && !stop) || (stop && once)) {
+      throw CommandFailure.usage(stop ? "--stop: not with --once" : "--host: needs --stop");
+    }
+    if (program().account().isPresent() && host == null) {
+      throw CommandFailure.usage(
+          "--account: only with --stop and --host; hosts need their own key");
+    }
+    if (!image.isEmpty()) {
+      super.run();
+    } else if (options.isEmpty() && !once && !stop) {
+      list();
+    } else {
+      throw CommandFailure.usage("NAME: name the image, such as web");
+    }
+  }
+
+  @Override
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+    if (host != null) {
+      var gone = new FollowApi.HostRemoval(image, options.region(), host, Optional.empty());
+      printout.result(client.call(FollowApi.REMOVE_HOST, gone));
+      printout.line("forgot %s in %s for %s".formatted(host, gone.region(), image));
+    } else if (stop) {
+      stop(client);
+    } else {
+      follow(client, options.entry(image, environment()));
+    }
+  }
+
+  private void follow(ApiClient client, FollowEntry entry)
+      throws IOException, InterruptedException, CommandFailure {
+    HostPrograms programs = new HostPrograms(directoryOf(entry), environment());
+    Platform platform = entry.platform(programs);
+    if (!once) {
+      FollowTimers.requirePossible();
+      requireFreeId(entry);
+    }
+    Directories.createPrivate(programs.directory());
+    Sites sites = hostSites(client);
+    var region =
+        new FollowedRegion(
+            entry, sites, programs.directory(), this::progress, this::note, new AtomicLong());
+    HostReport report;
+    try (FileChannel lock =
+        FileChannel.open(
+            programs.directory().resolve("lock"),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.WRITE)) {
+      if (lock.tryLock() == null) {
+        throw CommandFailure.refused("another pass for %s runs; wait for it".formatted(entry.id()));
+      }
+      report = pass(platform, region);
+    }
+    if (!once) {
+      install(client, entry, programs);
+    }
+    printout.result(
+        report,
+        Map.of("receivedBytes", region.receivedBytes().get(), "hasTimer", FollowTimers.has(entry)));
+    printout.line(
+        "%s in %s is %s:%d"
+            .formatted(entry.name(), entry.destination(), image, report.version().orElseThrow()));
+  }
+
+  /**
+   * The same command with other options changes an entry, but another image must not replace it.
+   */
+  private static void requireFreeId(FollowEntry entry) throws IOException, CommandFailure {
+    for (Saved saved : FollowTimers.all()) {
+      FollowEntry old = saved.entry();
+      if (old.id().equals(entry.id())
+          && !List.of(old.image(), old.region(), old.place())
+              .equals(List.of(entry.image(), entry.region(), entry.place()))) {
+        throw CommandFailure.refused(
+                "%s in %s already follows %s of %s; choose a name with --as"
+                    .formatted(old.name(), old.destination(), old.image(), old.region()))
+            .with(stopping("or first end that", old));
+      }
+    }
+  }
+
+  private static Remedy stopping(String purpose, FollowEntry entry) {
+    return Remedy.of(
+        purpose,
+        "image follow",
+        Stream.concat(FollowOptions.arguments(entry).stream().limit(4), Stream.of("--stop"))
+            .toArray());
+  }
+
+  private Path directoryOf(FollowEntry entry) {
+    String home = environment().getOrDefault("HOME", System.getProperty("user.home"));
+    String cache = environment().getOrDefault("XDG_CACHE_HOME", "");
+    return Path.of(cache.isBlank() ? home + "/.cache" : cache, "sealift", "follow", entry.id())
+        .toAbsolutePath();
+  }
+
+  private HostReport pass(Platform platform, FollowedRegion region)
+      throws IOException, InterruptedException, CommandFailure {
+    FollowEntry entry = region.entry();
+    Optional<HostReport> last = LastPass.in(region.directory()).map(LastPass::report);
+    FollowPass pass =
+        new FollowPass(entry, platform, last.flatMap(HostReport::version), this::note);
+    try {
+      pass.run(region);
+    } catch (IOException | CommandFailure e) {
+      // A first attempt that fails, for example by a typing error, leaves no host in the lists.
+      if (last.isPresent() || FollowTimers.has(entry)) {
+        var unused = report(region, pass, Optional.of(ForeignText.of(CommandFailures.message(e))));
+      }
+      throw e;
+    }
+    return report(region, pass, Optional.empty());
+  }
+
+  private HostReport report(FollowedRegion region, FollowPass pass, Optional<String> error)
+      throws IOException, InterruptedException {
+    FollowEntry entry = region.entry();
+    HostReport report =
+        new HostReport(
+            image,
+            entry.region(),
+            thisHost(),
+            entry.id(),
+            FollowTimers.has(entry),
+            pass.version(),
+            error);
+    LastPass.report(report, region.directory(), region.sites(), this::note);
+    return report;
+  }
+
+  private static String thisHost() throws IOException {
+    return HostName.read().orElse("unknown");
+  }
+
+  private void install(ApiClient client, FollowEntry entry, HostPrograms programs)
+      throws IOException, InterruptedException {
+    List<String> command =
+        new ArrayList<>(List.of(programs.find(program().calledAs()).toString(), "image", "follow"));
+    command.addAll(FollowOptions.arguments(entry));
+    command.add("--once");
+    // With a saved login, the timer also gets the next access key that the user logs in with.
+    boolean isLogin =
+        clusterSource().startsWith("context ")
+            && !environment().containsKey(ClientSettings.ACCESS_KEY_ID);
+    if (isLogin) {
+      command.add("--" + clusterSource().replaceFirst(" ", "="));
+    }
+    var cluster = new ClientSettings(client.endpoint(), client.accessKey(), client.authorities());
+    String log = "journalctl -u " + FollowTimers.unit(entry);
+    onEarlyEnd("the template is there, but the timer does not work; see why with: " + log);
+    FollowTimers.install(entry, programs, command, isLogin ? Map.of() : cluster.variables());
+    note("a timer repeats this every five minutes; its log: " + log);
+  }
+
+  private void stop(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+    FollowTimers.requirePossible();
+    List<Saved> found =
+        FollowTimers.all().stream()
+            .filter(it -> List.of(it.entry().image(), it.entry().name()).contains(image))
+            .filter(it -> options.match(it.entry()))
+            .toList();
+    if (found.size() != 1) {
+      throw found.isEmpty()
+          ? CommandFailure.notFound("this host has no such entry for " + image)
+              .with(Remedy.of("to see all", "image follow"))
+          : CommandFailure.usage("this host has %d entries for %s".formatted(found.size(), image))
+              .with(stopping("name one, for example", found.get(0).entry()));
+    }
+    FollowEntry entry = found.get(0).entry();
+    FollowTimers.remove(
+        found.get(0), new HostPrograms(Path.of(found.get(0).directory()), environment()));
+    printout.result(entry);
+    printout.line(
+        "stopped %s in %s; its templates stay".formatted(entry.name(), entry.destination()));
+    try {
+      client.call(
+          FollowApi.REMOVE_HOST,
+          new FollowApi.HostRemoval(
+              entry.image(), entry.region(), thisHost(), Optional.of(entry.id())));
+    } catch (IOException e) {
+      if (e instanceof RestFailure refusal && refusal.isNotFound()) {
+        return;
+      }
+      String later =
+          program()
+              .command(
+                  "image follow",
+                  entry.image(),
+                  "--region",
+                  entry.region(),
+                  "--stop",
+                  "--host",
+                  thisHost());
+      note(
+          "warning: the head office may still list this host (%s); then run: %s"
+              .formatted(e.getMessage(), later));
+    }
+  }
+
+  private void list() throws IOException {
+    List<Object> json = new ArrayList<>();
+    List<List<String>> rows = new ArrayList<>();
+    for (Saved saved : FollowTimers.all()) {
+      FollowEntry entry = saved.entry();
+      Optional<LastPass> last = LastPass.in(Path.of(saved.directory()));
+      json.add(ApiJson.merged(entry, Map.of("lastPass", last)));
+      rows.add(
+          List.of(
+              entry.name(),
+              entry.destination(),
+              entry.region().value(),
+              entry.image()
+                  + last.flatMap(it -> it.report().version()).map(n -> ":" + n).orElse(""),
+              last.map(it -> Amounts.age(it.at(), Instant.now())).orElse("never"),
+              last.map(it -> it.report().error().orElse("ok")).orElse("-")));
+    }
+    printout.result(Map.of("entries", json));
+    printout.table(List.of("NAME", "INTO", "REGION", "IMAGE", "LAST PASS", "RESULT"), rows);
+  }
+}

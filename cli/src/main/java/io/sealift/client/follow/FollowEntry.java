@@ -1,0 +1,95 @@
+package io.sealift.client.follow;
+
+import io.sealift.api.Build;
+import io.sealift.client.ApiJson;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.copy.RegionId;
+import io.sealift.signature.Hashes;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * One name that a host keeps equal to a region's latest version.
+ *
+ * @param image as {@code web} or {@code ACCOUNT/web}
+ * @param name the name on the platform: letters, digits, dots and hyphens
+ * @param kind {@code proxmox}, {@code incus}, {@code glance}, {@code registry} or {@code run}
+ * @param place the storage, the repository or the program; empty for the other kinds
+ * @param keep how many templates stay, the current one included; at least 1
+ * @param settings for each new template
+ */
+public record FollowEntry(
+    String image,
+    RegionId region,
+    String name,
+    String kind,
+    String place,
+    int keep,
+    Map<String, String> settings) {
+
+  /** The kind of an entry that calls the user's program. */
+  public static final String RUN = "run";
+
+  /** Names the entry on its host, as {@code web-incus}. */
+  public String id() {
+    return name + "-" + kind;
+  }
+
+  /** As {@code proxmox:local-lvm}. */
+  public String destination() {
+    return place.isEmpty() ? kind : kind + ":" + place;
+  }
+
+  /** Returns the entry's platform, and calls no program yet. */
+  public Platform platform(HostPrograms programs) throws CommandFailure {
+    if (kind.equals(RUN)) {
+      return new Hook(this, programs);
+    } else if (destination().matches("proxmox:[A-Za-z][\\w.-]*")) {
+      return new Proxmox(this, programs);
+    } else if (destination().equals("incus")) {
+      return new Incus(this, programs);
+    } else if (destination().equals("glance")) {
+      return new Glance(this, programs);
+    } else if (destination().matches("registry:[\\w.-]+(:[0-9]+)?(/[a-z0-9._-]+)+")) {
+      return new Registry(this, programs);
+    }
+    throw CommandFailure.usage(
+        "--into: must be proxmox:STORAGE, incus, glance, or registry:HOST/PATH without a tag");
+  }
+
+  Mark mark(int version, Build build) {
+    String content = ApiJson.line(List.of(build.normal(), place, new TreeMap<>(settings)));
+    String hash = Hashes.sha256Hex(content.getBytes(StandardCharsets.UTF_8));
+    return new Mark(image, version, name, hash.substring(0, 16));
+  }
+
+  /**
+   * Returns an object's mark if this entry has created the object. Refuses another object that has
+   * the entry's name.
+   */
+  Optional<Mark> own(Optional<Mark> found, boolean hasName, String object) throws CommandFailure {
+    Optional<Mark> own =
+        found.filter(mark -> mark.image().equals(image) && mark.name().equals(name));
+    if (hasName && own.isEmpty()) {
+      throw CommandFailure.refused(
+          "%s exists, and Sealift has not created it from %s; rename it, or %s"
+              .formatted(
+                  object,
+                  image,
+                  kind.equals("registry") ? "name another repository" : "choose a name with --as"));
+    }
+    return own;
+  }
+
+  static boolean isUefi(Build build) {
+    return build.bootMode().orElse("").toUpperCase(Locale.ROOT).startsWith("UEFI") || isArm(build);
+  }
+
+  static boolean isArm(Build build) {
+    return build.architecture().orElse("").equalsIgnoreCase("arm64");
+  }
+}

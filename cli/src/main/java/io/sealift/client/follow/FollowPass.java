@@ -1,0 +1,160 @@
+package io.sealift.client.follow;
+
+import io.sealift.api.ImageJson;
+import io.sealift.client.follow.Platform.Template;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.site.SiteCatalog;
+import io.sealift.view.SiteImage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Makes a platform agree with a region, once. Each step leaves a state from which the next pass can
+ * continue, and the name moves only to a complete template. One thread uses it.
+ */
+public final class FollowPass {
+  private final FollowEntry entry;
+  private final Platform platform;
+  private final Consumer<String> notes;
+  private Optional<Integer> version;
+
+  /** The region that a pass reads. */
+  public interface Source {
+    /** Returns the region's versions of the entry's image. */
+    SiteCatalog catalog() throws IOException, InterruptedException;
+
+    /** Writes an image's disks as qcow2 files, and returns them in their order. */
+    List<Path> export(ImageJson image) throws IOException, InterruptedException, CommandFailure;
+  }
+
+  /**
+   * Changes nothing yet.
+   *
+   * @param version the one that the platform had after the last pass
+   * @param notes gets a line for each change
+   */
+  public FollowPass(
+      FollowEntry entry, Platform platform, Optional<Integer> version, Consumer<String> notes) {
+    this.entry = entry;
+    this.platform = platform;
+    this.version = version;
+    this.notes = notes;
+  }
+
+  /**
+   * Returns the version that had the name when the platform last answered, also after a failure.
+   */
+  public Optional<Integer> version() {
+    return version;
+  }
+
+  public void run(Source source) throws IOException, InterruptedException, CommandFailure {
+    List<Template> present = completeTemplates();
+    SiteCatalog site = source.catalog();
+    SiteImage latest = site.find(entry.image());
+    latest.notice().ifPresent(notes);
+    if (version.filter(latest.releasedLater()::contains).isPresent()) {
+      // For example, the site's disk was replaced. Going back would look like a rollback.
+      return;
+    }
+    ImageJson image = latest.image();
+    Mark mark = entry.mark(image.version(), image.build().orElseThrow());
+    if (present.stream().map(Template::mark).noneMatch(mark::equals)) {
+      present = add(mark, image, source);
+    }
+    Template wanted =
+        present.stream()
+            .filter(template -> template.mark().equals(mark))
+            .max(Comparator.comparing(Template::isCurrent))
+            .orElseThrow(
+                () -> new IOException("%s lacks the new template".formatted(entry.destination())));
+    List<Template> others = present.stream().filter(Predicate.not(wanted::equals)).toList();
+    List<Template> named = others.stream().filter(Template::isCurrent).toList();
+    if (!wanted.isCurrent() || !named.isEmpty()) {
+      platform.point(wanted, named);
+    }
+    version = Optional.of(mark.version());
+    removeUnwanted(others, latest, site);
+  }
+
+  /** Also removes the rest of a pass that was killed. */
+  private List<Template> completeTemplates()
+      throws IOException, InterruptedException, CommandFailure {
+    List<Template> complete = new ArrayList<>();
+    for (Template template : platform.list()) {
+      if (template.isComplete()) {
+        complete.add(template);
+      } else {
+        remove(template, "unfinished");
+      }
+    }
+    version =
+        complete.stream().filter(Template::isCurrent).map(it -> it.mark().version()).findFirst();
+    return complete;
+  }
+
+  private List<Template> add(Mark mark, ImageJson image, Source source)
+      throws IOException, InterruptedException, CommandFailure {
+    if (image.disks().size() > 1 && !platform.takesSeveralDisks()) {
+      throw CommandFailure.refused(
+          "%s has %d disks, but %s takes one; use --run with your own program"
+              .formatted(mark.source(), image.disks().size(), entry.kind()));
+    }
+    List<Path> disks = source.export(image);
+    notes.accept("giving %s to %s".formatted(mark.source(), entry.destination()));
+    try {
+      platform.add(mark, image.build().orElseThrow(), disks);
+    } catch (IOException e) {
+      // The platform's storage may be full, and its VMs need the space before the next pass.
+      try {
+        var unused = completeTemplates();
+      } catch (IOException | CommandFailure another) {
+        e.addSuppressed(another);
+      }
+      throw e;
+    }
+    return completeTemplates();
+  }
+
+  private void removeUnwanted(List<Template> others, SiteImage latest, SiteCatalog site)
+      throws InterruptedException {
+    Set<Integer> withdrawn =
+        site.images().stream()
+            .map(SiteImage::image)
+            .filter(it -> it.owner().equals(latest.image().owner()) && it.withdrawn().orElse(false))
+            .map(ImageJson::version)
+            .collect(Collectors.toSet());
+    int kept = 1;
+    Comparator<Template> byVersion = Comparator.comparing(it -> it.mark().version());
+    for (Template template : others.stream().sorted(byVersion.reversed()).toList()) {
+      int number = template.mark().version();
+      if (number == latest.image().version()) {
+        remove(template, "replaced");
+      } else if (withdrawn.contains(number)
+          || (number > latest.image().version() && !latest.releasedLater().contains(number))) {
+        remove(template, "withdrawn");
+      } else if (++kept > entry.keep()) {
+        remove(template, "old");
+      }
+    }
+  }
+
+  /** A refusal fails no pass: the name is right, and a later pass tries again. */
+  private void remove(Template template, String why) throws InterruptedException {
+    String what = "the %s template %s".formatted(why, template.mark().numberedName());
+    try {
+      platform.remove(template);
+      notes.accept("removed " + what);
+    } catch (IOException e) {
+      notes.accept("warning: kept %s: %s".formatted(what, e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package io.sealift.client.follow;
+
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Says that Sealift has created an object, and from what. Clones inherit the text of their
+ * template, so the text also names something that a clone does not inherit, such as a UUID.
+ *
+ * @param image as the user has named it, without a version
+ * @param name the name on the platform
+ * @param content changes with the build, the destination and the settings
+ */
+public record Mark(String image, int version, String name, String content) {
+  private static final Pattern TEXT =
+      Pattern.compile("sealift (\\S+):([0-9]{1,9}) as (\\S+) content (\\S+) object (\\S+)");
+
+  /** Returns the mark in a text, if it was written for this object. */
+  static Optional<Mark> in(String text, String object) {
+    return TEXT.matcher(text)
+        .results()
+        .filter(parts -> parts.group(5).equals(object))
+        .map(it -> new Mark(it.group(1), Integer.parseInt(it.group(2)), it.group(3), it.group(4)))
+        .findFirst();
+  }
+
+  String text(String object) {
+    return "sealift %s as %s content %s object %s".formatted(source(), name, content, object);
+  }
+
+  /** As {@code web:7}. */
+  String source() {
+    return image + ":" + version;
+  }
+
+  /** The name of a template that is not the current one, as {@code web-7}. */
+  String numberedName() {
+    return name + "-" + version;
+  }
+}

@@ -1,0 +1,61 @@
+package io.sealift.api;
+
+import io.sealift.copy.RegionId;
+import java.time.Instant;
+import java.util.Optional;
+
+/** The reports of hosts that follow an image. A family lists them. */
+@SuppressWarnings("MissingSummary") // The routes say what each record is for.
+public final class FollowApi {
+  public static final ApiRoute<HostReport, Empty> REPORT_HOST =
+      ApiRoute.post("/v1/families/hosts", Empty.class);
+  public static final ApiRoute<HostRemoval, Empty> REMOVE_HOST =
+      ApiRoute.post("/v1/families/hosts/remove", Empty.class);
+
+  /**
+   * The result of a pass. The cluster cannot check it.
+   *
+   * @param image as {@code web} or {@code ACCOUNT/web}
+   * @param host 1 to 64 letters, digits, dots, hyphens and underscores
+   * @param entry the template's name and its platform, as {@code web-incus}; like host
+   * @param hasTimer whether the host reports at least once an hour
+   * @param version the one that has the name on the platform; absent if none has
+   * @param error why the pass has failed; at most 1000 characters
+   */
+  public record HostReport(
+      String image,
+      RegionId region,
+      String host,
+      String entry,
+      boolean hasTimer,
+      Optional<Integer> version,
+      Optional<String> error) {}
+
+  /**
+   * @param entry by default, all entries of the host for this image
+   */
+  public record HostRemoval(String image, RegionId region, String host, Optional<String> entry) {}
+
+  /** A host's last report, compared with the versions of its image. */
+  public record FollowerJson(
+      RegionId region,
+      String host,
+      String entry,
+      Open<FollowerState> state,
+      Optional<Integer> version,
+      Optional<String> error,
+      Instant reportedAt) {}
+
+  /** Whether a host has the latest version, and why not. */
+  public enum FollowerState {
+    CURRENT,
+    /** It cannot get the latest version, because its region lacks it. */
+    WAITING,
+    /** Its region's latest version is another one. */
+    BEHIND,
+    /** It has a timer, but has not reported for three hours. */
+    SILENT
+  }
+
+  private FollowApi() {}
+}

@@ -1,0 +1,116 @@
+package io.sealift.coordinator.problem;
+
+import io.sealift.api.FollowApi.FollowerState;
+import io.sealift.api.FollowApi.HostReport;
+import io.sealift.api.Remedy;
+import io.sealift.coordinator.state.ClockReading;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Follower;
+import io.sealift.coordinator.state.RegionAbsence;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The problems of hosts that follow an image. Guarded by its {@link ProblemList}. */
+final class HostChecks {
+  /** The time for a host's next pass, its export and the platform's import. */
+  private static final Duration ALLOWED = Duration.ofHours(1);
+
+  /**
+   * By key and version, in {@code EngineTime}. A restart of the coordinator only delays a problem.
+   */
+  private Map<String, Instant> behindSince = Map.of();
+
+  /** Adds one problem for each kind, account and image, so that thirty hosts fill no page. */
+  void check(ClusterState state, List<Finding> found) {
+    Instant time = ClockReading.of(state).map(ClockReading::engineTime).orElse(Instant.EPOCH);
+    Map<String, Instant> behind = new HashMap<>();
+    Map<List<Object>, List<Follower>> groups = new LinkedHashMap<>();
+    for (Follower host : state.all(Follower.class, Follower.KIND)) {
+      // An absent site has its own problem, and its hosts cannot report.
+      if (RegionAbsence.of(state, host.report().region()).isPresent()
+          || new FamilyVersions(state, host.family(), host.account())
+              .newestFirst()
+              .findAny()
+              .isEmpty()) {
+        continue;
+      }
+      FollowerState now = host.state(state);
+      boolean isLate = host.report().error().isPresent();
+      if (now == FollowerState.BEHIND) {
+        String id = host.key() + host.report().version();
+        Instant since = behind.computeIfAbsent(id, any -> behindSince.getOrDefault(id, time));
+        isLate |= since.plus(ALLOWED).isBefore(time);
+      }
+      if (now == FollowerState.SILENT || isLate) {
+        groups
+            .computeIfAbsent(
+                List.of(now == FollowerState.SILENT, host.account(), host.family()),
+                any -> new ArrayList<>())
+            .add(host);
+      }
+    }
+    behindSince = behind;
+    groups.values().forEach(hosts -> found.add(finding(state, hosts)));
+  }
+
+  private static Finding finding(ClusterState state, List<Follower> hosts) {
+    Optional<Follower> lacking =
+        hosts.stream().filter(host -> host.state(state) == FollowerState.BEHIND).findFirst();
+    Follower first = lacking.orElse(hosts.get(0));
+    HostReport report = first.report();
+    FamilyId family = first.family();
+    String image = family.account().equals(first.account()) ? family.name() : family.toString();
+    String who =
+        "Host %s in %s%s"
+            .formatted(
+                report.host(),
+                report.region(),
+                hosts.size() > 1 ? " (and %d more)".formatted(hosts.size() - 1) : "");
+    String subject = first.account() + "/" + image;
+    Finding finding;
+    if (first.state(state) == FollowerState.SILENT) {
+      String message =
+          "%s has not reported on %s for three hours. Check 'sealift image follow' there.";
+      finding =
+          new Finding(ProblemCode.HOST_SILENT, subject, message.formatted(who, image))
+              .remedy(
+                  Remedy.of(
+                      "if the host is gone",
+                      "image follow",
+                      image,
+                      "--region",
+                      report.region(),
+                      "--stop",
+                      "--host",
+                      report.host()));
+    } else {
+      String message =
+          "%s %s %s: %s."
+              .formatted(
+                  who,
+                  lacking.isPresent() ? "lacks the latest version of" : "cannot follow",
+                  image,
+                  report.error().orElse("it has not taken it within an hour"));
+      finding =
+          new Finding(ProblemCode.HOST_LATE, subject, message)
+              .remedy(Remedy.of("to see all hosts", "image list", image));
+      // These hosts have all that they can get, but would miss the next version.
+      finding = lacking.isPresent() ? finding : finding.warning();
+    }
+    return finding
+        .ownedBy(first.account(), Optional.of(image).filter(family.name()::equals))
+        .shownTo(
+            caller ->
+                caller.account().equals(first.account())
+                    && caller.covers(family)
+                    && hosts.stream().allMatch(host -> caller.covers(host.report().region())));
+  }
+}

@@ -1,0 +1,56 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.api.FollowApi.FollowerState;
+import io.sealift.api.FollowApi.HostReport;
+import io.sealift.copy.AccountId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The last report of a host that follows an image.
+ *
+ * @param account the host's own; the family may be shared with it
+ * @param heardAt in {@code EngineTime}, so that a stop of the cluster makes no host silent
+ */
+public record Follower(FamilyId family, AccountId account, HostReport report, Instant heardAt)
+    implements Entity {
+  public static final String KIND = "follower/";
+
+  /** A host reports once an hour, and a large import may delay that. */
+  private static final Duration SILENCE = Duration.ofHours(3);
+
+  @Override
+  public String key() {
+    return prefix(account, family)
+        + String.join("/", report.region().value(), report.host(), report.entry());
+  }
+
+  private static String prefix(AccountId account, FamilyId family) {
+    return KIND + account + "/" + family + "/";
+  }
+
+  /** Returns an account's hosts for a family, by region and name. */
+  public static List<Follower> of(ClusterState state, AccountId account, FamilyId family) {
+    return List.copyOf(state.all(Follower.class, prefix(account, family)));
+  }
+
+  public FollowerState state(ClusterState state) {
+    Instant known = ClockReading.of(state).map(ClockReading::engineTime).orElse(heardAt);
+    if (report.hasTimer() && heardAt.plus(SILENCE).isBefore(known)) {
+      return FollowerState.SILENT;
+    }
+    FamilyVersions versions = new FamilyVersions(state, family, account);
+    Optional<Integer> has = report.version();
+    if (has.isPresent() && versions.latest().map(Version::number).equals(has)) {
+      return FollowerState.CURRENT;
+    }
+    // A host does not go back to the older version of a region that is behind.
+    boolean hasAllItCan =
+        has.flatMap(versions::find).filter(versions::isReleased).isPresent()
+            && versions.latestIn(report.region()).map(it -> it.version().number()).orElse(0)
+                <= has.get();
+    return hasAllItCan ? FollowerState.WAITING : FollowerState.BEHIND;
+  }
+}

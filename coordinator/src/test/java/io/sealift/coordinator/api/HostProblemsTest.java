@@ -1,0 +1,121 @@
+package io.sealift.coordinator.api;
+
+import static io.sealift.coordinator.api.ApiFixture.ADMIN_KEY;
+import static io.sealift.coordinator.api.ApiFixture.ALICE_KEY;
+import static io.sealift.coordinator.api.ApiFixture.BOB_KEY;
+import static io.sealift.coordinator.api.TestCluster.ALICE;
+import static io.sealift.coordinator.api.TestCluster.EAST;
+import static io.sealift.coordinator.api.TestCluster.NOW;
+import static io.sealift.coordinator.api.TestCluster.WEST;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.FollowApi.HostReport;
+import io.sealift.api.ImageStatus;
+import io.sealift.api.KeyPermission;
+import io.sealift.coordinator.problem.ProblemCode;
+import io.sealift.coordinator.state.ClockReading;
+import io.sealift.coordinator.state.FamilyId;
+import io.sealift.coordinator.state.Follower;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.RegionAbsence;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import io.sealift.signature.AccessKey;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What lists and problems say about the hosts that follow an image. */
+final class HostProblemsTest extends ProblemsFixture {
+  private static final FamilyId WEB = new FamilyId(ALICE, "web");
+
+  @BeforeEach
+  void addTwoVersions() {
+    for (int number : List.of(1, 2)) {
+      Image image =
+          api.cluster.image("w" + number, ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
+      api.cluster.put(image.withVersion(WEB.version(number)));
+    }
+    engineHasRun(0);
+  }
+
+  private void engineHasRun(int minutes) {
+    api.cluster.put(new ClockReading(NOW.plusSeconds(60L * minutes), NOW, NOW, 0));
+  }
+
+  private void report(String host, RegionId region, int version, boolean hasTimer, String error) {
+    Optional<String> failure = Optional.of(error).filter(text -> !text.isEmpty());
+    var report =
+        new HostReport("web", region, host, "web-incus", hasTimer, Optional.of(version), failure);
+    api.cluster.put(new Follower(WEB, ALICE, report, NOW));
+  }
+
+  private List<String> hosts(AccessKey caller) throws Exception {
+    return api.get(caller, "/v1/families")
+        .json()
+        .at("/families/0/hosts")
+        .valueStream()
+        .map(host -> host.path("host").asText() + " " + host.path("state").asText())
+        .toList();
+  }
+
+  @Test
+  void aHostIsLateOnlyAfterAnHourAndOnlyIfItsRegionHasTheVersion() throws Exception {
+    report("new", EAST, 2, true, "");
+    report("old", EAST, 1, true, "");
+    report("far", WEST, 1, true, "");
+    assertThat(hosts(ALICE_KEY)).containsExactly("new CURRENT", "old BEHIND", "far WAITING");
+    assertThat(listed(ALICE_KEY)).isEmpty();
+
+    engineHasRun(61);
+
+    assertThat(problem(ALICE_KEY, ProblemCode.HOST_LATE).path("message").asText())
+        .startsWith("Host old in %s lacks the latest version of web".formatted(EAST));
+    assertThat(listed(BOB_KEY)).isEmpty();
+  }
+
+  @Test
+  void aFailedPassIsAProblemAtOnceButOnlyAWarningAtTheLatestVersion() throws Exception {
+    report("pve1", EAST, 2, true, "no space");
+    assertThat(problem(ALICE_KEY, ProblemCode.HOST_LATE).path("severity").asText())
+        .isEqualTo("WARNING");
+
+    report("pve2", EAST, 1, true, "no space");
+
+    JsonNode problem = problem(ALICE_KEY, ProblemCode.HOST_LATE);
+    assertThat(problem.path("severity").asText()).isEqualTo("NEEDS_PERSON");
+    assertThat(problem.path("message").asText()).contains("pve2", "and 1 more", "no space");
+  }
+
+  @Test
+  void aHostWithATimerFallsSilentUnlessItsSiteIsAbsent() throws Exception {
+    report("pve1", EAST, 2, true, "");
+    report("laptop", EAST, 2, false, "");
+
+    engineHasRun(181);
+
+    assertThat(hosts(ALICE_KEY)).containsExactly("laptop CURRENT", "pve1 SILENT");
+    assertThat(problem(ADMIN_KEY, ProblemCode.HOST_SILENT).at("/remedy/arguments").toString())
+        .contains("\"--stop\",\"--host\",\"pve1\",\"--account\"");
+    api.cluster.put(new RegionAbsence(EAST, NOW, Optional.empty(), 0));
+    assertThat(listed(ALICE_KEY)).noneMatch(problem -> problem.startsWith("HOST"));
+  }
+
+  @Test
+  void aKeyOfOneRegionNeitherSeesNorChangesTheHostsOfAnother() throws Exception {
+    AccessKey key = scoped(KeyPermission.PULL, EAST, "web");
+    report("near", EAST, 2, true, "");
+    report("far", WEST, 1, true, "no space");
+    String host =
+        "{\"image\":\"web\",\"region\":\"%s\",\"host\":\"far\",\"entry\":\"e\"".formatted(WEST);
+
+    assertThat(hosts(key)).containsExactly("near CURRENT");
+    assertThat(listed(key)).isEmpty();
+    assertThat(api.send(key, "POST", "/v1/families/hosts", host + ",\"hasTimer\":true}").status())
+        .isEqualTo(403);
+    assertThat(api.send(key, "POST", "/v1/families/hosts/remove", host + "}").status())
+        .isEqualTo(403);
+  }
+}

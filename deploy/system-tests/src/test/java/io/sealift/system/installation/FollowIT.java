@@ -1,0 +1,289 @@
+package io.sealift.system.installation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.protocol.StrictJson;
+import io.sealift.system.process.Shell;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The contract of all platforms of {@code image follow}, under a real systemd and without a
+ * terminal. Incus, the registry and Glance are real; {@code qm} is an imitation. One machine is the
+ * head office and the host, and the tests are the weeks of its life. Glance needs {@code
+ * -Dsealift.long=true}.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class FollowIT {
+  private static final boolean IS_LONG = Boolean.getBoolean("sealift.long");
+
+  /** The host has its own home, with only a pull key. It reaches the platforms through relays. */
+  private static final String HOST =
+      """
+      export HOME=/root/host INCUS_SOCKET=/run/relayed-incus PATH=/usr/local/bin:$PATH
+      export OS_AUTH_URL=http://127.0.0.1:5000/v3 OS_USERNAME=admin OS_PASSWORD='a b$' OS_PROJECT_NAME=admin
+      export OS_USER_DOMAIN_ID=default OS_PROJECT_DOMAIN_ID=default
+      mkdir -p $HOME; cd
+      """;
+
+  private static final String SET_UP =
+      """
+      apt install /mnt/sealift*.deb
+      sealift server init --host north.example --region north
+      sealift account key-create administrator --allow pull --region north >/mnt/host.env
+      install /mnt/platforms/qm /usr/local/bin; ln -s qm /usr/local/bin/pvesh
+      cat >/etc/docker/registry/config.yml <<END
+      version: 0.1
+      storage: {filesystem: {rootdirectory: /var/lib/docker-registry}, delete: {enabled: true}}
+      http: {addr: "127.0.0.1:5001"}
+      END
+      systemctl restart docker-registry
+      printf '%s\\n' '[[registry]]' 'location = "localhost:5002"' 'insecure = true' \\
+        >/etc/containers/registries.conf
+      cat >/etc/systemd/system/relays.service <<END
+      [Service]
+      ExecStart=sh -c '/mnt/platforms/relay 5002 5001 & /mnt/platforms/relay /run/relayed-incus /var/lib/incus/unix.socket'
+      [Install]
+      WantedBy=multi-user.target
+      END
+      systemctl enable --now relays
+      head -c 24M /dev/urandom >web.raw
+      """;
+
+  /** The tests start each pass themselves, so that no timer runs between two of their steps. */
+  private static final String STOP_TIMERS = "systemctl stop 'sealift-follow@*.timer'";
+
+  private final List<HostPlatform> platforms =
+      Stream.of(HostPlatform.values()).filter(it -> IS_LONG || it != HostPlatform.GLANCE).toList();
+  private Optional<Lab> lab = Optional.empty();
+  private Machine machine;
+
+  @BeforeAll
+  void setUp(@TempDir Path directory) throws IOException {
+    Lab opened = new Lab(directory);
+    lab = Optional.of(opened);
+    Shell.run("cp", "-r", "src/test/resources/platforms", opened.shared().toString());
+    machine = opened.start("north.example", Debian.withPlatforms(IS_LONG));
+    machine.run(Machine.QUICK_START, SET_UP);
+    host(
+        "sealift login https://north.example:8080 --ca /etc/sealift/tls/agent/ca.pem"
+            + " </mnt/host.env",
+        IS_LONG ? "timeout 5m /mnt/platforms/start-glance" : "");
+    release(1);
+  }
+
+  @AfterAll
+  void stop() throws IOException {
+    if (lab.isPresent()) {
+      lab.get().close();
+    }
+  }
+
+  private String host(String... commands) {
+    return machine.run(HOST, String.join("\n", commands));
+  }
+
+  private String on(HostPlatform platform, String... commands) {
+    return host(platform.functions, String.join("\n", commands));
+  }
+
+  /** Changes one MiB of the disk, and imports it. */
+  private void release(int version) {
+    machine.run(
+        "dd if=/dev/urandom of=web.raw bs=1M count=1 seek=%d conv=notrunc".formatted(version),
+        "cp web.raw /mnt/%d.raw".formatted(version),
+        "sealift image import web.raw --region north --boot-mode uefi --wait");
+  }
+
+  private static String follow(HostPlatform platform) {
+    return "sealift image follow web --region north --into " + platform.into;
+  }
+
+  private void assertHas(HostPlatform platform, int version, int templates) {
+    on(
+        platform,
+        "disk web",
+        "qemu-img compare got.qcow2 /mnt/%d.raw".formatted(version),
+        "count | tee /dev/stderr | grep -qx " + templates);
+  }
+
+  private void passAndAssert(int version, int templates) {
+    for (HostPlatform platform : platforms) {
+      host("systemctl start " + platform.unit());
+      assertHas(platform, version, templates);
+    }
+  }
+
+  @Test
+  @Order(1)
+  void oneCommandGivesATemplateAndATimer() {
+    for (HostPlatform platform : platforms) {
+      host(
+          follow(platform), "systemctl is-active %s.timer".formatted(platform.unit()), STOP_TIMERS);
+      assertHas(platform, 1, 1);
+    }
+
+    assertThat(host("sealift image follow")).containsPattern("web +incus +north +web:1 .* ok");
+    assertThat(machine.run("sealift image list"))
+        .contains("web:1 is on %1$d of %1$d hosts".formatted(platforms.size()));
+    assertThat(on(HostPlatform.PROXMOX, "pvesh get /nodes/localhost/qemu/$(vm web)/config"))
+        .contains("ide2", "efidisk0", "ovmf", "x86-64-v2-AES", "\"serial0\": \"socket\"");
+    assertThat(host("incus image info web", "incus profile show sealift-uefi"))
+        .contains("- sealift-uefi", "cloud-init:config", "security.csm: \"false\"");
+  }
+
+  @Test
+  @Order(2)
+  void aNewVersionCostsOnlyItsChanges() throws IOException {
+    on(
+        HostPlatform.PROXMOX,
+        "qm clone $(vm web) 200 --name linked",
+        "qm clone $(vm web) 201 --name full --full 1");
+    release(2);
+    assertThat(machine.run("sealift image list"))
+        .contains("web:2 is on 0 of", "(web-incus) has web:1: waits for its next pass");
+
+    for (HostPlatform platform : platforms) {
+      String result = host(follow(platform) + " --once --json").strip();
+
+      assertThat(StrictJson.mapper().readTree(result).required("receivedBytes").asLong())
+          .isBetween(1L << 20, 2L << 20);
+      assertHas(platform, 2, 2);
+    }
+  }
+
+  @Test
+  @Order(3)
+  void aKillDuringAnImportLeavesTheOldTemplateAndTheNextPassFinishes() {
+    release(3);
+    for (HostPlatform platform : platforms) {
+      host(
+          "rm -f /run/stalled; touch /run/stall",
+          "systemctl start --no-block " + platform.unit(),
+          "timeout 3m sh -c 'until [ -e /run/stalled ]; do sleep 0.2; done'");
+      assertThat(host("! %s --once 2>&1".formatted(follow(platform)))).contains("another pass");
+
+      host(
+          "systemctl kill --signal KILL " + platform.unit(),
+          "systemctl stop " + platform.unit(),
+          "rm /run/stall");
+
+      on(platform, "disk web", "qemu-img compare got.qcow2 /mnt/2.raw");
+      host("systemctl start " + platform.unit());
+      // Proxmox refuses to remove version 1, because of its linked clone.
+      assertHas(platform, 3, platform == HostPlatform.PROXMOX ? 3 : 2);
+    }
+    assertThat(host("ls /var/lib/imitated-pve | grep -c disk").strip())
+        .as("three for each template")
+        .isEqualTo("9");
+  }
+
+  @Test
+  @Order(4)
+  void aCloneSurvivesThoughItGetsTheNumberOfItsTemplate() {
+    String pass = "systemctl start " + HostPlatform.PROXMOX.unit();
+    host("qm destroy 200", pass, "qm clone 201 100 --name grandchild --full 1");
+
+    on(HostPlatform.PROXMOX, pass, "vm grandchild", "vm full");
+
+    assertHas(HostPlatform.PROXMOX, 3, 2);
+  }
+
+  @Test
+  @Order(5)
+  void aRollbackArrivesWhileTheHeadOfficeIsDown() {
+    machine.run("sealift image rollback web", "systemctl stop sealift-coordinator");
+
+    passAndAssert(2, 1);
+
+    machine.run("systemctl start sealift-coordinator");
+    Machine.await()
+        .untilAsserted(
+            () ->
+                assertThat(
+                        host("systemctl start " + HostPlatform.INCUS.unit(), "sealift image list"))
+                    .contains("web:2 is on 1 of"));
+  }
+
+  @Test
+  @Order(6)
+  void aForeignObjectKeepsItsName() {
+    for (HostPlatform platform : platforms) {
+      String other = follow(platform).replace("vm/web", "vm/mine") + " --as mine";
+
+      assertThat(on(platform, "disk web", "foreign mine", "! %s 2>&1".formatted(other)))
+          .contains("exists, and Sealift has not created it");
+    }
+    assertThat(host("sealift image follow", "sealift image list")).doesNotContain("mine");
+  }
+
+  @Test
+  @Order(7)
+  void aProgramRunsOnceForEachChangeUntilItSucceeds() {
+    String pass = "systemctl start sealift-follow@web-run";
+    host(
+        "echo '#!/bin/sh -e' >hook; chmod +x hook",
+        "echo 'qemu-img compare $SEALIFT_DISKS /mnt/$SEALIFT_VERSION.raw; test ! -e /mnt/broken'"
+            + " >>hook",
+        "echo 'echo $SEALIFT_NAME:$SEALIFT_VERSION $SEALIFT_BOOT_MODE $SEALIFT_DIGEST >>/mnt/calls'"
+            + " >>hook",
+        "sealift image follow web --region north --run ./hook",
+        STOP_TIMERS,
+        "touch /mnt/broken");
+    release(4);
+
+    host("if %s; then exit 1; fi".formatted(pass));
+    assertThat(machine.fail("sealift status"))
+        .contains("lacks the latest version of web", "/hook has failed");
+    host("rm /mnt/broken", pass, pass);
+
+    assertThat(host("cat /mnt/calls")).matches("web:2 UEFI sl1-\\w+\nweb:4 UEFI sl1-\\w+\n");
+    assertThat(machine.run("sealift status")).doesNotContain("Host");
+  }
+
+  @Test
+  @Order(8)
+  void stopEndsOneEntryAndKeepsItsTemplates() {
+    assertThat(host("! sealift image follow web --stop 2>&1")).contains("entries for web");
+
+    host(follow(HostPlatform.PROXMOX) + " --stop");
+
+    assertThat(
+            host(
+                "sealift image follow",
+                "sealift image list --json",
+                "ls /etc/systemd/system/timers.target.wants"))
+        .contains("web-incus")
+        .doesNotContain("proxmox");
+    assertHas(HostPlatform.PROXMOX, 2, 1);
+  }
+
+  @Test
+  @Order(9)
+  @EnabledIfSystemProperty(
+      named = "sealift.long",
+      matches = "true",
+      disabledReason = "runs with -Dsealift.long=true")
+  void theTimerCatchesUpAfterAPowerCut() {
+    machine.cutPower();
+    machine.switchOn();
+
+    Machine.await()
+        .atMost(Duration.ofMinutes(10))
+        .untilAsserted(() -> assertHas(HostPlatform.INCUS, 4, 2));
+  }
+}
