@@ -187,6 +187,7 @@
     '/v1/problems': () => list('problems', problems),
     '/v1/families': (query) => list('families', families(query)),
     '/v1/families/replicate': (query, { keep }) => ({ family: replicated(), copies: [{ version: 11, region: ZURICH }], deletions: keep === 1 ? [10, 9, 8] : [10, 8] }),
+    '/v1/families/hosts/remove': () => ({}),
     '/v1/lookup': (query) => {
       const found = images.find(({ imageId }) => imageId === query.get('image')) || web;
       return { image: found, copies: images.filter(({ name }) => name === found.name) };

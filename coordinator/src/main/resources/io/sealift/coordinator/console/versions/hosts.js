@@ -10,7 +10,9 @@ const isCurrent = ({ state }) => state === 'CURRENT';
 
 const isFine = (host) => isCurrent(host) && !host.error;
 
-/** "5 of 7 hosts have it", or nothing for a name without hosts. */
+const needsPerson = ({ state, error }) => state === 'SILENT' || Boolean(error);
+
+/** "on 5 of 7 hosts", or nothing for a name without hosts. */
 export const hostsText = ({ hosts }) => hosts && t('hosts.count', { n: hosts.filter(isCurrent).length, total: hosts.length });
 
 const TONES = { CURRENT: 'AVAILABLE', WAITING: 'HELD', BEHIND: 'HELD', SILENT: 'SILENT' };
@@ -26,7 +28,7 @@ export function Hosts({ family, name, mayChange, onChanged }) {
   const [showsAll, setShowsAll] = useState(false);
   const [leaving, setLeaving] = useState(null);
   const { hosts } = family;
-  const others = hosts.filter((host) => !isFine(host));
+  const others = hosts.filter((host) => !isFine(host)).sort((one, other) => needsPerson(other) - needsPerson(one));
   const rows = showsAll ? [...others, ...hosts.filter(isFine)] : others;
   const forget = async () => {
     await api.post('/v1/families/hosts/remove', { image: name, region: leaving.region, host: leaving.host, entry: leaving.entry });
@@ -44,8 +46,8 @@ export function Hosts({ family, name, mayChange, onChanged }) {
   ].filter(Boolean);
   const counts = { name: `${family.name}:${family.latest}`, n: hosts.filter(isCurrent).length, total: hosts.length };
   return html`<section class="section hosts"><h2>${t('hosts')}</h2>
-    <p role="status">${family.latest ? t('hosts.answer', counts) : t('versions.unreleased')}
-      ${others.length < hosts.length && html` <button type="button" class="link" aria-expanded=${showsAll} onClick=${() => setShowsAll(!showsAll)}>${t(showsAll ? 'hosts.fewer' : 'hosts.all')}</button>`}</p>
+    <p class="row"><span>${family.latest ? t('hosts.answer', counts) : t('versions.unreleased')}</span>
+      ${others.length < hosts.length && html`<button type="button" class="link" aria-expanded=${showsAll} onClick=${() => setShowsAll(!showsAll)}>${t(showsAll ? 'hosts.fewer' : 'hosts.all')}</button>`}</p>
     ${rows.length > 0 && html`<${Table} caption=${t('hosts')} columns=${columns} rows=${rows} rowKey=${({ region, host, entry }) => [region, host, entry].join('/')} />`}
     ${leaving && html`<${Asking} title=${t('hosts.forget.of', leaving)} go=${t('hosts.forget')} ready onClose=${() => setLeaving(null)} onDo=${forget}><p>${t('hosts.forget.what')}</p><//>`}
   </section>`;
