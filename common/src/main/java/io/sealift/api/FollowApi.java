@@ -34,7 +34,13 @@ public final class FollowApi {
   /**
    * @param entry by default, all entries of the host for this image
    */
-  public record HostRemoval(String image, RegionId region, String host, Optional<String> entry) {}
+  public record HostRemoval(String image, RegionId region, String host, Optional<String> entry) {
+    /** Returns the command that forgets all entries of the host for this image. */
+    public Remedy remedy(String purpose) {
+      return Remedy.of(
+          purpose, "image follow", image, "--region", region, "--stop", "--host", host);
+    }
+  }
 
   /** A host's last report, compared with the versions of its image. */
   public record FollowerJson(

@@ -85,8 +85,8 @@ public final class FollowPass {
     removeUnwanted(others, latest, site);
   }
 
-  /** Also removes the rest of a pass that was killed. */
-  private List<Template> completeTemplates()
+  /** Removes what a killed pass has left, and returns the other templates. */
+  public List<Template> completeTemplates()
       throws IOException, InterruptedException, CommandFailure {
     List<Template> complete = new ArrayList<>();
     for (Template template : platform.list()) {

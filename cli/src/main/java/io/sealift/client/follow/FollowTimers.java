@@ -48,6 +48,7 @@ public final class FollowTimers {
     }
   }
 
+  /** Fails for a user who is not root, if there are any. */
   public static List<Saved> all() throws IOException {
     List<Saved> all = new ArrayList<>();
     for (Path file : Directories.list(SAVED)) {
@@ -99,15 +100,14 @@ public final class FollowTimers {
     programs.run("systemctl", "start", unit(entry) + ".service");
   }
 
-  /** Ends a timer and its running pass. Deletes its copy of the disks, but no template. */
-  public static void remove(Saved saved, HostPrograms programs)
+  /** Ends a timer and its running pass. */
+  public static void remove(FollowEntry entry, HostPrograms programs)
       throws IOException, InterruptedException {
-    String unit = unit(saved.entry());
-    Directories.createPrivate(programs.directory());
-    programs.run("systemctl", "disable", "--now", unit + ".timer");
-    programs.run("systemctl", "stop", unit + ".service");
-    Directories.delete(programs.directory());
-    Files.deleteIfExists(SAVED.resolve(saved.entry().id() + ".sh"));
-    Files.deleteIfExists(SAVED.resolve(saved.entry().id() + ".json"));
+    programs.run("systemctl", "disable", "--now", unit(entry) + ".timer");
+    programs.run("systemctl", "stop", unit(entry) + ".service");
+    // With a pattern, it also succeeds if no pass has failed.
+    programs.run("systemctl", "reset-failed", unit(entry) + ".service*");
+    Files.deleteIfExists(SAVED.resolve(entry.id() + ".sh"));
+    Files.deleteIfExists(SAVED.resolve(entry.id() + ".json"));
   }
 }

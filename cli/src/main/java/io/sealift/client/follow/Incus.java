@@ -76,11 +76,7 @@ record Incus(FollowEntry entry, HostPrograms programs) implements Platform {
   public void point(Template wanted, List<Template> others)
       throws IOException, InterruptedException {
     List<IncusImage> images = images();
-    for (IncusImage image : images) {
-      if (image.fingerprint().equals(wanted.id())) {
-        giveProfile(wanted.id(), image.properties().orElse(Map.of()));
-      }
-    }
+    giveProfile(wanted.id(), image(images, wanted).properties().orElse(Map.of()));
     for (String alias : List.of(wanted.mark().numberedName(), entry.name())) {
       Optional<IncusImage> holder = images.stream().filter(image -> image.has(alias)).findAny();
       Map<String, String> body = Map.of("name", alias, "target", wanted.id());
@@ -115,8 +111,21 @@ record Incus(FollowEntry entry, HostPrograms programs) implements Platform {
     programs.run("incus", "query", "--request", method, "--data", ApiJson.line(body), path);
   }
 
+  /** Incus deletes an image with all its aliases, also those that somebody else has added. */
   @Override
   public void remove(Template template) throws IOException, InterruptedException {
+    for (Named alias : image(images(), template).aliases().orElse(List.of())) {
+      if (!alias.name().equals(template.mark().numberedName())) {
+        throw new IOException("it also has the alias " + alias.name());
+      }
+    }
     programs.run("incus", "image", "delete", "--project=default", template.id());
+  }
+
+  private static IncusImage image(List<IncusImage> images, Template template) throws IOException {
+    return images.stream()
+        .filter(image -> image.fingerprint().equals(template.id()))
+        .findAny()
+        .orElseThrow(() -> new IOException("somebody has deleted the image " + template.id()));
   }
 }

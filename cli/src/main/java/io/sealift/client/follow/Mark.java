@@ -33,8 +33,8 @@ public record Mark(String image, int version, String name, String content) {
     return image + ":" + version;
   }
 
-  /** The name of a template that is not the current one, as {@code web-7}. */
+  /** Names a template that is not the current one, as {@code web.v7}. Users call VMs web-7. */
   String numberedName() {
-    return name + "-" + version;
+    return name + ".v" + version;
   }
 }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /** VM templates on this node of Proxmox VE, through {@code qm} and {@code pvesh}. Needs root. */
@@ -30,10 +31,26 @@ record Proxmox(FollowEntry entry, HostPrograms programs) implements Platform {
           "ipconfig0", "ip=dhcp",
           "scsihw", "virtio-scsi-single");
 
+  /** {@code qm template} sets its flag before it converts the disks, so this tag ends later. */
+  private static final String UNFINISHED = "unfinished";
+
+  /** On these kinds of storage, the disk of a template is a base volume. */
+  private static final String WITH_BASES = "lvmthin|zfspool|rbd|dir|nfs|cifs|btrfs";
+
+  /**
+   * Removing an unfinished VM deletes every volume with its number, on all storages. The next free
+   * number may be that of a deleted VM with kept disks, so templates get a random high one.
+   */
+  private static final int FIRST_ID = 900_000_000;
+
+  private static final int END_OF_IDS = 1_000_000_000;
+
+  private record Storage(String type) {}
+
   private record Vm(int vmid, Optional<String> name, Optional<String> tags) {}
 
   private record Config(
-      Optional<String> description, Optional<String> smbios1, Optional<Integer> template) {
+      Optional<String> description, Optional<String> smbios1, Optional<String> scsi0) {
     /** A clone can get the number of a deleted template, but always gets a new UUID. */
     Optional<Mark> mark() {
       return Stream.of(smbios1.orElse("").split(",", -1))
@@ -49,30 +66,33 @@ record Proxmox(FollowEntry entry, HostPrograms programs) implements Platform {
     for (Vm vm : programs.rows(Vm.class, "pvesh", "get", VMS, JSON)) {
       String id = Integer.toString(vm.vmid());
       boolean hasName = vm.name().equals(Optional.of(entry.name()));
+      List<String> tags = List.of(vm.tags().orElse("").split(";", -1));
       // The tag saves one slow question for each clone.
-      Config config =
-          List.of(vm.tags().orElse("").split(";", -1)).contains("sealift-" + id)
-              ? programs.row(Config.class, "pvesh", "get", VMS + "/" + id + "/config", JSON)
-              : new Config(Optional.empty(), Optional.empty(), Optional.empty());
+      Optional<Mark> mark = tags.contains("sealift-" + id) ? config(id).mark() : Optional.empty();
       entry
-          .own(config.mark(), hasName, "VM %s with the name %s".formatted(id, entry.name()))
-          .ifPresent(
-              mark -> found.add(new Template(id, mark, config.template().orElse(0) == 1, hasName)));
+          .own(mark, hasName, "VM %s with the name %s".formatted(id, entry.name()))
+          .ifPresent(own -> found.add(new Template(id, own, !tags.contains(UNFINISHED), hasName)));
     }
     return found;
+  }
+
+  private Config config(String id) throws IOException, InterruptedException {
+    return programs.row(Config.class, "pvesh", "get", VMS + "/" + id + "/config", JSON);
   }
 
   @Override
   public void add(Mark mark, Build build, List<Path> disks)
       throws IOException, InterruptedException, CommandFailure {
-    String id = programs.run("pvesh", "get", "/cluster/nextid").strip().replace("\"", "");
+    Storage storage =
+        programs.row(Storage.class, "pvesh", "get", "/storage/" + entry.place(), JSON);
+    String id = Integer.toString(ThreadLocalRandom.current().nextInt(FIRST_ID, END_OF_IDS));
     String uuid = UUID.randomUUID().toString();
     Map<String, String> own =
         Map.of(
             "name",
             mark.numberedName(),
             "tags",
-            "sealift-" + id,
+            "sealift-%s;%s".formatted(id, UNFINISHED),
             "description",
             mark.text(uuid),
             "smbios1",
@@ -97,6 +117,11 @@ record Proxmox(FollowEntry entry, HostPrograms programs) implements Platform {
     hardware.putAll(entry.settings());
     qm("set", id, hardware);
     qm("template", id, Map.of());
+    // It also exits with 0 when its task fails.
+    if (storage.type().matches(WITH_BASES) && !config(id).scsi0().orElse("").contains("base-")) {
+      throw new IOException("qm template has not converted VM %s; see its task log".formatted(id));
+    }
+    qm("set", id, Map.of("tags", "sealift-" + id));
   }
 
   @Override

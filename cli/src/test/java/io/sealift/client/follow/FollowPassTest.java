@@ -223,7 +223,7 @@ final class FollowPassTest implements FollowPass.Source {
     release(1, 2, 3);
 
     assertThat(platform.names()).containsExactly("1", "2", "3*");
-    assertThat(notes).contains("warning: kept the old template web-1: a clone needs it");
+    assertThat(notes).contains("warning: kept the old template web.v1: a clone needs it");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.problem;
 
+import io.sealift.api.FollowApi;
 import io.sealift.api.FollowApi.FollowerState;
 import io.sealift.api.FollowApi.HostReport;
 import io.sealift.api.Remedy;
@@ -75,22 +76,14 @@ final class HostChecks {
                 report.region(),
                 hosts.size() > 1 ? " (and %d more)".formatted(hosts.size() - 1) : "");
     String subject = first.account() + "/" + image;
+    var gone = new FollowApi.HostRemoval(image, report.region(), report.host(), Optional.empty());
     Finding finding;
     if (first.state(state) == FollowerState.SILENT) {
       String message =
           "%s has not reported on %s for three hours. Check 'sealift image follow' there.";
       finding =
           new Finding(ProblemCode.HOST_SILENT, subject, message.formatted(who, image))
-              .remedy(
-                  Remedy.of(
-                      "if the host is gone",
-                      "image follow",
-                      image,
-                      "--region",
-                      report.region(),
-                      "--stop",
-                      "--host",
-                      report.host()));
+              .remedy(gone.remedy("if the host is gone"));
     } else {
       String message =
           "%s %s %s: %s."
@@ -101,7 +94,10 @@ final class HostChecks {
                   report.error().orElse("it has not taken it within an hour"));
       finding =
           new Finding(ProblemCode.HOST_LATE, subject, message)
-              .remedy(Remedy.of("to see all hosts", "image list", image));
+              .remedy(
+                  report.hasTimer()
+                      ? Remedy.of("to see all hosts", "image list", image)
+                      : gone.remedy("it has no timer; to forget it"));
       // These hosts have all that they can get, but would miss the next version.
       finding = lacking.isPresent() ? finding : finding.warning();
     }

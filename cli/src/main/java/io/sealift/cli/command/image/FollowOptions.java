@@ -20,8 +20,9 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code image follow} that describe an entry. */
 final class FollowOptions {
-  /** All platforms and systemd accept such a name, also with a version after it. */
-  private static final String NAME = "[A-Za-z0-9]([A-Za-z0-9.-]{0,48}[A-Za-z0-9])?";
+  /** All platforms and systemd accept such a name. Older templates end in .v and their version. */
+  private static final String NAME =
+      "(?!.*\\.v[0-9]+$)[A-Za-z0-9]([A-Za-z0-9.-]{0,48}[A-Za-z0-9])?";
 
   private static final int USUAL_KEEP = 2;
 
@@ -70,6 +71,10 @@ final class FollowOptions {
         && settings.isEmpty();
   }
 
+  boolean describeAnEntry() {
+    return region != null && kind().isPresent();
+  }
+
   RegionId region() throws CommandFailure {
     if (region == null) {
       throw CommandFailure.usage("--region: name the region of the host");
@@ -99,7 +104,7 @@ final class FollowOptions {
     String chosen = name == null ? image.substring(image.indexOf('/') + 1) : name;
     if (!chosen.matches(NAME)) {
       throw CommandFailure.usage(
-          "--as: \"%s\" cannot name a template; choose up to 50 letters, digits, dots and hyphens"
+          "--as: \"%s\" cannot name a template; choose up to 50 letters, digits and hyphens"
               .formatted(chosen));
     }
     String place =

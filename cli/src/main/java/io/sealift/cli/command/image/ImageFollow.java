@@ -24,6 +24,7 @@ import io.sealift.file.Directories;
 import io.sealift.protocol.ForeignText;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
@@ -48,6 +49,7 @@ import picocli.CommandLine.Parameters;
       "Sealift does not encrypt the templates, or its own copy of the last version.",
       "Without arguments, it lists the entries of this host."
     })
+@SuppressWarnings("try") // The locks only have to be held.
 public final class ImageFollow extends ClientCommand {
   @Parameters(arity = "0..1", paramLabel = "NAME", description = "The image: web, or ACCOUNT/web.")
   private String image = "";
@@ -91,7 +93,7 @@ public final class ImageFollow extends ClientCommand {
       printout.result(client.call(FollowApi.REMOVE_HOST, gone));
       printout.line("forgot %s in %s for %s".formatted(host, gone.region(), image));
     } else if (stop) {
-      stop(client);
+      stop(client, toStop());
     } else {
       follow(client, options.entry(image, environment()));
     }
@@ -103,6 +105,8 @@ public final class ImageFollow extends ClientCommand {
     Platform platform = entry.platform(programs);
     if (!once) {
       FollowTimers.requirePossible();
+    }
+    if (FollowTimers.has(entry)) {
       requireFreeId(entry);
     }
     Directories.createPrivate(programs.directory());
@@ -111,14 +115,7 @@ public final class ImageFollow extends ClientCommand {
         new FollowedRegion(
             entry, sites, programs.directory(), this::progress, this::note, new AtomicLong());
     HostReport report;
-    try (FileChannel lock =
-        FileChannel.open(
-            programs.directory().resolve("lock"),
-            StandardOpenOption.CREATE,
-            StandardOpenOption.WRITE)) {
-      if (lock.tryLock() == null) {
-        throw CommandFailure.refused("another pass for %s runs; wait for it".formatted(entry.id()));
-      }
+    try (FileChannel unusedLock = lock(entry, programs)) {
       report = pass(platform, region);
     }
     if (!once) {
@@ -130,6 +127,17 @@ public final class ImageFollow extends ClientCommand {
     printout.line(
         "%s in %s is %s:%d"
             .formatted(entry.name(), entry.destination(), image, report.version().orElseThrow()));
+  }
+
+  private static FileChannel lock(FollowEntry entry, HostPrograms programs)
+      throws IOException, CommandFailure {
+    Path file = programs.directory().resolve("lock");
+    FileChannel lock = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    if (lock.tryLock() == null) {
+      lock.close();
+      throw CommandFailure.refused("another pass for %s runs; wait for it".formatted(entry.id()));
+    }
+    return lock;
   }
 
   /**
@@ -222,8 +230,14 @@ public final class ImageFollow extends ClientCommand {
     note("a timer repeats this every five minutes; its log: " + log);
   }
 
-  private void stop(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    FollowTimers.requirePossible();
+  /** Finds an entry with a timer, or else one that {@code --once} has used with these options. */
+  private Saved toStop() throws IOException, CommandFailure {
+    if (options.describeAnEntry()) {
+      FollowEntry entry = options.entry(image, environment());
+      if (!FollowTimers.has(entry) && Files.isDirectory(directoryOf(entry))) {
+        return new Saved(entry, directoryOf(entry).toString());
+      }
+    }
     List<Saved> found =
         FollowTimers.all().stream()
             .filter(it -> List.of(it.entry().image(), it.entry().name()).contains(image))
@@ -231,39 +245,46 @@ public final class ImageFollow extends ClientCommand {
             .toList();
     if (found.size() != 1) {
       throw found.isEmpty()
-          ? CommandFailure.notFound("this host has no such entry for " + image)
-              .with(Remedy.of("to see all", "image follow"))
+          ? CommandFailure.notFound(
+                  "no timer here follows %s; after --once, repeat its options".formatted(image))
+              .with(Remedy.of("to see all timers", "image follow"))
           : CommandFailure.usage("this host has %d entries for %s".formatted(found.size(), image))
               .with(stopping("name one, for example", found.get(0).entry()));
     }
-    FollowEntry entry = found.get(0).entry();
-    FollowTimers.remove(
-        found.get(0), new HostPrograms(Path.of(found.get(0).directory()), environment()));
+    return found.get(0);
+  }
+
+  private void stop(ApiClient client, Saved saved)
+      throws IOException, InterruptedException, CommandFailure {
+    FollowEntry entry = saved.entry();
+    HostPrograms programs = new HostPrograms(Path.of(saved.directory()), environment());
+    Directories.createPrivate(programs.directory());
+    if (FollowTimers.has(entry)) {
+      FollowTimers.remove(entry, programs);
+    }
+    try (FileChannel unusedLock = lock(entry, programs)) {
+      // The timer's pass may have been in the middle of an import, and no later pass follows.
+      try {
+        new FollowPass(entry, entry.platform(programs), Optional.empty(), this::note)
+            .completeTemplates();
+      } catch (IOException | CommandFailure e) {
+        note("warning: cannot look for an unfinished template: " + e.getMessage());
+      }
+      Directories.delete(programs.directory());
+    }
     printout.result(entry);
     printout.line(
         "stopped %s in %s; its templates stay".formatted(entry.name(), entry.destination()));
+    var gone =
+        new FollowApi.HostRemoval(
+            entry.image(), entry.region(), thisHost(), Optional.of(entry.id()));
     try {
-      client.call(
-          FollowApi.REMOVE_HOST,
-          new FollowApi.HostRemoval(
-              entry.image(), entry.region(), thisHost(), Optional.of(entry.id())));
+      client.call(FollowApi.REMOVE_HOST, gone);
     } catch (IOException e) {
-      if (e instanceof RestFailure refusal && refusal.isNotFound()) {
-        return;
+      if (!(e instanceof RestFailure refusal && refusal.isNotFound())) {
+        String problem = "warning: the head office still lists this host: " + e.getMessage();
+        note(program().after(problem, Optional.of(gone.remedy("to forget it later"))));
       }
-      String later =
-          program()
-              .command(
-                  "image follow",
-                  entry.image(),
-                  "--region",
-                  entry.region(),
-                  "--stop",
-                  "--host",
-                  thisHost());
-      note(
-          "warning: the head office may still list this host (%s); then run: %s"
-              .formatted(e.getMessage(), later));
     }
   }
 

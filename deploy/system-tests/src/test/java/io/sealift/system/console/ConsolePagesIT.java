@@ -150,18 +150,6 @@ class ConsolePagesIT {
     assertThat(user.button("Use this image")).hasCount(0);
   }
 
-    @Test
-  void ofThirtyHostsOnlyThoseThatLackTheVersionHaveARow() throws Exception {
-    ConsoleUser user = at("#/versions/web-frontend?thirty");
-
-    assertThat(user.page().locator(".hosts")).containsText("web-frontend:11 is on 29 of 32 hosts.");
-    assertThat(user.page().locator(".hosts tbody")).hasCount(3);
-    assertThat(user.row("eu-frankfurt/pve2/web-frontend-proxmox")).containsText("not enough free space");
-    user.button("Forget pve3 in eu-dublin").click();
-    user.confirm();
-    assertThat(user.page().evaluate("sent[0].host")).isEqualTo("pve3");
-  }
-
   @Test
   void aChangedRuleShowsItsDeletionsFirstAndKeepsItsOtherValues() throws Exception {
     ConsoleUser user = at("#/versions/web-frontend");

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** "Use this image": the copied commands run in a shell. */
+/** "Use this image": the copied commands run in a shell. The image's page then lists its hosts. */
 @InBrowser
 class UseConsoleIT {
   private final TestCluster cluster;
@@ -142,6 +142,21 @@ class UseConsoleIT {
       user.measure(platform);
     }
     user.examine("use");
+  }
+
+  @Test
+  void ofThirtyHostsOnlyThoseThatLackTheVersionHaveARow() throws Exception {
+    ConsoleUser user = users.come();
+    user.page().addInitScript(Path.of("src/test/resources/console/examples.js"));
+    user.open("#/versions/web-frontend?thirty");
+
+    assertThat(user.page().locator(".hosts")).containsText("web-frontend:11 is on 29 of 32 hosts.");
+    assertThat(user.page().locator(".hosts tbody")).hasCount(3);
+    assertThat(user.row("eu-frankfurt/pve2/web-frontend-proxmox"))
+        .containsText("not enough free space");
+    user.button("Forget pve3 in eu-dublin").click();
+    user.confirm();
+    assertThat(user.page().evaluate("sent[0].host")).isEqualTo("pve3");
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -66,6 +67,9 @@ class FollowIT {
 
   /** The tests start each pass themselves, so that no timer runs between two of their steps. */
   private static final String STOP_TIMERS = "systemctl stop 'sealift-follow@*.timer'";
+
+  private static final String AWAIT_STALL =
+      "timeout 3m sh -c 'until [ -e /run/stalled ]; do sleep 0.2; done'";
 
   private final List<HostPlatform> platforms =
       Stream.of(HostPlatform.values()).filter(it -> IS_LONG || it != HostPlatform.GLANCE).toList();
@@ -151,6 +155,7 @@ class FollowIT {
   void aNewVersionCostsOnlyItsChanges() throws IOException {
     on(
         HostPlatform.PROXMOX,
+        "incus image alias create pinned $(incus image list web.v1 -f csv -c F)",
         "qm clone $(vm web) 200 --name linked",
         "qm clone $(vm web) 201 --name full --full 1");
     release(2);
@@ -174,7 +179,7 @@ class FollowIT {
       host(
           "rm -f /run/stalled; touch /run/stall",
           "systemctl start --no-block " + platform.unit(),
-          "timeout 3m sh -c 'until [ -e /run/stalled ]; do sleep 0.2; done'");
+          AWAIT_STALL);
       assertThat(host("! %s --once 2>&1".formatted(follow(platform)))).contains("another pass");
 
       host(
@@ -184,8 +189,9 @@ class FollowIT {
 
       on(platform, "disk web", "qemu-img compare got.qcow2 /mnt/2.raw");
       host("systemctl start " + platform.unit());
-      // Proxmox refuses to remove version 1, because of its linked clone.
-      assertHas(platform, 3, platform == HostPlatform.PROXMOX ? 3 : 2);
+      // Version 1 stays for its linked clone, and for the user's alias.
+      assertHas(
+          platform, 3, Set.of(HostPlatform.PROXMOX, HostPlatform.INCUS).contains(platform) ? 3 : 2);
     }
     assertThat(host("ls /var/lib/imitated-pve | grep -c disk").strip())
         .as("three for each template")
@@ -196,7 +202,11 @@ class FollowIT {
   @Order(4)
   void aCloneSurvivesThoughItGetsTheNumberOfItsTemplate() {
     String pass = "systemctl start " + HostPlatform.PROXMOX.unit();
-    host("qm destroy 200", pass, "qm clone 201 100 --name grandchild --full 1");
+    host(
+        "incus image alias delete pinned",
+        "qm destroy 200",
+        pass,
+        "qm clone 201 100 --name grandchild --full 1");
 
     on(HostPlatform.PROXMOX, pass, "vm grandchild", "vm full");
 
@@ -217,6 +227,23 @@ class FollowIT {
                 assertThat(
                         host("systemctl start " + HostPlatform.INCUS.unit(), "sealift image list"))
                     .contains("web:2 is on 1 of"));
+  }
+
+  @Test
+  @Order(6)
+  void aTemplateThatProxmoxHasNotConvertedIsRemovedWithoutAForeignDisk() {
+    String other = follow(HostPlatform.PROXMOX) + " --as half --once";
+
+    // A deleted VM has left a disk under the next free number.
+    host("touch /run/no-bases /var/lib/imitated-pve/vm-$(pvesh get /cluster/nextid)-disk-7");
+
+    assertThat(host("! %s 2>&1".formatted(other))).contains("has not converted");
+
+    assertThat(
+            host(
+                "rm /run/no-bases /var/lib/imitated-pve/vm-*-disk-7",
+                "pvesh get /nodes/localhost/qemu"))
+        .doesNotContain("half");
   }
 
   @Test
@@ -244,6 +271,8 @@ class FollowIT {
         "sealift image follow web --region north --run ./hook",
         STOP_TIMERS,
         "touch /mnt/broken");
+    assertThat(host("! sealift image follow web --region north --run true --once 2>&1"))
+        .contains("already follows");
     release(4);
 
     host("if %s; then exit 1; fi".formatted(pass));
@@ -260,7 +289,12 @@ class FollowIT {
   void stopEndsOneEntryAndKeepsItsTemplates() {
     assertThat(host("! sealift image follow web --stop 2>&1")).contains("entries for web");
 
-    host(follow(HostPlatform.PROXMOX) + " --stop");
+    host(
+        "rm -f /run/stalled; touch /run/stall",
+        "systemctl start --no-block " + HostPlatform.PROXMOX.unit(),
+        AWAIT_STALL,
+        follow(HostPlatform.PROXMOX) + " --stop",
+        "rm /run/stall");
 
     assertThat(
             host(
@@ -273,12 +307,28 @@ class FollowIT {
   }
 
   @Test
+  @Order(8)
+  void stopAlsoEndsAnEntryWithoutATimer() {
+    String trial = "sealift image follow web --region north --run true --as trial";
+    assertThat(host(trial + " --once", "sealift image list --json")).contains("trial-run");
+
+    host(trial + " --stop");
+
+    assertThat(host("sealift image list --json", "ls .cache/sealift/follow"))
+        .doesNotContain("trial");
+  }
+
+  @Test
   @Order(9)
   @EnabledIfSystemProperty(
       named = "sealift.long",
       matches = "true",
       disabledReason = "runs with -Dsealift.long=true")
-  void theTimerCatchesUpAfterAPowerCut() {
+  void theTimerOutlastsANewInstallationAndCatchesUpAfterAPowerCut() {
+    machine.run(
+        "apt remove sealift; apt install /mnt/sealift*.deb",
+        "systemctl is-active %s.timer".formatted(HostPlatform.INCUS.unit()));
+
     machine.cutPower();
     machine.switchOn();
 

@@ -8,8 +8,8 @@ enum HostPlatform {
       "proxmox:local-lvm",
       """
       vm() { pvesh get /nodes/localhost/qemu | jq -e ".[] | select(.name == \\"$1\\").vmid"; }
-      disk() { cp /var/lib/imitated-pve/vm-$(vm $1)-disk-$(
-        pvesh get /nodes/localhost/qemu/$(vm $1)/config | jq -r .scsi0 | sed 's/.*-//') got.qcow2; }
+      disk() { cp /var/lib/imitated-pve/$(
+        pvesh get /nodes/localhost/qemu/$(vm $1)/config | jq -r .scsi0 | cut -d: -f2) got.qcow2; }
       count() { pvesh get /nodes/localhost/qemu | jq 'map(select(.name | test("^web"))) | length'; }
       foreign() { qm create 900 --name $1; }
       """),
