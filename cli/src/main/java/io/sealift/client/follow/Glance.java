@@ -16,18 +16,32 @@ import java.util.UUID;
 record Glance(FollowEntry entry, HostPrograms programs) implements Platform {
   private static final Set<String> UNFINISHED = Set.of("queued", "saving", "killed");
 
-  private record GlanceImage(String id, Optional<String> name, String status, List<String> tags) {}
+  private record GlanceImage(
+      String id,
+      Optional<String> name,
+      String status,
+      String visibility,
+      Optional<String> project,
+      List<String> tags) {}
 
   @Override
   public List<Template> list() throws IOException, InterruptedException, CommandFailure {
+    String project =
+        programs
+            .run("openstack", "token", "issue", "--format=value", "--column=project_id")
+            .strip();
     List<Template> found = new ArrayList<>();
     for (GlanceImage image :
         programs.rows(GlanceImage.class, "openstack", "image", "list", "--long", "--format=json")) {
-      boolean hasName = image.name().equals(Optional.of(entry.name()));
+      // An administrator also sees the private images of all other projects.
+      boolean isOwn = image.project().equals(Optional.of(project));
+      boolean hasName =
+          image.name().equals(Optional.of(entry.name()))
+              && (isOwn || image.visibility().equals("public"));
       boolean isComplete = !UNFINISHED.contains(image.status());
       entry
           .own(
-              Mark.in(String.join(" ", image.tags()), image.id()),
+              Mark.in(String.join(" ", image.tags()), image.id()).filter(any -> isOwn),
               hasName,
               "the image %s with the name %s".formatted(image.id(), entry.name()))
           .ifPresent(mark -> found.add(new Template(image.id(), mark, isComplete, hasName)));

@@ -202,11 +202,11 @@ class FollowIT {
   @Order(4)
   void aCloneSurvivesThoughItGetsTheNumberOfItsTemplate() {
     String pass = "systemctl start " + HostPlatform.PROXMOX.unit();
-    host(
-        "incus image alias delete pinned",
-        "qm destroy 200",
+    on(
+        HostPlatform.PROXMOX,
+        "first=$(vm web.v1); incus image alias delete pinned; qm destroy 200",
         pass,
-        "qm clone 201 100 --name grandchild --full 1");
+        "qm clone 201 $first --name grandchild --full 1");
 
     on(HostPlatform.PROXMOX, pass, "vm grandchild", "vm full");
 
@@ -256,6 +256,20 @@ class FollowIT {
           .contains("exists, and Sealift has not created it");
     }
     assertThat(host("sealift image follow", "sealift image list")).doesNotContain("mine");
+  }
+
+  @Test
+  @Order(6)
+  @EnabledIfSystemProperty(
+      named = "sealift.long",
+      matches = "true",
+      disabledReason = "runs with -Dsealift.long=true")
+  void aTenantsPrivateImageMayHaveTheSameName() {
+    host(
+        "openstack project create tenant",
+        "openstack image create --project tenant --private --file got.qcow2 --disk-format qcow2"
+            + " web",
+        "systemctl start " + HostPlatform.GLANCE.unit());
   }
 
   @Test
