@@ -1,6 +1,7 @@
 // The commands that start a VM from an image. They follow docs/start-a-vm.md and docs/templates.md.
 import { quoted } from '../parts/basics.js';
 
+const GIB = 2 ** 30;
 const MOST_LETTERS = 40;
 
 /** A name that files and all platforms accept, such as "web". */
@@ -37,7 +38,7 @@ const RECIPES = {
     'qm set "$VM" --sshkeys key.pub',
     'qm start "$VM"')],
   KubeVirt: (vm) => [follow(vm, 'use.follow.registry', `registry:registry.example/vm/${vm.name}`), step('use.start',
-    `virtctl create vm --name vm1 --memory 2Gi --volume-containerdisk src:registry.example/vm/${vm.name}:latest --ssh-key "$(cat key.pub)" > vm1.yaml`,
+    `virtctl create vm --name vm1 --memory 2Gi --ssh-key "$(cat key.pub)" --volume-import type:registry,url:docker://registry.example/vm/${vm.name}:latest,size:${vm.gibibytes}Gi > vm1.yaml`,
     vm.isUefi ? `kubectl patch --local -f vm1.yaml --type merge -p '${KUBEVIRT_UEFI}' -o yaml | kubectl create -f -` : 'kubectl create -f vm1.yaml')],
   OpenStack: (vm) => [follow(vm, 'use.follow.glance', 'glance'), step('use.nova', `openstack server create --image ${vm.name} --flavor m1.small --network private --key-name mykey vm1`)],
   Incus: (vm) => [follow(vm, 'use.follow', 'incus'), step('use.start',
@@ -55,6 +56,7 @@ export const stepsOf = (platform, image, { isShared, isEarly }) => RECIPES[platf
   name: plainName(image),
   needsName: plainName(image) !== image.family,
   stem: `${plainName(image)}-${image.version}`,
+  gibibytes: Math.ceil(image.disks[0].sizeBytes / GIB),
   isUefi: /uefi/i.test(image.bootMode),
   isArm: /arm64/i.test(image.architecture),
   isShared,

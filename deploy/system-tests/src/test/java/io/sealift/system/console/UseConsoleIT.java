@@ -137,7 +137,7 @@ class UseConsoleIT {
       String shown = String.join("\n", copySteps(user, platform));
       String manual =
           String.join("\n", PageCommands.of(Path.of("../../docs/templates.md"), platform));
-      assertThat(shown.replace("--region north", "--region south"))
+      assertThat(shown.replace("--region north", "--region south").replace("size:1Gi", "size:20Gi"))
           .isEqualTo(manual.replace("\\\n  ", "").replace("debian-12", "web"));
       user.measure(platform);
     }
