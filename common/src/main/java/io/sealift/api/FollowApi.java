@@ -19,7 +19,7 @@ public final class FollowApi {
    * @param host 1 to 64 letters, digits, dots, hyphens and underscores
    * @param entry the template's name and its platform, as {@code web-incus}; like host
    * @param hasTimer whether the host reports at least once an hour
-   * @param version the one that has the name on the platform; absent if none has
+   * @param version that of the current template; absent if there is none
    * @param error why the pass has failed; at most 1000 characters
    */
   public record HostReport(
@@ -52,7 +52,7 @@ public final class FollowApi {
       Optional<String> error,
       Instant reportedAt) {}
 
-  /** Whether a host has the latest version, and why not. */
+  /** Whether a host is up to date, and why not. */
   public enum FollowerState {
     CURRENT,
     /** It cannot get the latest version, because its region lacks it. */

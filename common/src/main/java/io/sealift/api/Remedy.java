@@ -37,12 +37,12 @@ public record Remedy(String purpose, String command, List<String> arguments) {
     return new Remedy(purpose, "restore", Stream.concat(needed, Stream.of(options)).toList());
   }
 
-  /** Whether a command, such as {@code image repair}, has the option {@link #ACCOUNT}. */
+  /** Whether a command, such as {@code image repair}, takes {@link #ACCOUNT}. */
   public static boolean takesAccount(String command) {
     return TAKES_ACCOUNT.matcher(command).matches();
   }
 
-  /** Returns this remedy for an administrator, whose own account has other images and keys. */
+  /** Returns this remedy for an administrator, who acts for the owner's account. */
   public Remedy forAccount(Object owner) {
     if (!takesAccount(command) || arguments.contains(ACCOUNT)) {
       return this;

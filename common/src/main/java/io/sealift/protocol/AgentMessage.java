@@ -51,7 +51,7 @@ public sealed interface AgentMessage extends RegionMessage {
    * @param controlEndpoint serves grants and announcements of transfers over TLS, with the
    *     certificate below
    * @param ownEndpoint the control port at the machine's own address, if the settings name another
-   *     one. A clone has the same settings, so only this tells the two machines apart
+   *     one. A clone's settings are equal, so only this tells the two machines apart
    * @param certificateSha256 digest of the control endpoint's certificate, 64 hexadecimal digits;
    *     clients accept only this certificate
    * @param grantPublicKey X25519 key for HPKE, raw 32 bytes in base64

@@ -1,7 +1,6 @@
 package io.sealift.client.follow;
 
 import io.sealift.client.ApiJson;
-import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ShellWord;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
@@ -40,12 +39,9 @@ public final class FollowTimers {
 
   private FollowTimers() {}
 
-  /** Refuses a host or a user that cannot install a timer. */
-  public static void requirePossible() throws CommandFailure {
-    if (!Files.isDirectory(Path.of("/run/systemd/system")) || !Files.isWritable(UNITS)) {
-      throw CommandFailure.refused(
-          "a timer needs systemd and root; or add --once, and repeat the command yourself");
-    }
+  /** Whether the host has systemd, and the user may change its units. */
+  public static boolean isPossible() {
+    return Files.isDirectory(Path.of("/run/systemd/system")) && Files.isWritable(UNITS);
   }
 
   /** Fails for a user who is not root, if there are any. */

@@ -45,7 +45,7 @@ record Hook(FollowEntry entry, HostPrograms programs) implements Platform {
 
   @Override
   public void point(Template wanted, List<Template> others) {
-    // The only template always has the name.
+    // The only template is always the current one.
   }
 
   @Override

@@ -111,7 +111,7 @@ record Incus(FollowEntry entry, HostPrograms programs) implements Platform {
     programs.run("incus", "query", "--request", method, "--data", ApiJson.line(body), path);
   }
 
-  /** Incus deletes an image with all its aliases, also those that somebody else has added. */
+  /** Incus deletes an image with all its aliases, also those that users have added. */
   @Override
   public void remove(Template template) throws IOException, InterruptedException {
     for (Named alias : image(images(), template).aliases().orElse(List.of())) {

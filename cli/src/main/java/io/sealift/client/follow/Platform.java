@@ -13,19 +13,19 @@ import java.util.List;
 public interface Platform {
 
   /**
-   * An object that has the mark of this entry.
+   * An object with the mark of this entry.
    *
    * @param id the platform's name for it
    * @param isComplete false if its import has not ended
-   * @param isCurrent whether it has the entry's name
+   * @param isCurrent whether the entry's name means it
    */
   record Template(String id, Mark mark, boolean isComplete, boolean isCurrent) {}
 
-  /** Returns the entry's templates. Refuses if any other object has the entry's name. */
+  /** Returns the entry's templates. Refuses if another object uses the entry's name. */
   List<Template> list() throws IOException, InterruptedException, CommandFailure;
 
   /**
-   * Adds a template without the entry's name. Whatever a kill leaves behind must have the mark.
+   * Adds a template without the entry's name. A kill must leave no object without the mark.
    *
    * @param disks qcow2 files, the system disk first
    */

@@ -20,7 +20,7 @@ record Proxmox(FollowEntry entry, HostPrograms programs) implements Platform {
   private static final String JSON = "--output-format=json";
   private static final String UUID_FIELD = "uuid=";
 
-  /** Programs and guests from 2021 or later may refuse the processor that {@code qm} chooses. */
+  /** Newer guests, such as RHEL 9, do not boot on the default processor of {@code qm}. */
   private static final Map<String, String> DEFAULTS =
       Map.of(
           "cpu", "x86-64-v2-AES",

@@ -137,7 +137,7 @@ record Registry(FollowEntry entry, HostPrograms programs) implements Platform {
     copy(address(wanted.id()), LATEST);
   }
 
-  /** A registry deletes an image with all its tags, also those that somebody else has added. */
+  /** A registry deletes an image with all its tags, also those that users have added. */
   @Override
   public void remove(Template template) throws IOException, InterruptedException {
     for (String tag : tags()) {

@@ -24,7 +24,7 @@ public sealed interface RegionCommand extends Command {
    * Gives up a region's certificates, store and key ring. Outcome: the operation with the losses.
    *
    * @param generation the lowest one that it may get
-   * @param force also if the region has the only copy of an image
+   * @param force also if the only copy of an image is in the region
    */
   record ReplaceMachine(RegionId region, int generation, boolean force) implements RegionCommand {}
 

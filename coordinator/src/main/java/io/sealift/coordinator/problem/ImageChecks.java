@@ -131,7 +131,7 @@ record ImageChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, 
         : String.join(", ", first);
   }
 
-  /** Nobody misses an expired or withdrawn version, or one that the region has got again. */
+  /** False for an expired or withdrawn version, and for one that the region has got again. */
   private boolean isMissed(Image lost) {
     Version version = Version.of(state, lost.version());
     return !version.has(Version.Status.WITHDRAWN)

@@ -73,7 +73,7 @@ record RegionChecks(ClusterState state, RegionJson region, List<Finding> found) 
         .warning();
   }
 
-  /** Nobody can tell which machine is the copy: it may have started first. */
+  /** Either machine can be the copy, because the copy may have started first. */
   private void cloned(AgentMessage.IdClaimed second) {
     add(
         ProblemCode.AGENT_CLONED,

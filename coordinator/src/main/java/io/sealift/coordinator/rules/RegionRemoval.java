@@ -125,7 +125,7 @@ public record RegionRemoval(ClusterState state, RegionId region) {
     }
   }
 
-  /** Refuses to give up the region's store while it has the only copy of an image. */
+  /** Refuses to give up the region's store while the only copy of an image is in it. */
   public void requireOtherCopies() {
     List<String> onlyHere = of().onlyCopies();
     if (!onlyHere.isEmpty()) {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * A URL that gets messages, with its queue.
  *
  * @param origin the URL's scheme, host and port; the rest is a secret
- * @param announced the problems whose start was queued, and whose end was not
+ * @param announced the problems with a queued start, but no queued end
  * @param failure why the last try failed, while events are pending
  */
 @RecordBuilder
@@ -33,7 +33,7 @@ public record Webhook(
   public record Event(
       EventType type, Instant at, Optional<Problem> problem, Optional<String> version) {}
 
-  /** What has happened. */
+  /** The kinds of events. */
   public enum EventType {
     PROBLEM_BEGAN,
     PROBLEM_ENDED,

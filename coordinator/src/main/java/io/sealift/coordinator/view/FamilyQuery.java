@@ -43,7 +43,7 @@ public record FamilyQuery(
     }
   }
 
-  /** Returns the account whose view of a family the caller gets. */
+  /** Returns the account for which a family is described. */
   AccountId viewer(AccountId caller, FamilyId family) {
     return allAccounts.orElse(false) ? family.account() : caller;
   }

@@ -103,8 +103,9 @@ public final class ImageFollow extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     HostPrograms programs = new HostPrograms(directoryOf(entry), environment());
     Platform platform = entry.platform(programs);
-    if (!once) {
-      FollowTimers.requirePossible();
+    if (!once && !FollowTimers.isPossible()) {
+      throw CommandFailure.refused(
+          "a timer needs systemd and root; or add --once, and repeat the command yourself");
     }
     if (FollowTimers.has(entry)) {
       requireFreeId(entry);
@@ -232,26 +233,26 @@ public final class ImageFollow extends ClientCommand {
 
   /** Finds an entry with a timer, or else one that {@code --once} has used with these options. */
   private Saved toStop() throws IOException, CommandFailure {
-    if (options.describeAnEntry()) {
+    List<Saved> found =
+        (FollowTimers.isPossible() ? FollowTimers.all() : List.<Saved>of())
+            .stream()
+                .filter(it -> List.of(it.entry().image(), it.entry().name()).contains(image))
+                .filter(it -> options.match(it.entry()))
+                .toList();
+    if (found.size() > 1) {
+      throw CommandFailure.usage("this host has %d entries for %s".formatted(found.size(), image))
+          .with(stopping("name one, for example", found.get(0).entry()));
+    } else if (found.size() == 1) {
+      return found.get(0);
+    } else if (options.describeAnEntry()) {
       FollowEntry entry = options.entry(image, environment());
       if (!FollowTimers.has(entry) && Files.isDirectory(directoryOf(entry))) {
         return new Saved(entry, directoryOf(entry).toString());
       }
     }
-    List<Saved> found =
-        FollowTimers.all().stream()
-            .filter(it -> List.of(it.entry().image(), it.entry().name()).contains(image))
-            .filter(it -> options.match(it.entry()))
-            .toList();
-    if (found.size() != 1) {
-      throw found.isEmpty()
-          ? CommandFailure.notFound(
-                  "no timer here follows %s; after --once, repeat its options".formatted(image))
-              .with(Remedy.of("to see all timers", "image follow"))
-          : CommandFailure.usage("this host has %d entries for %s".formatted(found.size(), image))
-              .with(stopping("name one, for example", found.get(0).entry()));
-    }
-    return found.get(0);
+    throw CommandFailure.notFound(
+            "no timer of this user follows %s; after --once, repeat its options".formatted(image))
+        .with(Remedy.of("to see all timers, as root", "image follow"));
   }
 
   private void stop(ApiClient client, Saved saved)

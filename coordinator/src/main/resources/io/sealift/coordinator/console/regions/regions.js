@@ -21,7 +21,7 @@ async function loadRegions() {
   return regions.map((each) => ({ ...each, links: links.filter(({ target }) => target === each.region) }));
 }
 
-/** How far the region is behind with each name whose rule covers it. */
+/** How far the region is behind with each name that a rule sends there. */
 const lags = (families, region) => families.flatMap((family) => (family.rule?.regions || [])
   .filter((each) => each.region === region).map(({ versionsBehind }) => ({ family, count: versionsBehind })));
 

@@ -105,7 +105,7 @@ const DeleteAll = (asked) => html`<${Change} ...${asked} path="/v1/versions/dele
 
 const Stop = (asked) => html`<${Change} ...${asked} path="/v1/families/stop" body=${{ name: asked.name }} danger=${t('version.stop.what')} />`;
 
-/** Carries out the remedy of a blocked release. `optional` also has the regions that are optional already. */
+/** Carries out the remedy of a blocked release. `optional` also lists the regions that are optional already. */
 function Skip(asked) {
   const { family, name, optional } = asked;
   const added = optional.filter((region) => !family.rule.regions.some((each) => each.region === region && each.optional));

@@ -9,7 +9,7 @@ import software.amazon.awssdk.services.s3.model.LifecycleRuleFilter;
 final class LifecycleRules {
   private LifecycleRules() {}
 
-  /** Whether the rule deletes current objects whose keys start with the prefix. */
+  /** Whether the rule deletes the current objects below this prefix. */
   @SuppressWarnings("deprecation") // Older servers give the prefix without a filter.
   static boolean deletesBelow(LifecycleRule rule, String prefix) {
     LifecycleRuleFilter filter =
