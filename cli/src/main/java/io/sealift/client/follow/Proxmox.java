@@ -5,7 +5,6 @@ import io.sealift.client.report.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -97,8 +96,14 @@ record Proxmox(FollowEntry entry, HostPrograms programs) implements Platform {
             mark.text(uuid),
             "smbios1",
             UUID_FIELD + uuid);
-    if (!Collections.disjoint(own.keySet(), entry.settings().keySet())) {
-      throw CommandFailure.usage("--set: Sealift needs name, tags, description and smbios1 itself");
+    Map<String, String> imports = new TreeMap<>();
+    for (int n = 0; n < disks.size(); n++) {
+      imports.put("scsi" + n, "%s:0,import-from=%s".formatted(entry.place(), disks.get(n)));
+    }
+    for (String option : entry.settings().keySet()) {
+      if (own.containsKey(option) || imports.containsKey(option)) {
+        throw CommandFailure.usage("--set: Sealift sets %s itself".formatted(option));
+      }
     }
     if (FollowEntry.isArm(build)) {
       throw CommandFailure.refused(mark.source() + " is for arm64, which Proxmox does not run");
@@ -106,9 +111,7 @@ record Proxmox(FollowEntry entry, HostPrograms programs) implements Platform {
     // The mark comes before the disks, so that a killed import leaves a VM that has it.
     qm("create", id, own);
     Map<String, String> hardware = new TreeMap<>(DEFAULTS);
-    for (int n = 0; n < disks.size(); n++) {
-      hardware.put("scsi" + n, "%s:0,import-from=%s".formatted(entry.place(), disks.get(n)));
-    }
+    hardware.putAll(imports);
     hardware.put("ide2", entry.place() + ":cloudinit");
     hardware.put("boot", "order=scsi0");
     if (FollowEntry.isUefi(build)) {

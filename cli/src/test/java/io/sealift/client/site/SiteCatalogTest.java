@@ -44,7 +44,7 @@ class SiteCatalogTest {
           "family": "%4$s", "version": %d, "digest": "%s", "status": "AVAILABLE", "progress": 100,
           "keyName": "default", "disks": [], "tags": {}, "createdAt": "2026-01-01T00:00:00Z"},
          "geometries": [], "state": "RELEASED", "latest": %b, "notice": "behind",
-         "replaces": ["m-lost%5$d"]}\
+         "releasedLater": [], "replaces": ["m-lost%5$d"]}\
         """
             .formatted(id(version), region, owner, name, version, digest(version), latest);
     try {

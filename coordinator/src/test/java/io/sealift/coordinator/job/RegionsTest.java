@@ -90,6 +90,7 @@ class RegionsTest {
         .contains("has the only copy of web:1", "--force");
     assertThat(web.availableIn(NORTH)).containsExactly(1);
 
+    cluster.pass(Duration.ofMinutes(5));
     web.administer(new RegionCommand.ReplaceMachine(NORTH, 1, true));
     assertThat(web.availableIn(NORTH)).isEmpty();
   }

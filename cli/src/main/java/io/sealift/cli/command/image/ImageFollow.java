@@ -109,6 +109,8 @@ public final class ImageFollow extends ClientCommand {
     }
     if (FollowTimers.has(entry)) {
       requireFreeId(entry);
+    } else if (!once) {
+      onEarlyEnd("no timer was installed; repeat the command when the cause is fixed");
     }
     Directories.createPrivate(programs.directory());
     Sites sites = hostSites(client);

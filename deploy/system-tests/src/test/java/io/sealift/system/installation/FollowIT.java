@@ -209,8 +209,10 @@ class FollowIT {
         "qm clone 201 $first --name grandchild --full 1");
 
     on(HostPlatform.PROXMOX, pass, "vm grandchild", "vm full");
+    host("systemctl start " + HostPlatform.INCUS.unit());
 
     assertHas(HostPlatform.PROXMOX, 3, 2);
+    assertHas(HostPlatform.INCUS, 3, 2);
   }
 
   @Test
