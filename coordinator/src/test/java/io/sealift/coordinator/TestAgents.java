@@ -56,7 +56,7 @@ public final class TestAgents {
     return agent(name, port, 4, 4, new Store(1 << 30, 1 << 30), at);
   }
 
-  /** An agent whose settings name another address than that of its machine. */
+  /** An agent with another address in its settings than that of its machine. */
   public static AgentRegistered on(Endpoint machine, RegionId region, Instant at) {
     AgentRegistered plain = at(ControlPort.UNUSED, region, at);
     ObjectNode json = StrictJson.mapper().valueToTree(plain);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The decisions of a pass, on a platform in memory. {@code FollowIT} has the real platforms. */
+/** The decisions of a pass, on a platform in memory. {@code FollowIT} uses real ones. */
 final class FollowPassTest implements FollowPass.Source {
   private static final RegionId SOUTH = new RegionId("south");
   private static final AccountId OWNER = new AccountId("acme");

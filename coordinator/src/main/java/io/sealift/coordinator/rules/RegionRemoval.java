@@ -110,7 +110,8 @@ public record RegionRemoval(ClusterState state, RegionId region) {
     if (force) {
       return;
     }
-    requireOtherCopies();
+    requireNone(cost.onlyCopies());
+
     if (cost.offlineLimit()) {
       throw RefusedException.conflict(
               "region",
@@ -127,7 +128,11 @@ public record RegionRemoval(ClusterState state, RegionId region) {
 
   /** Refuses to give up the region's store while the only copy of an image is in it. */
   public void requireOtherCopies() {
-    List<String> onlyHere = of().onlyCopies();
+    requireNone(of().onlyCopies());
+  }
+
+  private void requireNone(List<String> onlyHere) {
+
     if (!onlyHere.isEmpty()) {
       throw RefusedException.conflict(
           "region",

@@ -20,7 +20,7 @@ import io.sealift.copy.KeyReference;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What an administrator may do for another account, and who is told to ask one. */
+/** What an administrator may do for another account, and who must ask one. */
 final class OversightTest extends ProblemsFixture {
   @Test
   void aRemedySaysWhoCanRunIt() throws Exception {

@@ -11,7 +11,7 @@ record Machine(Lab lab, String name) {
   private static final String EXPLAIN =
       "trap '[ $? = 0 ] || journalctl --no-pager --lines 60 --unit \"sealift*\"' EXIT\n";
 
-  /** Applies to all units whose names start with "sealift-". The options only save time. */
+  /** Applies to all units named "sealift-…". The options only save time. */
   static final String QUICK_START =
       """
       mkdir /etc/systemd/system/sealift-.service.d
