@@ -2,6 +2,7 @@ package io.sealift.api;
 
 import com.fasterxml.jackson.annotation.JsonView;
 import io.sealift.digest.DiskDigest;
+import io.sealift.digest.DiskSketch;
 import io.sealift.digest.ImageDigest;
 import io.sealift.protocol.CopyTargetRequest;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -59,6 +60,12 @@ public record ImportRequest(
    * One disk. The system disk is first in the list.
    *
    * @param digest of its plain bytes. The import fails if the uploaded blocks have another one
+   * @param sketch lets regions find a similar image of another name. Without it, only equal images
+   *     and versions of the same name save traffic
    */
-  public record Disk(long sizeBytes, DiskDigest digest) {}
+  public record Disk(long sizeBytes, DiskDigest digest, Optional<DiskSketch> sketch) {
+    public Disk(long sizeBytes, DiskDigest digest) {
+      this(sizeBytes, digest, Optional.empty());
+    }
+  }
 }

@@ -96,8 +96,7 @@ public final class JobApi {
    *     receive
    * @param queuePlace 0 if the target would start at once, 1 if it would be next in its region
    * @param keyId absent for the region's default key
-   * @param baseId the older version in the region: an image or, for the copy of a snapshot, a
-   *     snapshot. Its equal blocks are not transferred
+   * @param base the similar image that the copy would use
    * @param estimatedTransferBytes how many bytes the region will probably receive; absent if it
    *     cannot be estimated
    * @param estimatedSeconds duration after the start; absent if it cannot be estimated
@@ -118,7 +117,7 @@ public final class JobApi {
       int queuePlace,
       Optional<Open<KeyReference>> keyId,
       Optional<String> keyName,
-      Optional<String> baseId,
+      Optional<BaseJson> base,
       Optional<Long> estimatedTransferBytes,
       Optional<Long> estimatedSeconds,
       Optional<Long> estimatedFullSeconds,

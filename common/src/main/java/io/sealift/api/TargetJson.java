@@ -4,6 +4,7 @@ import io.sealift.copy.FailureCode;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,6 +12,8 @@ import java.util.Optional;
  * A target as users see it.
  *
  * @param via the hub that the target reads, in place of the job's source
+ * @param base the similar image that the target uses, while it exists. For several disks, that of
+ *     the first disk that has one
  * @param progress 0 to 100 percent
  * @param bytesTransferred how many bytes the region has received for finished segments. Less than
  *     their size if it had an older version of the image; absent if the target failed or was
@@ -19,9 +22,11 @@ import java.util.Optional;
  * @param attempts number of rounds; each retry by the user starts another one
  * @param waitingReason the problem that the target waits for; only NO_DATA needs its user
  */
+@RecordBuilder
 public record TargetJson(
     RegionId region,
     Optional<RegionId> via,
+    Optional<BaseJson> base,
     Optional<ImageId> imageId,
     List<SnapshotId> snapshotIds,
     String keyName,
@@ -36,7 +41,8 @@ public record TargetJson(
     int attempts,
     List<TargetDisk> disks,
     Optional<FailureJson> waitingReason,
-    Optional<FailureJson> failure) {
+    Optional<FailureJson> failure)
+    implements TargetJsonBuilder.With {
 
   /**
    * The progress of one disk.

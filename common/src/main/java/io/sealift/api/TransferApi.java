@@ -53,8 +53,10 @@ public final class TransferApi {
    *
    * @param upToDate the number of the newest finished version, if it equals the import and has a
    *     usable copy
+   * @param fills the number of an equal version that the region lacks. The import would create the
+   *     region's copy of it, and no new version
    */
-  public record ImportCheck(Optional<Integer> upToDate) {}
+  public record ImportCheck(Optional<Integer> upToDate, Optional<Integer> fills) {}
 
   public record UploadComplete(List<UploadedDisk> disks) {}
 

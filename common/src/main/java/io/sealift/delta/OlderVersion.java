@@ -11,11 +11,8 @@ import io.sealift.protocol.Transfer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +23,9 @@ import org.slf4j.LoggerFactory;
 public final class OlderVersion implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(OlderVersion.class);
   private static final long NOWHERE = -1;
+
+  /** Anchors for each page of 4 GiB of data. A larger disk gets one for every n-th page. */
+  private static final int MAX_ANCHORS = 1 << 20;
 
   /** An index holds only what can be read in this time. */
   private static final Duration MAX_INDEX_TIME = Duration.ofMinutes(5);
@@ -40,13 +40,13 @@ public final class OlderVersion implements AutoCloseable {
   private long allowedAtNanos = System.nanoTime();
   private boolean isWithdrawn;
   private Transfer transfer = Transfer.AUTO;
+  private boolean mayFindAnyOffset;
   private int skippedSegment = -1;
 
   // The block that pages were last taken from, counted over the whole disk.
   private long heldBlock = NOWHERE;
   private byte[] held = {};
   private int heldLength;
-  private long[] heldFingerprints = {};
 
   /**
    * Opens the disk of an older version. Any thread may call it again, also to see whether that is
@@ -104,6 +104,14 @@ public final class OlderVersion implements AutoCloseable {
     transfer = mode;
   }
 
+  /**
+   * Allows the search at any offset. Only a sender that may read this disk anyway must get that: it
+   * sees which pages were found, so it could guess the disk byte by byte.
+   */
+  public void allowAnyOffset() {
+    mayFindAnyOffset = true;
+  }
+
   /** False if a search would certainly find nothing. */
   public boolean isPresent() {
     if (opened.isPresent() && !isWithdrawn && System.nanoTime() - allowedAtNanos > ALLOWED_NANOS) {
@@ -140,7 +148,7 @@ public final class OlderVersion implements AutoCloseable {
   }
 
   /** Reads a block. Returns its length, or 0 if there is no such block or it cannot be read. */
-  private int read(int segment, int block, byte[] into) throws FailureException {
+  private int readBlock(int segment, int block, byte[] into) throws FailureException {
     return ask(
             segment,
             () -> block < geometry().blocksIn(segment) ? disk().read(segment, block, into) : 0)
@@ -195,39 +203,28 @@ public final class OlderVersion implements AutoCloseable {
         .log("cannot read the older version, transferring more");
   }
 
-  /**
-   * Finds pages anywhere in the older version, and copies them to their places in {@code into}. The
-   * first search starts to index it. Returns the pages that were found.
-   */
-  BitSet findPages(Pages pages, long[] fingerprints, byte[] into, StopSignal stop)
-      throws FailureException {
+  /** Returns the index of its pages, or an empty one. The first call starts to fill it. */
+  PageIndex index(Pages pages, StopSignal stop) throws FailureException {
     if (!isPresent()) {
-      return new BitSet();
+      return new PageIndex(0);
     }
     Opened own = opened.orElseThrow();
-    PageIndex index =
-        own.indexes()
-            .of(
-                new PageIndexes.Use(own.name(), pages),
-                this::dataPages,
-                (empty, filler) -> index(own, empty, pages, filler),
-                stop,
-                transfer);
-    Search search = new Search(pages, fingerprints, into, stop);
-    search.lookUp(index);
-    if (index.omitsPages()) {
-      search.followNeighbours(1);
-      search.followNeighbours(-1);
-    }
-    return search.found();
+    PageIndexes.Use use = new PageIndexes.Use(own.name(), pages, mayFindAnyOffset);
+    return own.indexes()
+        .of(
+            use,
+            () -> dataPages() + (use.hasAnchors() ? Math.min(dataPages(), MAX_ANCHORS) : 0),
+            (empty, filler) -> index(own, empty, use, filler),
+            stop,
+            transfer);
   }
 
   /** Opens the disk again, because this runs on the index's thread. */
-  private static void index(Opened other, PageIndex index, Pages pages, StopSignal stop)
+  private static void index(Opened other, PageIndex index, PageIndexes.Use use, StopSignal stop)
       throws FailureException {
     Opened again = new Opened(other.opener().open(), other.opener(), other.name(), other.indexes());
     try (OlderVersion reader = new OlderVersion(Optional.of(again), () -> {})) {
-      reader.fill(index, pages, stop);
+      reader.fill(index, use, stop);
       if (reader.isWithdrawn) {
         // The index lacks pages that a later transfer may be allowed to find.
         throw new FailureException(FailureCode.RIGHT_WITHDRAWN, "it can no longer be opened");
@@ -239,9 +236,11 @@ public final class OlderVersion implements AutoCloseable {
     return disk().maxDataBytes() / Pages.BYTES + 1;
   }
 
-  /** Adds the fingerprints of all pages, or of every n-th page if the index is too small. */
-  private void fill(PageIndex index, Pages pages, StopSignal stop) throws FailureException {
-    long step = (dataPages() - 1) / Math.max(1, index.pages()) + 1;
+  /** Adds the fingerprints and anchors of all pages, or of every n-th if the index is too small. */
+  private void fill(PageIndex index, PageIndexes.Use use, StopSignal stop) throws FailureException {
+    int anchors = use.hasAnchors() ? Math.min(MAX_ANCHORS, index.pages() / 2) : 0;
+    long step = stepFor(index.pages() - anchors);
+    long anchorStep = stepFor(anchors);
     if (step > 1) {
       index.omitPages();
     }
@@ -255,100 +254,53 @@ public final class OlderVersion implements AutoCloseable {
       }
       for (int block : dataBlocks(segment).stream().toArray()) {
         stop.check();
-        long first = geometry().blockOffset(segment, block) / Pages.BYTES;
-        hold(first, pages);
-        for (int page = 0; page < heldFingerprints.length; page++, seen++) {
+        long start = geometry().blockOffset(segment, block);
+        var unused = hold(start);
+        for (int page = 0; page < Pages.count(heldLength); page++, seen++) {
+          long number = start / Pages.BYTES + page;
           if (seen % step == 0) {
-            index.add(heldFingerprints[page], first + page);
+            index.add(use.pages().fingerprint(held, heldLength, page), number);
+          }
+          if (anchors > 0 && seen % anchorStep == 0 && !Pages.isZero(held, heldLength, page)) {
+            index.addAnchor(Anchors.of(use.pages(), held, heldLength, page), number);
           }
         }
       }
     }
   }
 
-  /** Reads the block with this page of the disk, and returns the page's number in the block. */
-  private int hold(long page, Pages pages) throws FailureException {
+  private long stepFor(int entries) {
+    return (dataPages() - 1) / Math.max(1, entries) + 1;
+  }
+
+  /**
+   * Reads bytes from any position of the disk. Returns their number, which is smaller at the disk's
+   * end and at damage.
+   */
+  int read(long position, byte[] into, int offset, int length) throws FailureException {
+    int done = 0;
+    while (done < length) {
+      int inBlock = hold(position + done);
+      int some = Math.min(length - done, heldLength - inBlock);
+      if (some <= 0) {
+        break;
+      }
+      System.arraycopy(held, inBlock, into, offset + done, some);
+      done += some;
+    }
+    return done;
+  }
+
+  /** Reads the block with this position of the disk, and returns the position in the block. */
+  private int hold(long at) throws FailureException {
     SnapshotGeometry geometry = geometry();
-    long at = page * Pages.BYTES;
     if (at / geometry.blockSizeBytes() != heldBlock) {
       heldBlock = at / geometry.blockSizeBytes();
       held = held.length == 0 ? new byte[geometry.blockSizeBytes()] : held;
       int block = (int) (at % geometry.segmentSizeBytes() / geometry.blockSizeBytes());
-      heldLength = read((int) (at / geometry.segmentSizeBytes()), block, held);
-      heldFingerprints = pages.fingerprints(held, heldLength);
+      heldLength = readBlock((int) (at / geometry.segmentSizeBytes()), block, held);
     }
-    return (int) (at % geometry.blockSizeBytes() / Pages.BYTES);
-  }
-
-  /** One search for some pages. A page is taken only if its whole fingerprint is equal. */
-  private final class Search {
-    private final Pages pages;
-    private final long[] wanted;
-    private final byte[] into;
-    private final StopSignal stop;
-
-    /** For each wanted page, the number of the page of the disk that was taken for it. */
-    private final long[] taken;
-
-    Search(Pages pages, long[] wanted, byte[] into, StopSignal stop) {
-      this.pages = pages;
-      this.wanted = wanted;
-      this.into = into;
-      this.stop = stop;
-      this.taken = new long[wanted.length];
-      Arrays.fill(taken, NOWHERE);
-    }
-
-    void lookUp(PageIndex index) throws FailureException {
-      long[] candidates = Arrays.stream(wanted).map(index::find).toArray();
-      // In the order of the disk, so that each of its blocks is read once.
-      List<Integer> order =
-          IntStream.range(0, wanted.length)
-              .boxed()
-              .sorted(Comparator.comparingLong(page -> candidates[page]))
-              .toList();
-      for (int page : order) {
-        take(page, candidates[page]);
-      }
-    }
-
-    /**
-     * Finds pages that the index omits. Files keep the order of their pages, so they are next to
-     * pages that were found.
-     *
-     * @param direction 1 for following pages, -1 for preceding ones
-     */
-    void followNeighbours(int direction) throws FailureException {
-      for (int i = 1; i < taken.length; i++) {
-        int page = direction > 0 ? i : taken.length - 1 - i;
-        if (taken[page] == NOWHERE && taken[page - direction] != NOWHERE) {
-          take(page, taken[page - direction] + direction);
-        }
-      }
-    }
-
-    private void take(int page, long candidate) throws FailureException {
-      if (candidate < 0 || wanted[page] == Pages.ZERO) {
-        return;
-      }
-      // Each page may be in another block, and reading a thousand blocks takes seconds.
-      stop.check();
-      int inBlock = hold(candidate, pages);
-      if (inBlock < heldFingerprints.length && heldFingerprints[inBlock] == wanted[page]) {
-        int from = inBlock * Pages.BYTES;
-        int room = Math.min(Pages.BYTES, into.length - page * Pages.BYTES);
-        System.arraycopy(held, from, into, page * Pages.BYTES, Math.min(room, heldLength - from));
-        taken[page] = candidate;
-      }
-    }
-
-    BitSet found() {
-      BitSet found = new BitSet();
-      for (int page = 0; page < taken.length; page++) {
-        found.set(page, taken[page] != NOWHERE);
-      }
-      return found;
-    }
+    return (int) (at % geometry.blockSizeBytes());
   }
 
   @Override

@@ -5,9 +5,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Finds pages of a disk by their fingerprints. Uses 8 bytes of memory for each page that holds
- * data, so about 21 MB for a disk with 10 GiB of data. May be read by many threads once it is
- * filled.
+ * Finds pages of a disk by their fingerprints or {@link Anchors}. Uses 8 bytes of memory for each
+ * of these, so about 21 MB for the fingerprints of 10 GiB of data. May be read by many threads once
+ * it is filled.
  */
 final class PageIndex {
   static final int BYTES_PER_PAGE = 8;
@@ -30,6 +30,7 @@ final class PageIndex {
   private final int pages;
   private int free;
   private boolean omitsPages;
+  private boolean hasAnchors;
 
   /** Creates an index for this number of pages. Of a very large disk, it holds only a part. */
   PageIndex(long pages) {
@@ -72,7 +73,16 @@ final class PageIndex {
     }
   }
 
-  /** Returns the number of a page that probably has this fingerprint, or -1. */
+  void addAnchor(long anchor, long page) {
+    hasAnchors = true;
+    add(Anchors.key(anchor), page);
+  }
+
+  boolean hasAnchors() {
+    return hasAnchors;
+  }
+
+  /** Returns the number of a page that probably has this fingerprint or anchor's key, or -1. */
   long find(long fingerprint) {
     long entry = entry(place(fingerprint));
     return entry == 0 ? -1 : entry & NUMBER_MASK;

@@ -39,8 +39,8 @@ public final class PageIndexes {
   private static final Duration KEPT = Duration.ofHours(1);
 
   /**
-   * 64 MiB for 32 GiB of data. The index of a larger disk omits pages, and {@link OlderVersion}
-   * finds them through their neighbours. So one disk does not take the memory of all others.
+   * 64 MiB for 32 GiB of data. The index of a larger disk omits pages, and {@link PageSearch} finds
+   * them through their neighbours. So one disk does not take the memory of all others.
    */
   private static final long MAX_PAGES_OF_DISK = 8 << 20;
 
@@ -60,7 +60,7 @@ public final class PageIndexes {
   private static final Duration UNWANTED = Duration.ofSeconds(3);
 
   /** The name of an older version, and the fingerprints that it is indexed by. */
-  record Use(String older, Pages pages) {}
+  record Use(String older, Pages pages, boolean hasAnchors) {}
 
   /**
    * Adds the pages of an older version to an index. It may outlive the transfer that started it.

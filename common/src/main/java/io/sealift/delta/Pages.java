@@ -4,16 +4,15 @@ import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;
 import io.sealift.copy.SnapshotId;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fingerprints of the pages of a disk. File systems align files to pages, so equal files have equal
  * pages, wherever they are on the disk.
  *
  * <p>Equal fingerprints do not prove equal pages. A block is proved by its hash.
- *
- * @param seed secret for a copy: only agents with the data key know it
  */
-public record Pages(long seed) {
+public final class Pages {
   /** Size of a page in bytes. Only the last page of a disk may be shorter. */
   public static final int BYTES = 4096;
 
@@ -21,6 +20,15 @@ public record Pages(long seed) {
   static final long ZERO = 0;
 
   private static final byte[] ZEROS = new byte[BYTES];
+
+  private final long seed;
+  private final Hasher64 hasher;
+
+  /** For a copy, the seed is secret: only agents with the data key know it. */
+  public Pages(long seed) {
+    this.seed = seed;
+    this.hasher = Hashing.xxh3_64(seed);
+  }
 
   /**
    * Fingerprints for the import or export of a snapshot. They need no secret: they cross only
@@ -35,24 +43,35 @@ public record Pages(long seed) {
     return Math.toIntExact((bytes + BYTES - 1) / BYTES);
   }
 
-  /** Returns the fingerprints of the first {@code length} bytes. */
-  long[] fingerprints(byte[] plain, int length) {
-    Hasher64 hasher = Hashing.xxh3_64(seed);
-    long[] all = new long[count(length)];
-    for (int page = 0; page < all.length; page++) {
-      int from = page * BYTES;
-      int bytes = Math.min(BYTES, length - from);
-      all[page] =
-          Arrays.equals(plain, from, from + bytes, ZEROS, 0, bytes)
-              ? ZERO
-              : hasher.hashBytesToLong(plain, from, bytes);
-    }
-    return all;
+  /** Returns the fingerprint of one page of the first {@code length} bytes. */
+  long fingerprint(byte[] plain, int length, int page) {
+    return isZero(plain, length, page)
+        ? ZERO
+        : hasher.hashBytesToLong(plain, page * BYTES, lengthOf(page, length));
   }
 
-  // Omits the seed, which must not be logged.
+  static boolean isZero(byte[] plain, int length, int page) {
+    int bytes = lengthOf(page, length);
+    return Arrays.equals(plain, page * BYTES, page * BYTES + bytes, ZEROS, 0, bytes);
+  }
+
+  /** Returns the length of one page of so many bytes. */
+  static int lengthOf(int page, int length) {
+    return Math.min(BYTES, length - page * BYTES);
+  }
+
+  /** Returns the hash of any bytes, with the seed of the fingerprints. */
+  long hash(byte[] plain, int from, int length) {
+    return hasher.hashBytesToLong(plain, from, length);
+  }
+
   @Override
-  public String toString() {
-    return "Pages[]";
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Pages pages && pages.seed == seed;
+  }
+
+  @Override
+  public int hashCode() {
+    return Long.hashCode(seed);
   }
 }

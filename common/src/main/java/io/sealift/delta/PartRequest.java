@@ -10,23 +10,37 @@ import java.util.Optional;
 
 /**
  * What a receiver asks about some blocks on a slow link, and the format of the answers. It may ask
- * for the fingerprints of the blocks' pages first, and then only for pages that it does not have.
+ * for the fingerprints of the blocks' pages first, then for the anchors of the pages that it has
+ * not found, and last for the pages that it does not have.
  *
- * <p>A request is the {@link Blocks#bitmap} and then a {@link BitSet} of pages. Without pages, it
- * asks for fingerprints: the answer has 8 bytes for each page. Otherwise the answer is the pages,
- * one after the other, as {@link CompressedBytes}.
+ * <p>A request is a letter for its kind, the {@link Blocks#bitmap}, and a {@link BitSet} of pages.
  *
  * @param blocks hold data
  * @param pages count from the start of the first block, over these blocks only
  */
-public record PartRequest(Blocks blocks, BitSet pages) {
+public record PartRequest(Kind kind, Blocks blocks, BitSet pages) {
   /** The most plain bytes in one part, unless a single block has more. */
   public static final int MAX_BYTES = 4 << 20;
+
+  /** What the answer contains for each named page. */
+  public enum Kind {
+    /** 8 bytes, see {@link Pages}. */
+    FINGERPRINTS,
+    /** 8 bytes, see {@link Anchors}. */
+    ANCHORS,
+    /** The page. All of them together are {@link CompressedBytes}. */
+    PAGES;
+
+    private byte letter() {
+      return (byte) name().charAt(0);
+    }
+  }
 
   public byte[] encode() {
     byte[] bitmap = blocks.bitmap().getBytes(StandardCharsets.US_ASCII);
     byte[] bits = pages.toByteArray();
-    return ByteBuffer.allocate(bitmap.length + bits.length).put(bitmap).put(bits).array();
+    ByteBuffer all = ByteBuffer.allocate(1 + bitmap.length + bits.length);
+    return all.put(kind.letter()).put(bitmap).put(bits).array();
   }
 
   /**
@@ -36,14 +50,19 @@ public record PartRequest(Blocks blocks, BitSet pages) {
    */
   static PartRequest decode(byte[] request, Blocks data, int maxBytes)
       throws MessageFormatException {
-    int digits = Math.min(request.length, data.bitmap().length());
-    Blocks blocks = among(data, Arrays.copyOf(request, digits));
-    BitSet pages = BitSet.valueOf(Arrays.copyOfRange(request, digits, request.length));
+    Kind kind =
+        Arrays.stream(Kind.values())
+            .filter(each -> request.length > 0 && each.letter() == request[0])
+            .findFirst()
+            .orElseThrow(() -> new MessageFormatException("the request has an unknown kind"));
+    int end = Math.min(request.length, 1 + data.bitmap().length());
+    Blocks blocks = among(data, Arrays.copyOfRange(request, 1, end));
+    BitSet pages = BitSet.valueOf(Arrays.copyOfRange(request, end, request.length));
     requireAtMost(maxBytes, blocks);
     if (pages.length() > Pages.count(blocks.bytes())) {
       throw new MessageFormatException("the request names pages outside of its blocks");
     }
-    return new PartRequest(blocks, pages);
+    return new PartRequest(kind, blocks, pages);
   }
 
   static void requireAtMost(int maxBytes, Blocks blocks) throws MessageFormatException {
@@ -70,51 +89,59 @@ public record PartRequest(Blocks blocks, BitSet pages) {
 
   /** About the length of the answer, if it cannot be compressed. */
   public long plainAnswerBytes() {
-    long count = Pages.count(blocks.bytes());
-    return pages.isEmpty() ? count * Long.BYTES : blocks.bytes() * pages.cardinality() / count;
+    return Math.min(
+        blocks.bytes(),
+        (long) pages.cardinality() * (kind == Kind.PAGES ? Pages.BYTES : Long.BYTES));
   }
 
   /** Returns the answer. Overwrites {@code plain}, which holds the blocks one after the other. */
   byte[] answer(byte[] plain, Pages fingerprints) {
-    if (pages.isEmpty()) {
-      ByteBuffer all = ByteBuffer.allocate(Pages.count(plain.length) * Long.BYTES);
-      all.asLongBuffer().put(fingerprints.fingerprints(plain, plain.length));
+    if (kind != Kind.PAGES) {
+      ByteBuffer all = ByteBuffer.allocate(pages.cardinality() * Long.BYTES);
+      for (int page : pages.stream().toArray()) {
+        all.putLong(
+            kind == Kind.ANCHORS
+                ? Anchors.of(fingerprints, plain, plain.length, page)
+                : fingerprints.fingerprint(plain, plain.length, page));
+      }
       return all.array();
     }
     int length = 0;
     for (int page : pages.stream().toArray()) {
-      System.arraycopy(plain, page * Pages.BYTES, plain, length, lengthOf(page, plain));
-      length += lengthOf(page, plain);
+      System.arraycopy(
+          plain, page * Pages.BYTES, plain, length, Pages.lengthOf(page, plain.length));
+      length += Pages.lengthOf(page, plain.length);
     }
     return CompressedBytes.pack(plain, length);
   }
 
-  /** Reads the answer to a request without pages. Empty if it is malformed. */
-  Optional<long[]> fingerprints(byte[] answer) {
-    long[] fingerprints = new long[Pages.count(blocks.bytes())];
-    if (answer.length != fingerprints.length * Long.BYTES) {
+  /** Reads the fingerprints or anchors of an answer. Empty if it is malformed. */
+  Optional<long[]> numbers(byte[] answer) {
+    long[] numbers = new long[pages.cardinality()];
+    if (answer.length != numbers.length * Long.BYTES) {
       return Optional.empty();
     }
-    ByteBuffer.wrap(answer).asLongBuffer().get(fingerprints);
-    return Optional.of(fingerprints);
+    ByteBuffer.wrap(answer).asLongBuffer().get(numbers);
+    return Optional.of(numbers);
+  }
+
+  /** Whether one of the named pages is in this range of the part's bytes. */
+  boolean needs(int from, int length) {
+    return !pages.get(from / Pages.BYTES, Pages.count(from + length)).isEmpty();
   }
 
   /** Puts the pages of an answer at their places in {@code plain}. False if it is malformed. */
   boolean unpack(byte[] answer, byte[] plain) {
-    byte[] some = new byte[pages.stream().map(page -> lengthOf(page, plain)).sum()];
+    byte[] some = new byte[pages.stream().map(page -> Pages.lengthOf(page, plain.length)).sum()];
     if (CompressedBytes.unpack(answer, some) != some.length) {
       return false;
     }
     int from = 0;
     for (int page : pages.stream().toArray()) {
-      System.arraycopy(some, from, plain, page * Pages.BYTES, lengthOf(page, plain));
-      from += lengthOf(page, plain);
+      System.arraycopy(some, from, plain, page * Pages.BYTES, Pages.lengthOf(page, plain.length));
+      from += Pages.lengthOf(page, plain.length);
     }
     Arrays.fill(some, (byte) 0);
     return true;
-  }
-
-  private static int lengthOf(int page, byte[] plain) {
-    return Math.min(Pages.BYTES, plain.length - page * Pages.BYTES);
   }
 }

@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>Blocks that the older version has at the same place are read there.
  *   <li>Over a fast link, the others arrive unchanged.
- *   <li>Over a slow link, pages are searched in the older version, and the rest arrives compressed.
+ *   <li>Over a slow link, pages are searched in the older version: first as whole pages, and then
+ *       at any offset, if that is allowed. The rest arrives compressed.
  * </ol>
  *
  * <p>Each block is checked against its hash before it is written. If a block of the older version
@@ -120,8 +121,8 @@ public final class SegmentReceiver {
   }
 
   /**
-   * Gets and writes some missing blocks, which no other thread gets. All parts together wait for
-   * two round trips, and only one of them is in memory at a time.
+   * Gets and writes some missing blocks, which no other thread gets. All parts together wait for up
+   * to three round trips, and only one of them is in memory at a time.
    */
   public void receive(List<Blocks> parts, SegmentSource source) throws FailureException {
     if (isCompressed && !receiveCompressed(parts, source)) {
@@ -138,13 +139,13 @@ public final class SegmentReceiver {
   /** Returns false if the source does not answer in this way. Reads all answers in any case. */
   private boolean receiveCompressed(List<Blocks> all, SegmentSource source)
       throws FailureException {
-    List<Part> parts = all.stream().map(Part::new).toList();
+    List<Part> parts = all.stream().map(some -> new Part(some, all.size() == 1)).toList();
     try {
       if (hasOlder() && !search(parts, source)) {
         return false;
       }
       for (Part part : parts) {
-        part.askForPages(source);
+        part.ask(source, PartRequest.Kind.PAGES);
       }
       boolean isAnswered = true;
       for (Part part : parts) {
@@ -160,65 +161,101 @@ public final class SegmentReceiver {
     return older.isPresent();
   }
 
-  /**
-   * Finds out which pages the older version has. Reads all answers first, because a search may take
-   * longer than the sender can wait in a write. Of several parts, the pages are read again later,
-   * to save memory.
-   */
+  /** Finds out which pages the older version has. */
   private boolean search(List<Part> parts, SegmentSource source) throws FailureException {
+    if (!askForNumbers(parts, source, PartRequest.Kind.FINGERPRINTS)) {
+      return false;
+    }
     for (Part part : parts) {
-      part.answer = source.ask(part.request(new BitSet()));
+      part.search = Optional.of(new PageSearch(older, pages, part.numbers, stop));
+      part.find(PageSearch::byFingerprints);
+    }
+    List<Part> unfound =
+        parts.stream().filter(part -> part.search.orElseThrow().wantsAnchors()).toList();
+    if (!askForNumbers(unfound, source, PartRequest.Kind.ANCHORS)) {
+      return false;
+    }
+    for (Part part : unfound) {
+      part.find((search, bytes) -> search.byAnchors(part.numbers, bytes));
+    }
+    return true;
+  }
+
+  /**
+   * Reads all answers at once, because a search may take longer than a sender can wait to write.
+   */
+  private static boolean askForNumbers(
+      List<Part> parts, SegmentSource source, PartRequest.Kind kind) throws FailureException {
+    for (Part part : parts) {
+      part.ask(source, kind);
     }
     boolean isAnswered = true;
     for (Part part : parts) {
-      part.fingerprints = part.answer.read().flatMap(part.request(new BitSet())::fingerprints);
-      isAnswered &= part.fingerprints.isPresent();
-    }
-    for (int i = 0; i < parts.size() && isAnswered; i++) {
-      parts.get(i).absent.andNot(parts.get(i).find());
-      if (parts.size() > 1) {
-        parts.get(i).wipe();
-      }
+      Optional<long[]> numbers = part.answer.read().flatMap(part.request(kind)::numbers);
+      part.numbers = numbers.orElse(part.numbers);
+      isAnswered &= numbers.isPresent();
     }
     return isAnswered;
+  }
+
+  /** Reads from the older version into the bytes of a part. */
+  private interface Finding {
+    void run(PageSearch search, byte[] bytes) throws FailureException;
   }
 
   /** Some blocks that are put together from pages. */
   private final class Part {
     private final Blocks blocks;
-    private final BitSet absent = new BitSet();
-    private Optional<long[]> fingerprints = Optional.empty();
+
+    /** Of several parts, the found pages are read again at the end, to save memory. */
+    private final boolean isKept;
+
+    private BitSet absent = new BitSet();
+    private Optional<PageSearch> search = Optional.empty();
     private SegmentSource.Answer answer = Optional::empty;
+    private long[] numbers = {};
     private byte[] bytes = {};
 
-    Part(Blocks blocks) {
+    Part(Blocks blocks, boolean isKept) {
       this.blocks = blocks;
+      this.isKept = isKept;
       absent.set(0, Pages.count(blocks.bytes()));
     }
 
-    PartRequest request(BitSet wanted) {
-      return new PartRequest(blocks, wanted);
+    PartRequest request(PartRequest.Kind kind) {
+      return new PartRequest(kind, blocks, absent);
     }
 
-    /** Reads the pages that the older version has, and returns which ones those are. */
-    BitSet find() throws FailureException {
-      bytes = new byte[Math.toIntExact(blocks.bytes())];
-      return fingerprints.isEmpty() ? new BitSet() : findPages(fingerprints.get(), bytes);
-    }
-
-    void askForPages(SegmentSource source) throws FailureException {
+    void ask(SegmentSource source, PartRequest.Kind kind) throws FailureException {
       if (!absent.isEmpty()) {
-        answer = source.ask(request(absent));
+        answer = source.ask(request(kind));
+      }
+    }
+
+    void find(Finding finding) throws FailureException {
+      read(finding);
+      absent = search.orElseThrow().absent();
+      if (!isKept) {
+        wipe();
+      }
+    }
+
+    private void read(Finding finding) throws FailureException {
+      bytes = bytes.length == 0 ? new byte[Math.toIntExact(blocks.bytes())] : bytes;
+      if (search.isPresent()) {
+        synchronized (SegmentReceiver.this) {
+          finding.run(search.get(), bytes);
+        }
       }
     }
 
     boolean receivePages() throws FailureException {
       if (bytes.length == 0) {
-        var unused = find();
+        read(PageSearch::copyAgain);
       }
+      PartRequest asked = request(PartRequest.Kind.PAGES);
       boolean isComplete =
-          absent.isEmpty()
-              || answer.read().filter(sent -> request(absent).unpack(sent, bytes)).isPresent();
+          absent.isEmpty() || answer.read().filter(sent -> asked.unpack(sent, bytes)).isPresent();
       if (isComplete) {
         writeProven(blocks, bytes);
       }
@@ -230,17 +267,6 @@ public final class SegmentReceiver {
       Arrays.fill(bytes, (byte) 0);
       bytes = new byte[0];
     }
-  }
-
-  /** Returns the pages that need not be sent: those of the older version, and zeros. */
-  private synchronized BitSet findPages(long[] fingerprints, byte[] into) throws FailureException {
-    BitSet found = older.findPages(pages, fingerprints, into, stop);
-    for (int page = 0; page < fingerprints.length; page++) {
-      if (fingerprints[page] == Pages.ZERO) {
-        found.set(page);
-      }
-    }
-    return found;
   }
 
   private synchronized void writeProven(Blocks part, byte[] all) throws FailureException {

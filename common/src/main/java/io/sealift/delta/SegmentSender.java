@@ -19,8 +19,8 @@ import java.util.Arrays;
  * @param hashes of the blocks of the segment that hold data. There is at least one
  */
 public record SegmentSender(Disk disk, BlockHashes hashes, Pages pages) {
-  /** The most reads of one block that a receiver may cause: for fingerprints, pages and itself. */
-  private static final int MAX_READS = 3;
+  /** The most reads of one block that a receiver may cause: for each kind of part, and whole. */
+  private static final int MAX_READS = 4;
 
   /** Counts what a sender has sent. */
   @FunctionalInterface
@@ -51,7 +51,11 @@ public record SegmentSender(Disk disk, BlockHashes hashes, Pages pages) {
     try {
       for (int block : blocks.numbers()) {
         stop.check();
-        all.put(one, 0, disk.read(blocks.segment(), block, one));
+        if (request.needs(all.position(), blocks.length(block))) {
+          all.put(one, 0, disk.read(blocks.segment(), block, one));
+        } else {
+          all.position(all.position() + blocks.length(block));
+        }
       }
       return request.answer(all.array(), pages);
     } finally {
@@ -117,7 +121,8 @@ public record SegmentSender(Disk disk, BlockHashes hashes, Pages pages) {
     PartRequest request = PartRequest.decode(encoded, hashes.blocks(), ChannelSource.PART_BYTES);
     byte[] answer = answer(request, channel.whileWorking());
     channel.send(Kind.PART, answer);
-    meter.sent(request.pages().isEmpty() ? 0 : request.blocks().bytes(), answer.length);
+    meter.sent(
+        request.kind() == PartRequest.Kind.PAGES ? request.blocks().bytes() : 0, answer.length);
     return request.blocks().count();
   }
 }

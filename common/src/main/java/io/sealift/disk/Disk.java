@@ -5,6 +5,7 @@ import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.ObjIntConsumer;
 
 /**
  * The plain bytes of a disk, which can be read block by block and in any order. A disk fails on
@@ -31,11 +32,21 @@ public interface Disk extends AutoCloseable {
 
   /** Returns the hashes of a segment's blocks. Unless the disk keeps them, it reads each block. */
   default BlockHashes hashes(int segment) throws FailureException {
+    return readHashes(segment, (plain, length) -> {});
+  }
+
+  /**
+   * Reads and hashes the blocks of a segment, and passes each one with its length to the reader.
+   */
+  default BlockHashes readHashes(int segment, ObjIntConsumer<byte[]> reader)
+      throws FailureException {
     Blocks blocks = dataBlocks(segment);
     ByteBuffer hashes = ByteBuffer.allocate(blocks.count() * BlockHash.LENGTH);
     byte[] plain = new byte[blocks.isEmpty() ? 0 : geometry().blockSizeBytes()];
     for (int block : blocks.numbers()) {
-      hashes.put(BlockHash.of(plain, read(segment, block, plain)));
+      int length = read(segment, block, plain);
+      hashes.put(BlockHash.of(plain, length));
+      reader.accept(plain, length);
     }
     Arrays.fill(plain, (byte) 0);
     return new BlockHashes(blocks, hashes.array());

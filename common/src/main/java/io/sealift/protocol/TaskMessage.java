@@ -53,6 +53,8 @@ public sealed interface TaskMessage {
    * @param grantTicket for the source's data key
    * @param base an older version of the disk in this region. Its equal blocks are not transferred.
    *     If it cannot be used, the whole segment is transferred
+   * @param sourceHasBase whether the source region stores the base too. Only then is it searched at
+   *     any offset
    */
   @RecordBuilder
   record CopySegment(
@@ -64,7 +66,8 @@ public sealed interface TaskMessage {
       String pullTicket,
       String grantTicket,
       Transfer transfer,
-      Optional<SnapshotId> base)
+      Optional<SnapshotId> base,
+      boolean sourceHasBase)
       implements TaskMessage, TaskMessageCopySegmentBuilder.With {
     /** Returns the same task, for which all blocks are transferred. */
     public CopySegment withoutBase() {

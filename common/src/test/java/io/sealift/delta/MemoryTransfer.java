@@ -107,6 +107,16 @@ final class MemoryTransfer {
         source.hashes(), PAGES, older, writer, new CheckedBlock(MemoryDisk.BLOCK), StopSignal.NONE);
   }
 
+  /** Searches whole pages in an older version, and returns the numbers of those that it has. */
+  static BitSet found(OlderVersion older, long[] fingerprints, byte[] into)
+      throws FailureException {
+    PageSearch search = new PageSearch(older, PAGES, fingerprints, StopSignal.NONE);
+    search.byFingerprints(into);
+    BitSet found = search.absent();
+    found.flip(0, fingerprints.length);
+    return found;
+  }
+
   boolean isComplete() {
     return Arrays.equals(written, 0, written.length, newer.bytes(), 0, written.length);
   }

@@ -38,7 +38,7 @@ class PageIndexesTest {
 
   private PageIndex of(String base, String source, long pages) throws Exception {
     return indexes.of(
-        new PageIndexes.Use(base, new Pages(source.hashCode())),
+        new PageIndexes.Use(base, new Pages(source.hashCode()), false),
         () -> pages,
         (index, stop) -> {
           read.add(base);
@@ -72,7 +72,7 @@ class PageIndexesTest {
   void aDiskOf100GiBLeavesRoomForOthers() throws Exception {
     PageIndexes large = PageIndexes.ofBytes(128 << 20);
     for (String base : List.of("s-one", "s-two")) {
-      PageIndexes.Use use = new PageIndexes.Use(base, new Pages(1));
+      PageIndexes.Use use = new PageIndexes.Use(base, new Pages(1), false);
 
       PageIndex index =
           large.of(use, () -> 25 << 20, (empty, stop) -> {}, StopSignal.NONE, Transfer.AUTO);
@@ -153,7 +153,7 @@ class PageIndexesTest {
   }
 
   private static PageIndexes.Use large() {
-    return new PageIndexes.Use("s-large", new Pages("c-1".hashCode()));
+    return new PageIndexes.Use("s-large", new Pages("c-1".hashCode()), false);
   }
 
   /** Work that waits holds a slot, which other copies need. */

@@ -34,12 +34,17 @@ class PartRequestTest {
   @ValueSource(ints = {2, 1025})
   void aReceiverGetsNoMoreThanItsLimitInOneMessage(int blocks) {
     assertRefused(
-        new PartRequest(first(blocks), new BitSet()).encode(), first(1025), "up to 4 MiB");
+        new PartRequest(PartRequest.Kind.PAGES, first(blocks), new BitSet()).encode(),
+        first(1025),
+        "up to 4 MiB");
   }
 
   @Test
   void aBlockWithoutDataIsRefused() {
-    assertRefused(new PartRequest(first(2), new BitSet()).encode(), first(1), "without data");
+    assertRefused(
+        new PartRequest(PartRequest.Kind.PAGES, first(2), new BitSet()).encode(),
+        first(1),
+        "without data");
   }
 
   @Test
@@ -47,11 +52,13 @@ class PartRequestTest {
     BitSet pages = new BitSet();
     pages.set(BLOCK / Pages.BYTES);
 
-    assertRefused(new PartRequest(first(1), pages).encode(), first(2), "outside");
+    assertRefused(
+        new PartRequest(PartRequest.Kind.PAGES, first(1), pages).encode(), first(2), "outside");
   }
 
   @Test
   void aRequestThatIsCutOffIsRefused() {
-    assertRefused(new byte[] {'8'}, first(1), "");
+    assertRefused(new byte[] {'P', '8'}, first(1), "");
+    assertRefused(new byte[0], first(1), "unknown kind");
   }
 }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
-import io.sealift.copy.StopSignal;
 import io.sealift.delta.LinkSpeed.Way;
 import io.sealift.disk.Blocks;
 import java.nio.ByteBuffer;
@@ -149,7 +148,7 @@ class SegmentReceiverTest {
   @Test
   void aWrongMatchOfFingerprintsCostsOnlyItsBlock() {
     newer.put(0, PAGE, 2).put(5 * BLOCK, PAGE, 3);
-    long collision = MemoryTransfer.PAGES.fingerprints(older.bytes(), PAGE)[0];
+    long collision = MemoryTransfer.PAGES.fingerprint(older.bytes(), PAGE, 0);
     List<Integer> fetched = new ArrayList<>();
 
     new MemoryTransfer(newer)
@@ -172,7 +171,7 @@ class SegmentReceiverTest {
       @Override
       public Answer ask(PartRequest request) throws FailureException {
         Optional<byte[]> answer = source.ask(request).read();
-        if (request.pages().isEmpty()) {
+        if (request.kind() == PartRequest.Kind.FINGERPRINTS) {
           ByteBuffer.wrap(answer.orElseThrow()).putLong(first);
         }
         return () -> answer;
@@ -189,12 +188,11 @@ class SegmentReceiverTest {
   /** An index compares only some bits of a fingerprint. */
   @Test
   void aPageIsTakenOnlyIfItsWholeFingerprintIsEqual() throws FailureException {
-    long real = MemoryTransfer.PAGES.fingerprints(older.bytes(), PAGE)[0];
+    long real = MemoryTransfer.PAGES.fingerprint(older.bytes(), PAGE, 0);
     long[] wanted = {real ^ (1L << 28), real};
 
     try (OlderVersion version = older.asOlderThan(newer)) {
-      BitSet found =
-          version.findPages(MemoryTransfer.PAGES, wanted, new byte[2 * PAGE], StopSignal.NONE);
+      BitSet found = MemoryTransfer.found(version, wanted, new byte[2 * PAGE]);
 
       assertThat(found.stream()).containsExactly(1);
     }
@@ -249,14 +247,15 @@ class SegmentReceiverTest {
     byte[] wanted = new byte[7 * PAGE];
     Arrays.fill(wanted, (byte) 1);
     System.arraycopy(large.bytes(), first * PAGE, wanted, PAGE, 5 * PAGE);
-    long[] fingerprints = MemoryTransfer.PAGES.fingerprints(wanted, wanted.length);
+    long[] fingerprints = new long[7];
+    Arrays.setAll(
+        fingerprints, page -> MemoryTransfer.PAGES.fingerprint(wanted, wanted.length, page));
     PageIndexes small = PageIndexes.ofBytes(52 * PageIndex.BYTES_PER_PAGE);
     byte[] into = new byte[wanted.length];
 
     try (OlderVersion version =
         OlderVersion.open("older", large::disk, large.disk().geometry(), small)) {
-      assertThat(
-              version.findPages(MemoryTransfer.PAGES, fingerprints, into, StopSignal.NONE).stream())
+      assertThat(MemoryTransfer.found(version, fingerprints, into).stream())
           .containsExactly(1, 2, 3, 4, 5);
     }
     assertThat(Arrays.mismatch(into, PAGE, 6 * PAGE, wanted, PAGE, 6 * PAGE)).isEqualTo(-1);

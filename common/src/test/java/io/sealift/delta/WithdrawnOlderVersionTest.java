@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.FailureException;
-import io.sealift.copy.StopSignal;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -17,7 +16,7 @@ class WithdrawnOlderVersionTest {
   @Timeout(60)
   void itsBlocksAndPagesAreNoLongerFound() throws FailureException {
     MemoryDisk disk = new MemoryDisk(BLOCK).put(0, BLOCK, 1);
-    long[] page = {MemoryTransfer.PAGES.fingerprints(disk.bytes(), PAGE)[0]};
+    long[] page = {MemoryTransfer.PAGES.fingerprint(disk.bytes(), PAGE, 0)};
     AtomicBoolean isDisabled = new AtomicBoolean();
     OlderVersion.Opener opener =
         () -> {
@@ -28,18 +27,14 @@ class WithdrawnOlderVersionTest {
         };
     try (OlderVersion older =
         OlderVersion.open("older", opener, disk.disk().geometry(), PageIndexes.ofBytes(1 << 20))) {
-      assertThat(
-              older.findPages(MemoryTransfer.PAGES, page, new byte[PAGE], StopSignal.NONE).get(0))
-          .isTrue();
+      assertThat(MemoryTransfer.found(older, page, new byte[PAGE]).get(0)).isTrue();
 
       isDisabled.set(true);
 
       while (older.readFrame(0, 0, new byte[BLOCK]) > 0) {
         Thread.onSpinWait();
       }
-      assertThat(
-              older.findPages(MemoryTransfer.PAGES, page, new byte[PAGE], StopSignal.NONE).get(0))
-          .isFalse();
+      assertThat(MemoryTransfer.found(older, page, new byte[PAGE]).get(0)).isFalse();
     }
   }
 }

@@ -84,7 +84,8 @@ final class TestMessages {
             "k.pull.s",
             "k.grant.s",
             Transfer.AUTO,
-            Optional.of(new SnapshotId("s-older"))),
+            Optional.of(new SnapshotId("s-older")),
+            true),
         new TaskMessage.CommitTarget(
             HEAD,
             List.of(

@@ -5,13 +5,13 @@ import io.sealift.api.JobApi.PlannedTarget;
 import io.sealift.api.JobApi.TargetProblem;
 import io.sealift.api.Open;
 import io.sealift.coordinator.api.rest.DryRun;
-import io.sealift.coordinator.job.OlderVersions;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.CopyRules.Survey;
 import io.sealift.coordinator.rules.Hubs;
+import io.sealift.coordinator.rules.OlderVersions;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.KeyAlias;
@@ -21,7 +21,6 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.view.PastCopies;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.FailureCode;
-import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
@@ -107,7 +106,9 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
             .filter(key -> !key.equals(KeyReference.DEFAULT))
             .map(Open::of),
         target.map(planned -> KeyAlias.nameOf(state, planned.keyReference())),
-        bases.stream().findFirst().map(disk -> owner(state, plan, disk)),
+        bases.stream()
+            .findFirst()
+            .flatMap(disk -> new OlderVersions(state).describe(account, disk)),
         transferred,
         seconds,
         secondsToTransfer(past, limit, measured, plan.bytes())
@@ -190,15 +191,6 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
 
   private static Optional<Long> longer(Optional<Long> one, Optional<Long> other) {
     return Stream.concat(one.stream(), other.stream()).max(Comparator.naturalOrder());
-  }
-
-  /** Returns the id of the disk's image, or of the disk if a snapshot is copied. */
-  private static String owner(ClusterState state, CopyPlan plan, SnapshotId disk) {
-    return state.images().madeOf(disk).stream()
-        .filter(image -> plan.sourceImage().isPresent())
-        .findFirst()
-        .map(ImageId::value)
-        .orElse(disk.value());
   }
 
   /** Returns the free space that an agent requires before it starts the copy. */

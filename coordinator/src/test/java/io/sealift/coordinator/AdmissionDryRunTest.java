@@ -97,6 +97,7 @@ class AdmissionDryRunTest {
         NOW,
         id,
         TestDigests.of(id),
+        Optional.empty(),
         true,
         Optional.empty());
   }

@@ -275,7 +275,8 @@ final class TestCluster implements AutoCloseable {
         pullTicket(source, target),
         grantTicket(source, target),
         transfer,
-        base);
+        base,
+        true);
   }
 
   void commit(

@@ -1,5 +1,6 @@
 package io.sealift.cli.terminal;
 
+import io.sealift.api.BaseJson;
 import io.sealift.api.ImageJson;
 import io.sealift.api.ImageJson.ImageDisk;
 import io.sealift.api.ImageJson.ImageHold;
@@ -149,6 +150,7 @@ public final class Details {
     return new Details()
         .add("Region", target.region())
         .add("Via", target.via())
+        .add("Reuses", target.base().map(BaseJson::name))
         .add("Image id", target.imageId())
         .add("Snapshot ids", Wording.list(target.snapshotIds()))
         .add("Key", target.keyName())

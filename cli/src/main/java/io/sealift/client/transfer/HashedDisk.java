@@ -8,6 +8,8 @@ import io.sealift.copy.FailureException;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.delta.Pages;
 import io.sealift.delta.SegmentSender;
+import io.sealift.delta.Sketcher;
+import io.sealift.digest.DiskSketch;
 import io.sealift.digest.ImageDigest;
 import io.sealift.disk.BlockHashes;
 import io.sealift.disk.DiskHashes;
@@ -16,6 +18,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -28,8 +31,8 @@ import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 
 /**
- * A local disk that was read once for its digest. It keeps the hashes of its blocks as far as the
- * memory allows, and computes the others again. Thread-safe.
+ * A local disk that was read once for its digest and its sketch. It keeps the hashes of its blocks
+ * as far as the memory allows, and computes the others again. Thread-safe.
  */
 public final class HashedDisk {
   private static final long SHOW_MILLIS = 200;
@@ -39,9 +42,12 @@ public final class HashedDisk {
 
   private final LocalDisk file;
   private final DiskHashes hashes;
+  private final DiskSketch sketch;
   private final Map<Integer, BlockHashes> kept;
 
-  private HashedDisk(LocalDisk file, DiskHashes hashes, Map<Integer, BlockHashes> kept) {
+  private HashedDisk(
+      LocalDisk file, DiskHashes hashes, DiskSketch sketch, Map<Integer, BlockHashes> kept) {
+    this.sketch = sketch;
     this.file = file;
     this.hashes = hashes;
     this.kept = kept;
@@ -76,15 +82,20 @@ public final class HashedDisk {
       for (LocalDisk file : files) {
         FileDisk disk = raw.get(disks.size());
         Map<Integer, BlockHashes> kept = new ConcurrentHashMap<>();
+        Sketcher sketcher = new Sketcher();
         List<Future<DiskHashes.Segment>> running =
             IntStream.range(0, disk.geometry().segmentCount())
-                .mapToObj(segment -> workers.submit(() -> hash(disk, segment, kept, room, done)))
+                .mapToObj(
+                    segment ->
+                        workers.submit(() -> hash(disk, segment, sketcher, kept, room, done)))
                 .toList();
         List<DiskHashes.Segment> segments = new ArrayList<>();
         for (Future<DiskHashes.Segment> segment : running) {
           segments.add(await(segment, () -> progress.report(done.get(), total)));
         }
-        disks.add(new HashedDisk(file, new DiskHashes(disk.geometry(), segments), kept));
+        disks.add(
+            new HashedDisk(
+                file, new DiskHashes(disk.geometry(), segments), sketcher.sketch(), kept));
       }
       for (LocalDisk file : files) {
         file.requireIntactAtEnd();
@@ -96,9 +107,14 @@ public final class HashedDisk {
   }
 
   private static DiskHashes.Segment hash(
-      FileDisk disk, int segment, Map<Integer, BlockHashes> kept, AtomicLong room, AtomicLong done)
+      FileDisk disk,
+      int segment,
+      Sketcher sketcher,
+      Map<Integer, BlockHashes> kept,
+      AtomicLong room,
+      AtomicLong done)
       throws FailureException {
-    BlockHashes hashes = disk.hashes(segment);
+    BlockHashes hashes = disk.readHashes(segment, sketcher::add);
     long bytes = (long) hashes.blocks().count() * BlockHash.LENGTH;
     if (bytes > 0 && room.addAndGet(-bytes) >= 0) {
       kept.put(segment, hashes);
@@ -135,7 +151,7 @@ public final class HashedDisk {
   }
 
   public ImportRequest.Disk description() {
-    return new ImportRequest.Disk(file.sizeBytes(), hashes.digest());
+    return new ImportRequest.Disk(file.sizeBytes(), hashes.digest(), Optional.of(sketch));
   }
 
   LocalDisk file() {

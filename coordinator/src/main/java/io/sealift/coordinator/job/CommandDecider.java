@@ -1,6 +1,5 @@
 package io.sealift.coordinator.job;
 
-import io.sealift.api.ImportRequest;
 import io.sealift.api.JobState;
 import io.sealift.api.Refusal;
 import io.sealift.api.RefusedException;
@@ -18,6 +17,7 @@ import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.job.key.KeyCommands;
 import io.sealift.coordinator.job.lifecycle.Decider;
+import io.sealift.coordinator.job.lifecycle.ImportJobs;
 import io.sealift.coordinator.job.lifecycle.JobControl;
 import io.sealift.coordinator.job.lifecycle.Rebuilding;
 import io.sealift.coordinator.job.region.KeyRingReplacement;
@@ -32,7 +32,6 @@ import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.FieldRules;
-import io.sealift.coordinator.rules.ImportRules;
 import io.sealift.coordinator.rules.KeyRules;
 import io.sealift.coordinator.rules.OperationRules;
 import io.sealift.coordinator.rules.QuotaRules;
@@ -85,7 +84,7 @@ record CommandDecider(DecisionContext context) implements Decider {
     if (command instanceof Command.SubmitCopy submit) {
       return copy(account, submit).value();
     } else if (command instanceof Command.SubmitImport submit) {
-      return importImage(account, submit).value();
+      return new ImportJobs(context).submit(account, submit).value();
     } else if (command instanceof Command.CompleteImport complete) {
       return completeImport(account, complete);
     } else if (command instanceof Command.ControlJob control) {
@@ -199,20 +198,6 @@ record CommandDecider(DecisionContext context) implements Decider {
     }
     return new CopyRules(state(), policy().catalog(), policy().maxTargets(), account)
         .check(submit.request(), submit.options());
-  }
-
-  private CopyJobId importImage(AccountId account, Command.SubmitImport submit) {
-    ImportRequest request = submit.request();
-    return jobs()
-        .accepted(account, request.requestToken(), request)
-        .orElseGet(
-            () ->
-                jobs()
-                    .importImage(
-                        account,
-                        new ImportRules(state(), account).upload(policy().catalog(), request),
-                        submit)
-                    .jobId());
   }
 
   private AccountResources own(AccountId account) {

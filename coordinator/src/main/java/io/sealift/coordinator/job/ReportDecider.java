@@ -11,6 +11,7 @@ import io.sealift.coordinator.job.lifecycle.Rebuilding;
 import io.sealift.coordinator.job.region.RebuildReports;
 import io.sealift.coordinator.job.scrub.FaultySources;
 import io.sealift.coordinator.job.scrub.SnapshotChecks;
+import io.sealift.coordinator.rules.OlderVersions;
 import io.sealift.coordinator.rules.QuotaRules;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.CopyTask.Segment;
@@ -103,7 +104,7 @@ record ReportDecider(DecisionContext context) implements Decider {
       Optional<SnapshotId> base =
           snapshot.base().isPresent()
               ? snapshot.base()
-              : olderVersions.best(target.get(), disk, snapshot);
+              : olderVersions.ofCopy(target.get(), disk, snapshot);
       changes().put(snapshot.prepared(report.snapshots().get(disk)).withBase(base));
     }
     task(report).ifPresent(task -> changes().remove(task.key()));

@@ -10,7 +10,7 @@ import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Unusable;
 import io.sealift.copy.RegionId;
-import io.sealift.digest.DiskDigest;
+import io.sealift.copy.SnapshotId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -87,18 +87,18 @@ public final class Hubs {
   }
 
   /**
-   * Whether a job, also a repair, brings one of these disks to the hub. An import does not count,
-   * because it only claims its digests.
+   * Whether a job brings one of these disks to the hub: a copy, a repair, or an import that fills
+   * their version. Other imports do not count, because they only claim their digests.
    */
   public static boolean isComing(ClusterState state, RegionId hub, List<Snapshot> disks) {
-    Set<DiskDigest> digests = disks.stream().map(Snapshot::digest).collect(Collectors.toSet());
+    Set<SnapshotId> origins = disks.stream().map(Snapshot::origin).collect(Collectors.toSet());
     return state
         .references()
         .targetsIn(hub)
-        .filter(target -> !target.imported() && target.account().equals(disks.get(0).account()))
+        .filter(target -> target.account().equals(disks.get(0).account()))
         .flatMap(target -> target.snapshots().stream())
         .flatMap(id -> state.snapshot(id).stream())
-        .anyMatch(disk -> digests.contains(disk.digest()));
+        .anyMatch(disk -> origins.contains(disk.origin()));
   }
 
   /**

@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param transfer how the client sends the blocks, unless its user chooses another way
  * @param bases the disks of the older version that the request names, or none
  * @param version empty for an image without a name
+ * @param seed set if the version exists already
  */
 public record ImportPlan(
     RequestToken token,
@@ -31,7 +32,8 @@ public record ImportPlan(
     List<SnapshotId> bases,
     Optional<VersionId> version,
     Optional<String> label,
-    Optional<ImportedFrom> importedFrom) {
+    Optional<ImportedFrom> importedFrom,
+    Optional<Seed> seed) {
   public ImportPlan {
     bases = List.copyOf(bases);
     disks = List.copyOf(disks);

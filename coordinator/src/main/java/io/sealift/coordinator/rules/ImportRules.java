@@ -10,8 +10,8 @@ import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.FamilyId;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Traits;
-import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
@@ -24,6 +24,7 @@ import io.sealift.protocol.Transfer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** The rules for importing images. */
@@ -34,7 +35,13 @@ public record ImportRules(ClusterState state, AccountId account) {
   private static final Pattern ADDRESS =
       Pattern.compile("(?=.{0,1000}$)https?://[!-~&&[^/@?#]]+(/[!-~&&[^?#]]*)?");
 
-  public ImportPlan upload(CatalogPolicy policy, ImportRequest request) {
+  /**
+   * Plans an import: a new version, or the region's copy of an existing one.
+   *
+   * @param isInScope whether the scope of the importing access key covers an image
+   */
+  public ImportPlan upload(
+      CatalogPolicy policy, ImportRequest request, Predicate<Image> isInScope) {
     RegionId region = requireWellFormed(request);
     AccountResources own = new AccountResources(state, account);
     Image.Attributes attributes =
@@ -57,25 +64,40 @@ public record ImportRules(ClusterState state, AccountId account) {
                 .map(FieldRules::transfer)
                 .or(() -> ruleTransfer(policy, new FamilyId(account, request.name()), region)));
     request.baseId().ifPresent(id -> FieldRules.requireBaseAllowed("baseId", transfer));
+    Optional<Seed> seed = seed(request, isInScope);
+    Optional<Image> original = seed.map(Seed::original);
+    KeyReference key = key(own, region, request, seed);
+    seed.ifPresent(found -> found.requireReplaceable(state, key));
     return new ImportPlan(
         FieldRules.token(request.requestToken()),
         region,
-        attributes,
-        traits(request),
-        key(own, region, request),
+        original.map(Image::attributes).orElse(attributes),
+        original
+            .map(image -> ImageProfile.of(state, image.imageId()).traits())
+            .orElse(traits(request)),
+        key,
         disks(request.disks()),
         transfer,
         request.baseId().map(id -> own.requireDisks("baseId", region, id)).orElse(List.of()),
-        Optional.of(version(request)),
+        Optional.of(original.map(Image::version).orElseGet(() -> version(request))),
         request.label(),
-        request.importedFrom());
+        request.importedFrom(),
+        seed);
+  }
+
+  /** Returns the existing version that the import would fill in its region. */
+  public Optional<Seed> seed(ImportRequest request, Predicate<Image> isInScope) {
+    return Seed.find(
+        new FamilyVersions(state, new FamilyId(account, request.name())),
+        requireWellFormed(request),
+        request.build(),
+        isInScope);
   }
 
   /**
-   * Returns the newest finished version, if the import would only repeat it and a copy is usable. A
-   * reported copy does not count, so that an import can replace a forged one. Refuses malformed
-   * fields and a withdrawn build, as the import would. A request without disks equals no version,
-   * so a client can check its fields before it reads the disks.
+   * Returns the newest finished version, if the import would only repeat it and a copy is usable.
+   * Refuses malformed fields and a withdrawn build, as the import would. A request without disks
+   * equals no version, so a client can check its fields before it reads the disks.
    */
   public Optional<VersionId> upToDate(ImportRequest request) {
     var unused = requireWellFormed(request);
@@ -87,14 +109,7 @@ public record ImportRules(ClusterState state, AccountId account) {
         .filter(family::isFinished)
         .findFirst()
         .map(Version::id)
-        .filter(
-            newest ->
-                family
-                    .images(newest)
-                    .filter(family::isUsable)
-                    .filter(image -> !Mismatch.isReportedByOwner(state, image))
-                    .flatMap(image -> image.build(state).stream())
-                    .anyMatch(wanted::matches));
+        .filter(newest -> Seed.equalImages(family, newest, wanted).findAny().isPresent());
   }
 
   /** Refuses a new version that would bring a withdrawn build back, as a repeated CI job does. */
@@ -158,20 +173,27 @@ public record ImportRules(ClusterState state, AccountId account) {
     return region;
   }
 
-  private static KeyReference key(AccountResources own, RegionId region, ImportRequest request) {
+  /** Unless the request chooses a key, a seed gets the key that a copy would have got. */
+  private static KeyReference key(
+      AccountResources own, RegionId region, ImportRequest request, Optional<Seed> seed) {
     boolean encrypt = request.encrypt().orElse(false);
     if (request.keyId().isPresent() && !encrypt) {
       throw new RefusedException(Reason.KEY_WITHOUT_ENCRYPT, "keyId");
     }
-    return request
-        .keyId()
-        .map(id -> own.requireEncryptingKey("keyId", region, id))
-        .or(
-            () ->
-                request.encrypt().isPresent()
-                    ? Optional.empty()
-                    : own.ruleKey("keyId", new FamilyId(own.account(), request.name()), region))
-        .orElse(encrypt ? KeyReference.SERVICE : KeyReference.DEFAULT);
+    if (request.encrypt().isPresent()) {
+      return request
+          .keyId()
+          .map(id -> own.requireEncryptingKey("keyId", region, id))
+          .orElse(encrypt ? KeyReference.SERVICE : KeyReference.DEFAULT);
+    }
+    return seed.flatMap(Seed::replaced)
+        .filter(Image::isBeingMade)
+        .map(Image::keyReference)
+        .or(() -> own.ruleKey("keyId", new FamilyId(own.account(), request.name()), region))
+        .orElse(
+            seed.filter(found -> found.original().isEncrypted()).isPresent()
+                ? KeyReference.SERVICE
+                : KeyReference.DEFAULT);
   }
 
   private static List<ImportRequest.Disk> disks(List<ImportRequest.Disk> disks) {

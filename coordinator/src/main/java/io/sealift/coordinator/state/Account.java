@@ -38,6 +38,13 @@ public record Account(
         .collect(Collectors.toUnmodifiableSet());
   }
 
+  /** Whether the account has this access key, and the key's scope includes the image. */
+  public boolean covers(String accessKeyId, Image image) {
+    return accessKeys.stream()
+        .filter(key -> key.id().equals(accessKeyId))
+        .anyMatch(key -> key.scope().map(scope -> scope.covers(accountId, image)).orElse(true));
+  }
+
   /**
    * An access key. Its secret is encrypted under the coordinators' own key and stored in base64.
    */

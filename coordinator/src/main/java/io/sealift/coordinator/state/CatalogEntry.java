@@ -10,6 +10,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.digest.DiskDigest;
+import io.sealift.digest.DiskSketch;
 import io.sealift.protocol.CatalogText;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.JsonMessageCodec;
@@ -39,6 +40,7 @@ public record CatalogEntry(
     AccountId owner,
     SnapshotPlan plan,
     SnapshotId origin,
+    Optional<DiskSketch> sketch,
     KeyReference key,
     String name,
     CopyJobId jobId,
@@ -101,6 +103,7 @@ public record CatalogEntry(
         snapshot.account(),
         snapshot.plan(),
         snapshot.origin(),
+        snapshot.sketch(),
         snapshot.keyReference(),
         place.name(),
         place.jobId(),

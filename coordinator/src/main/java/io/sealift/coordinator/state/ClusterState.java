@@ -39,6 +39,7 @@ public final class ClusterState {
   private final ShareIndex shares = new ShareIndex(this);
   private final ImageIndex images = new ImageIndex(this);
   private final HealthIndex health = new HealthIndex(this);
+  private final ContentIndex contents = new ContentIndex(this);
   private final ProtectionIndex protection = new ProtectionIndex(this);
   private final FamilyIndex families = new FamilyIndex();
   private final JobIndex jobs = new JobIndex();
@@ -65,6 +66,7 @@ public final class ClusterState {
     snapshots.changed(before, entity);
     images.changed(before, entity);
     health.changed(before, entity);
+    contents.changed(before, entity);
     protection.changed(before, entity);
     families.changed(before, entity);
     jobs.changed(before, entity);
@@ -240,6 +242,10 @@ public final class ClusterState {
 
   public HealthIndex health() {
     return health;
+  }
+
+  public ContentIndex contents() {
+    return contents;
   }
 
   public ProtectionIndex protection() {

@@ -7,6 +7,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.digest.DiskDigest;
+import io.sealift.digest.DiskSketch;
 import io.sealift.protocol.CommittedSnapshot;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.SnapshotCheck;
@@ -28,6 +29,7 @@ import java.util.Optional;
  *     SealedSegment}s
  * @param origin the imported snapshot that all its copies descend from
  * @param digest names its plain bytes. The importing client fixes it, and every copy inherits it
+ * @param sketch shows which other disks are similar. It is inherited like the digest
  * @param compressed whether the store may compress its blocks. Every copy inherits it, too
  * @param damage set while the status is {@code DAMAGED}. A lost snapshot keeps it, in case it is
  *     found
@@ -50,6 +52,7 @@ public record Snapshot(
     Instant createdAt,
     SnapshotId origin,
     DiskDigest digest,
+    Optional<DiskSketch> sketch,
     boolean compressed,
     Optional<Damage> damage)
     implements Entity, SnapshotBuilder.With {

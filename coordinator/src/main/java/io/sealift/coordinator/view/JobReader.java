@@ -11,6 +11,7 @@ import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
 import io.sealift.coordinator.progress.TargetTrace;
+import io.sealift.coordinator.rules.OlderVersions;
 import io.sealift.coordinator.rules.RuleRetry;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
@@ -136,6 +137,10 @@ public final class JobReader {
     return new TargetJson(
         target.region(),
         target.hop().map(Hop::via),
+        target.snapshots().stream()
+            .flatMap(id -> state.snapshot(id).flatMap(Snapshot::base).stream())
+            .flatMap(base -> new OlderVersions(state).describe(target.account(), base).stream())
+            .findFirst(),
         target.imageId(),
         target.snapshots(),
         KeyAlias.nameOf(state, target.keyReference()),

@@ -4,6 +4,7 @@ import static io.sealift.coordinator.api.TestCluster.EAST;
 import static io.sealift.coordinator.api.TestCluster.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.BaseJson;
 import io.sealift.api.JobApi.PlannedTarget;
 import io.sealift.api.JobApi.TargetProblem;
 import io.sealift.api.Open;
@@ -32,7 +33,7 @@ final class DryRunTest extends WithApi {
             3,
             Optional.of(KeyReference.SERVICE).map(Open::of),
             Optional.empty(),
-            Optional.of("m-old"),
+            Optional.of(new BaseJson("m-old", "web:1")),
             Optional.of(5L),
             Optional.of(4L),
             Optional.of(14L),
@@ -56,7 +57,8 @@ final class DryRunTest extends WithApi {
         .isEqualTo(
             """
             {"dryRun":true,"targets":[{"region":"east","present":false,"bytes":17,"queuePlace":3,\
-            "keyId":"alias/acs/ecs","baseId":"m-old","estimatedTransferBytes":5,\
+            "keyId":"alias/acs/ecs","base":{"id":"m-old","name":"web:1"},\
+            "estimatedTransferBytes":5,\
             "estimatedSeconds":4,"estimatedFullSeconds":14,"storeFreeBytes":50,\
             "keyCheck":"UNANSWERED","route":[]}]}\
             """);

@@ -257,6 +257,7 @@ final class SameWishTest {
             like.createdAt(),
             OLD_DISK,
             TestDigests.of(OLD_DISK),
+            Optional.empty(),
             true,
             Optional.empty()));
     api.cluster.put(

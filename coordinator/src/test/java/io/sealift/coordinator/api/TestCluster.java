@@ -113,6 +113,7 @@ final class TestCluster {
         NOW,
         new SnapshotId(id),
         TestDigests.of(new SnapshotId(id)),
+        Optional.empty(),
         true,
         Optional.empty());
   }

@@ -245,6 +245,7 @@ final class TestEntities {
         AT,
         TARGET,
         TestDigests.of(TARGET),
+        Optional.empty(),
         true,
         Optional.empty());
   }

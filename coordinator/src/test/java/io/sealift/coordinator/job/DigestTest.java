@@ -19,6 +19,7 @@ import io.sealift.coordinator.command.FamilyCommand.VersionAction;
 import io.sealift.coordinator.rules.Hubs;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.rules.ImportRules;
+import io.sealift.coordinator.rules.OlderVersions;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Family;
 import io.sealift.coordinator.state.Image;
@@ -115,7 +116,9 @@ class DigestTest {
 
     assertThat(find(ACME, "web@" + digest("a"))).isEqualTo(1);
     assertThat(upToDate(request("web", "s"))).isEmpty();
-    assertThat(new OlderVersions(state).ofImport(claim, 0, claimed))
+    assertThat(
+            new OlderVersions(state)
+                .ofImport(claim, 0, claimed, image -> image.version().family().equals(WEB)))
         .contains(web.image(1, NORTH).snapshots().get(0));
     assertThat(Hubs.isComing(state, NORTH, List.of(claimed))).isFalse();
     TargetCopy copy = web.copied("secret", TestImages.named(SOUTH, "web", empty()));

@@ -65,6 +65,7 @@ final class TestImages {
                 .flatMap(from -> cluster.state.snapshot(from.snapshotId()))
                 .map(Snapshot::digest)
                 .orElse(TestDigests.of(id)),
+            Optional.empty(),
             like.compressed(),
             Optional.empty());
     cluster.state.apply(twin.key(), twin);

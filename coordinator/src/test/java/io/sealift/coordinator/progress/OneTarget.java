@@ -83,6 +83,7 @@ abstract class OneTarget {
         NOW,
         id,
         TestDigests.of(id),
+        Optional.empty(),
         true,
         Optional.empty());
   }

@@ -101,6 +101,7 @@ class PageCostTest {
             at,
             disk,
             TestDigests.of(disk),
+            Optional.empty(),
             true,
             Optional.empty()));
     put(

@@ -115,6 +115,7 @@ class PastCopiesTest {
             at(110),
             disk,
             TestDigests.of(disk),
+            Optional.empty(),
             true,
             Optional.empty());
     state.apply(snapshot.key(), snapshot);

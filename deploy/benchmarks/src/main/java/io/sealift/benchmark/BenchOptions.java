@@ -7,17 +7,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of the command line. */
 final class BenchOptions {
   static final String VERSIONS = "versions";
-  static final String DEBIAN = "debian";
-  static final String SCRUB = "scrub";
-
-  private static final Set<Peer> QUICK_PEERS = Set.of(Peer.SOCAT, Peer.OPENSSL);
 
   /** Where the images are stored. */
   enum Place {
@@ -28,8 +23,7 @@ final class BenchOptions {
   @Option(
       names = "--quick",
       description =
-          "Use one image of 1 GiB in memory, and fewer rounds and programs. Takes less than 5"
-              + " minutes.")
+          "Use one image of 1 GiB in memory, and fewer rounds. Takes less than 5" + " minutes.")
   boolean quick;
 
   @Option(names = "--json", paramLabel = "FILE", description = "Write all results to this file.")
@@ -88,8 +82,8 @@ final class BenchOptions {
       split = ",",
       paramLabel = "TEXT",
       description =
-          "Run only cases with one of these texts in their name. debian: only imports and exports"
-              + " of a Debian disk. versions: only its new versions. Default: all.")
+          "Run only cases with one of these texts in their name. versions: only new versions of a"
+              + " Debian disk. Default: all.")
   List<String> only = List.of();
 
   /** Whether to measure a part that a quick run does only on request. */
@@ -98,7 +92,7 @@ final class BenchOptions {
   }
 
   boolean wantsImages() {
-    return only.isEmpty() || !List.of(VERSIONS, DEBIAN).containsAll(only);
+    return only.isEmpty() || !only.equals(List.of(VERSIONS));
   }
 
   /** Whether to measure images in this place. A quick run uses only one place. */
@@ -111,19 +105,9 @@ final class BenchOptions {
     return kinds.isEmpty() ? !quick || kind == ImageKind.RANDOM : kinds.contains(kind);
   }
 
-  /**
-   * Whether to measure commands as new processes. They are compared with each other, so all run.
-   */
-  boolean wantsCommands() {
-    return wantsCase("status, import, export");
-  }
-
-  /** Returns the programs to compare with. A quick run uses only some of them. */
+  /** Returns the programs to compare with. */
   List<Peer> peers() {
-    return Arrays.stream(Peer.values())
-        .filter(peer -> !quick || !only.isEmpty() || QUICK_PEERS.contains(peer))
-        .filter(peer -> wantsCase(peer.label()))
-        .toList();
+    return Arrays.stream(Peer.values()).filter(peer -> wantsCase(peer.label())).toList();
   }
 
   List<Case> chosen(List<Case> cases) {

@@ -2,7 +2,6 @@ package io.sealift.benchmark;
 
 import io.sealift.benchmark.image.ImageKind;
 import io.sealift.benchmark.image.ImageMaker;
-import io.sealift.benchmark.image.TestImage;
 import io.sealift.benchmark.measure.Group;
 import io.sealift.benchmark.measure.Rounds;
 import io.sealift.benchmark.measure.WorkDirectory;
@@ -24,7 +23,6 @@ final class BenchRun {
   /** Space for the image, two copies of it, and some reserve. */
   private static final long SPACE_FACTOR = 4;
 
-  private static final String SENT = "bytes sent";
   private static final int ROUNDS = 5;
   private static final int QUICK_ROUNDS = 3;
   private static final Duration WARM_UP = Duration.ofMinutes(2);
@@ -63,9 +61,9 @@ final class BenchRun {
     if (options.wantsImages() && (options.wants(BenchOptions.Place.DISK) || !inMemory)) {
       measureIn(BenchOptions.Place.DISK, disk, sizes);
     }
-    if (options.wants(BenchOptions.DEBIAN) || options.wants(BenchOptions.VERSIONS)) {
+    if (options.wants(BenchOptions.VERSIONS)) {
       new VersionRun(options, rounds, progress)
-          .measure(inMemory ? options.memoryDirectory : disk, inMemory, this::add);
+          .measure(inMemory ? options.memoryDirectory : disk, this::add);
     }
     return groups;
   }
@@ -86,16 +84,9 @@ final class BenchRun {
           if (options.wants(kind) && (kind != ImageKind.EXT4 || Programs.has("mkfs.ext4"))) {
             progress.accept(
                 "%s image of %d GiB".formatted(kind.name().toLowerCase(Locale.ROOT), size));
-            run.measure(kind, kind.make(maker, size * GIB), this::add);
+            run.measure(kind.make(maker, size * GIB), this::add);
           }
         }
-      }
-      if (place == BenchOptions.Place.MEMORY && options.wantsCase(SENT)) {
-        ImageMaker maker = new ImageMaker(work);
-        TestImage older = maker.small();
-        new UserRun(rounds, cluster, work, List.of())
-            .sentBytes(older, maker.newVersionOf(older))
-            .report(SENT + " for a new version of 128 MiB", this::add);
       }
     }
   }

@@ -1,10 +1,7 @@
 package io.sealift.benchmark;
 
-import io.sealift.benchmark.image.ImageMaker;
 import io.sealift.benchmark.image.TestImage;
-import io.sealift.benchmark.limit.Floor;
 import io.sealift.benchmark.measure.Case;
-import io.sealift.benchmark.measure.FirstTouch;
 import io.sealift.benchmark.measure.Group;
 import io.sealift.benchmark.measure.Outcome;
 import io.sealift.benchmark.measure.Rounds;
@@ -24,19 +21,18 @@ import java.util.function.Consumer;
 
 /**
  * Measures how much of a new version of a disk is sent, and how long that takes, if the target has
- * the older version. A rate limit takes the place of a link of 100 Mbit/s. Also measures imports
- * and exports of these disks.
+ * the older version. A rate limit takes the place of a link of 100 Mbit/s.
  */
 record VersionRun(BenchOptions options, Rounds rounds, Consumer<String> progress) {
   /** Our name in the table. */
   static final String PRODUCT = "Sealift";
 
-  private static final long GIB = 1L << 30;
+  static final String STORED = "stored bytes of the rebuilt disk";
+
   private static final long LINK = 12_500_000;
   private static final long NEEDED_SPACE = 10L << 30;
 
-  void measure(Path parent, boolean inMemory, Consumer<Group> done)
-      throws IOException, InterruptedException {
+  void measure(Path parent, Consumer<Group> done) throws IOException, InterruptedException {
     try (WorkDirectory directory = new WorkDirectory(parent)) {
       Path work = directory.path();
       Path kept = options.debianDisks;
@@ -47,35 +43,13 @@ record VersionRun(BenchOptions options, Rounds rounds, Consumer<String> progress
         done.accept(group(List.of(new Outcome.NotMeasured("all versions", skipReason.get()))));
         return;
       }
-      if (options.wants(BenchOptions.DEBIAN)) {
-        measureUsers(
-            work, disks, Optional.of(new FirstTouch(work, GIB)).filter(any -> inMemory), done);
-      }
-      if (options.wants(BenchOptions.VERSIONS)) {
-        try (BenchCluster cluster = BenchCluster.start(work.resolve("cluster"))) {
-          done.accept(group(measure(cluster, disks, work.resolve("other"))));
-        }
-      }
-    }
-  }
 
-  private void measureUsers(
-      Path work, Path disks, Optional<FirstTouch> memory, Consumer<Group> done)
-      throws IOException, InterruptedException {
-    TestImage random = new ImageMaker(work).random(GIB);
-    TestImage rebuilt = DebianVersion.REBUILT.in(disks);
-    List<Outcome> limits = rounds.measure(Floor.parts(random, rebuilt, work), GIB, memory);
-    Files.delete(random.file());
-    ImageRun.withFloors(limits).report("limits for the Debian disk", done);
-    try (BenchCluster cluster = BenchCluster.start(work.resolve("users"))) {
-      UserRun user = new UserRun(rounds, cluster, work, limits);
-
-      try (SourceImage source = SourceImage.importInto(cluster, rebuilt)) {
-        user.commands(source, memory).report("Debian disk: new processes", done);
-        user.storeAndTraffic(source).report("Debian disk: store and traffic", done);
+      try (BenchCluster cluster = BenchCluster.start(work.resolve("cluster"))) {
+        done.accept(group(measure(cluster, disks, work.resolve("other"))));
       }
-      user.sentBytes(DebianVersion.OLDER.in(disks), rebuilt)
-          .report("bytes sent for the rebuilt Debian disk", done);
+      try (BenchCluster cluster = BenchCluster.start(work.resolve("reuse"))) {
+        new ReuseRun(rounds, cluster, disks, work).measure(done);
+      }
     }
   }
 
@@ -108,26 +82,23 @@ record VersionRun(BenchOptions options, Rounds rounds, Consumer<String> progress
     for (DebianVersion version : DebianVersion.values()) {
       TestImage image = version.in(disks);
       TestImage older = version == DebianVersion.OLDER ? nothing : DebianVersion.OLDER.in(disks);
-      List<Outcome> missing = new ArrayList<>();
+
       try (SourceImage source = SourceImage.importInto(cluster, image)) {
         List<Case> cases = new ArrayList<>();
         cases.add(new ApiCopy(source).limited(version.copiedBy(PRODUCT), LINK));
         if (!options.quick) {
           for (OtherProgram program : comparedWith(version)) {
-            String name = version.copiedBy(program.label());
-            program
-                .missing()
-                .ifPresentOrElse(
-                    reason -> missing.add(new Outcome.NotMeasured(name, reason)),
-                    () -> cases.add(program.send(name, older, image, other, LINK)));
+            cases.add(program.send(version.copiedBy(program.label()), older, image, other, LINK));
           }
         }
         outcomes.addAll(rounds.measure(cases, source.dataBytes(), Optional.empty()));
-        outcomes.addAll(missing);
-        if (version == DebianVersion.OLDER) {
-          // The copy stays, as the older version of the next ones.
-          source.copy(Optional.empty());
+        if (version == DebianVersion.REBUILT) {
+          outcomes.add(new Outcome.Value(STORED, source.storedPercent(), "% of the data"));
         }
+      }
+      if (version == DebianVersion.OLDER) {
+        // It stays in both regions, as the older version of the next ones.
+        SourceImage.importInto(cluster, image).copy(Optional.empty());
       }
     }
     return outcomes;

@@ -10,8 +10,8 @@ class BenchOptionsTest {
   @Test
   void aCaseCanBeChosenAsTheTableSpellsIt() {
     BenchOptions options = new BenchOptions();
-    options.only = List.of("LUKS");
+    options.only = List.of("SOCAT");
 
-    assertThat(options.peers()).containsExactly(Peer.QEMU_LUKS, Peer.QEMU_NBD);
+    assertThat(options.peers()).containsExactly(Peer.SOCAT, Peer.OPENSSL);
   }
 }

@@ -181,6 +181,8 @@ public final class UploadHandler {
     LinkSpeed link = links.get(upload.ticket().head().jobId());
     try (OlderVersion older = bases.on(work).open(base, upload.ticket().geometry())) {
       older.useFor(transfer);
+      // A ticket names only an older version that its holder may read.
+      older.allowAnyOffset();
       upload
           .source()
           .receive(

@@ -143,6 +143,9 @@ public record CopySegment(
         BlockBuffers.Loan loan = buffers.borrow(geometry.blockSizeBytes());
         OlderVersion older = bases.open(task.base(), geometry)) {
       older.useFor(task.transfer());
+      if (task.sourceHasBase()) {
+        older.allowAnyOffset();
+      }
       work.timer().lap(StageTimer.Stage.KEY_SERVICE);
       return receive(work, pull, older, loan);
     } finally {

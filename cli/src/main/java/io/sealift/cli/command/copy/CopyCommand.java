@@ -131,6 +131,7 @@ public final class CopyCommand extends FollowingCommand {
     boolean refused = false;
     for (PlannedTarget target : plan.targets()) {
       printout.line(target.region() + ": " + planned(target));
+      target.base().ifPresent(base -> printout.line("  reuses " + base.name()));
       target.waitingReason().ifPresent(reason -> printout.line("  " + reason));
       List<String> route = target.route().stream().map(RegionId::value).toList();
       if (!route.isEmpty() && !route.equals(List.of(source, target.region().value()))) {

@@ -75,7 +75,7 @@ public final class CopyOptions {
       paramLabel = "NAME",
       description =
           "Similar image in the target region. Its equal blocks are not sent. By default, the"
-              + " nearest version of the same name.")
+              + " most similar one.")
   private @Nullable String base;
 
   @Mixin private TransferOption transfer = new TransferOption();

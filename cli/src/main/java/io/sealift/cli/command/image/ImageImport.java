@@ -45,8 +45,9 @@ import picocli.CommandLine.Parameters;
     name = "import",
     description = {
       "Import a disk image file, a block device or standard input as the next version of its name.",
-      "If the newest version has the same digest, nothing changes. A withdrawn build is refused. If"
-          + " the import stops, run the same command again to continue."
+      "If the newest version has the same digest, nothing changes. If only other regions have that"
+          + " version, the import fills it in this region, and ends a running copy. A withdrawn"
+          + " build is refused. If the import stops, run the same command again to continue."
     })
 public final class ImageImport extends FollowingCommand {
   private static final String ANOTHER_TOKEN = "a new import needs another --request-token";
@@ -196,10 +197,16 @@ public final class ImageImport extends FollowingCommand {
       resumable();
       return send(client, disks, unfinished.accepted(), state);
     }
+    if (verdict instanceof NewestVersion.Fills fills) {
+      note(
+          "%s:%d has this content, so the import fills that version in region %s, with its label, description and tags"
+              .formatted(request.name(), fills.version(), request.region()));
+    }
+    // If the copy finishes first, 0 makes the coordinator refuse a new version.
+    int after = verdict instanceof NewestVersion.IsNew isNew ? isNew.after() : 0;
     ImportAccepted accepted;
     try {
-      accepted =
-          start(client, request, state, Optional.of(((NewestVersion.IsNew) verdict).after()));
+      accepted = start(client, request, state, Optional.of(after));
     } catch (RestFailure e) {
       if (!e.field().equals("afterVersion")) {
         throw e;

@@ -11,6 +11,7 @@ import io.sealift.api.JobJson;
 import io.sealift.api.Open;
 import io.sealift.api.TransferApi;
 import io.sealift.api.TransferApi.ImportAccepted;
+import io.sealift.api.TransferApi.ImportCheck;
 import io.sealift.api.VersionJson;
 import io.sealift.api.VersionJson.VersionCopy;
 import io.sealift.api.VersionJson.VersionState;
@@ -53,6 +54,9 @@ record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> n
   /** This image holds the same bytes. */
   record IsSame(ImageJson image) implements Verdict {}
 
+  /** The import creates the region's copy of this version. */
+  record Fills(int version) implements Verdict {}
+
   /** An unfinished import with the same digest. */
   record Continues(ImageJson image) implements Verdict {
     /** What its own client was answered, as far as the image says it. */
@@ -87,19 +91,47 @@ record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> n
         }
       }
     }
-    Optional<IsSame> same = check(client, request, notes);
+    ImportCheck check = client.call(TransferApi.CHECK_IMPORT, request);
+    if (check.fills().isPresent()) {
+      return fill(check.fills().get(), versions, joins);
+    }
+    Optional<IsSame> same = same(client, request, check, notes);
     return same.isPresent() ? same.get() : isNew;
   }
 
+  /** Joins an earlier import that fills the version, as {@link #compare} does for a new version. */
+  private Verdict fill(int number, List<VersionJson> versions, boolean joins)
+      throws IOException, InterruptedException {
+    Optional<VersionCopy> running =
+        versions.stream()
+            .filter(version -> joins && version.version() == number)
+            .flatMap(version -> version.regions().stream())
+            .filter(copy -> copy.region().value().equals(request.region()))
+            .filter(copy -> copy.state().isAnyOf(ImageStatus.WAITING, ImageStatus.CREATING))
+            .findFirst();
+    Optional<ImageJson> image = running.isEmpty() ? Optional.empty() : image(client, running.get());
+    if (image
+        .filter(found -> found.origin().equals(Optional.of(Open.of(ImageJson.Origin.IMPORT))))
+        .isPresent()) {
+      if (awaitEnd(image.get())) {
+        return compare(true);
+      }
+      if (hasKey(image.get(), request)) {
+        return new Continues(image.get());
+      }
+    }
+    return new Fills(number);
+  }
+
   /**
-   * Asks a coordinator whether the import is up to date. It refuses a withdrawn build.
+   * Returns the image that makes the import unnecessary.
    *
    * @return empty also if the access key may see no copy of the equal version
    */
-  private static Optional<IsSame> check(
-      ApiClient client, ImportRequest request, Consumer<String> notes)
+  private static Optional<IsSame> same(
+      ApiClient client, ImportRequest request, ImportCheck check, Consumer<String> notes)
       throws IOException, InterruptedException {
-    Optional<Integer> equal = client.call(TransferApi.CHECK_IMPORT, request).upToDate();
+    Optional<Integer> equal = check.upToDate();
     if (equal.isPresent()) {
       for (VersionJson version : versions(client, request.name())) {
         if (version.version() == equal.get()) {
@@ -137,14 +169,13 @@ record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> n
     if (image.isEmpty()) {
       return Optional.empty();
     }
-    return check(
-        client,
+    ImportRequest claimed =
         request.withDisks(
             image.get().disks().stream()
                 .map(disk -> new ImportRequest.Disk(disk.sizeBytes(), disk.digest()))
-                .toList()),
-        // Without a match the disks are compared, which gives the same notes.
-        note -> {});
+                .toList());
+    // Without a match the disks are compared, which gives the same notes.
+    return same(client, claimed, client.call(TransferApi.CHECK_IMPORT, claimed), note -> {});
   }
 
   private static boolean isOfSameFile(

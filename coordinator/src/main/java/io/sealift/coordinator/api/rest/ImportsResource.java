@@ -11,6 +11,7 @@ import io.sealift.api.TransferApi.ImportCheck;
 import io.sealift.api.TransferApi.UploadAnnouncement;
 import io.sealift.api.TransferApi.UploadComplete;
 import io.sealift.api.TransferApi.UploadReady;
+import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.api.agent.AgentUploads;
 import io.sealift.coordinator.api.http.Call;
@@ -18,8 +19,8 @@ import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.Command.CompleteImport;
 import io.sealift.coordinator.command.Command.SubmitImport;
-import io.sealift.coordinator.job.OlderVersions;
 import io.sealift.coordinator.rules.ImportRules;
+import io.sealift.coordinator.rules.OlderVersions;
 import io.sealift.coordinator.rules.QuotaRules;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
@@ -86,9 +87,16 @@ public record ImportsResource(TransferOffers offers, AgentUploads uploads) {
     call.services()
         .view()
         .visit(state -> Permissions.requireImport(state, call.identity(), request));
-    Optional<VersionId> equal =
-        call.read(state -> new ImportRules(state, call.account()).upToDate(request));
-    return completedFuture(Response.ok(new ImportCheck(equal.map(VersionId::number))));
+    return completedFuture(Response.ok(call.read(state -> check(state, call, request))));
+  }
+
+  private static ImportCheck check(ClusterState state, Call call, ImportRequest request) {
+    ImportRules rules = new ImportRules(state, call.account());
+    return new ImportCheck(
+        rules.upToDate(request).map(VersionId::number),
+        rules
+            .seed(request, call.identity()::covers)
+            .map(seed -> seed.original().version().number()));
   }
 
   private ImportAccepted accepted(Call call, CopyJobId id) {
@@ -113,7 +121,8 @@ public record ImportsResource(TransferOffers offers, AgentUploads uploads) {
   private CompletionStage<Response> uploadImport(Call call) {
     call.requireNoBody();
     CopyJobId id = call.id(ID, CopyJobId::new);
-    Found found = call.read(state -> found(state, target(state, call.account(), id)));
+    Found found =
+        call.read(state -> found(state, call.identity(), target(state, call.account(), id)));
     return completedFuture(
         Response.ok(
             offers.upload(
@@ -125,7 +134,7 @@ public record ImportsResource(TransferOffers offers, AgentUploads uploads) {
                 call.now())));
   }
 
-  private static Found found(ClusterState state, TargetCopy target) {
+  private static Found found(ClusterState state, Identity caller, TargetCopy target) {
     if (!(target.state() instanceof TargetState.Creating)) {
       throw RefusedException.conflict(
           "jobId", "the import accepts blocks only while it is CREATING");
@@ -133,11 +142,12 @@ public record ImportsResource(TransferOffers offers, AgentUploads uploads) {
     return new Found(
         target,
         IntStream.range(0, target.snapshots().size())
-            .mapToObj(position -> disk(state, target, position))
+            .mapToObj(position -> disk(state, caller, target, position))
             .toList());
   }
 
-  private static TransferOffers.Upload disk(ClusterState state, TargetCopy target, int position) {
+  private static TransferOffers.Upload disk(
+      ClusterState state, Identity caller, TargetCopy target, int position) {
     SnapshotId id = target.snapshots().get(position);
     Snapshot snapshot =
         state
@@ -150,7 +160,7 @@ public record ImportsResource(TransferOffers offers, AgentUploads uploads) {
             .prepared()
             .orElseThrow(
                 () -> RefusedException.conflict("jobId", "the import is not prepared yet")),
-        new OlderVersions(state).ofImport(target, position, snapshot),
+        new OlderVersions(state).ofImport(target, position, snapshot, caller::covers),
         QuotaRules.room(state, target.account(), target.region()),
         state.segments().of(id).values().stream()
             .map(receipt -> new SegmentFileName(receipt.segment(), receipt.attempt()))

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.BaseJson;
 import io.sealift.api.JobApi;
 import io.sealift.api.JobApi.AcceptedJob;
 import io.sealift.api.JobApi.AcceptedTarget;
@@ -12,6 +13,7 @@ import io.sealift.api.JobApi.PlannedTarget;
 import io.sealift.api.JobJson;
 import io.sealift.api.JobState;
 import io.sealift.api.RefusedException;
+import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Response.Event;
@@ -28,7 +30,6 @@ import io.sealift.coordinator.view.JobQuery;
 import io.sealift.coordinator.view.JobReader;
 import io.sealift.coordinator.view.ListPage;
 import io.sealift.coordinator.view.OperationWatch;
-import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.CopyRequest;
@@ -37,6 +38,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /** {@code /v1/jobs}. */
 public record JobsResource(
@@ -68,12 +70,12 @@ public record JobsResource(
   private CompletionStage<Response> getJob(Call call) {
     CopyJobId id = jobId(call);
     int waitMillis = call.query(JobWait.class).waitMillis().orElse(0);
-    JobJson job = job(call.account(), id);
+    JobJson job = job(call, id);
     if (waitMillis == 0 || !job.state().is(JobState.RUNNING)) {
       return CompletableFuture.completedFuture(Response.ok(job));
     }
     return ends.jobEnded(id, Duration.ofMillis(waitMillis))
-        .thenApplyAsync(ended -> Response.ok(job(call.account(), id)), call.services().workers());
+        .thenApplyAsync(ended -> Response.ok(job(call, id)), call.services().workers());
   }
 
   /** Returns the history of a job's targets. */
@@ -124,7 +126,7 @@ public record JobsResource(
       Optional<RegionId> region = call.body(JobControl.class).region();
       return call.send(
           new Command.ControlJob(id, region, action),
-          subject -> Response.ok(job(call.account(), new CopyJobId(subject))));
+          subject -> Response.ok(job(call, new CopyJobId(subject))));
     };
   }
 
@@ -137,7 +139,7 @@ public record JobsResource(
     }
     return call.send(
         new Command.LimitJob(id, limits.maxBytesPerSecond(), limits.priority()),
-        subject -> Response.ok(job(call.account(), id)));
+        subject -> Response.ok(job(call, id)));
   }
 
   /**
@@ -146,9 +148,10 @@ public record JobsResource(
    */
   private Response followJob(Call call) {
     CopyJobId id = jobId(call);
-    JobJson first = job(call.account(), id);
+    JobJson first = job(call, id);
     return new Response.Events(
-        call.account(), () -> jobs.job(first.account(), first.jobId()).map(JobsResource::event));
+        call.account(),
+        () -> jobs.job(first.account(), first.jobId()).map(job -> event(inScope(call, job))));
   }
 
   private static Event event(JobJson job) {
@@ -156,9 +159,23 @@ public record JobsResource(
         "job", job, job.state().is(JobState.RUNNING) ? Position.ONGOING : Position.LAST);
   }
 
-  private JobJson job(AccountId account, CopyJobId id) {
-    return jobs.job(account, id)
+  private JobJson job(Call call, CopyJobId id) {
+    return jobs.job(call.account(), id)
+        .map(job -> inScope(call, job))
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
+  }
+
+  /** Another access key may have started the import, with a base that this key must not see. */
+  private static JobJson inScope(Call call, JobJson job) {
+    Identity caller = call.identity();
+    Predicate<BaseJson> isSeen =
+        base ->
+            caller.scope().isEmpty()
+                || call.read(state -> state.image(base.id()).filter(caller::covers).isPresent());
+    return job.withTargets(
+        job.targets().stream()
+            .map(target -> target.withBase(target.base().filter(isSeen)))
+            .toList());
   }
 
   private static CopyJobId jobId(Call call) {

@@ -1,19 +1,16 @@
 package io.sealift.coordinator.job.lifecycle;
 
 import io.sealift.api.ImageStatus;
-import io.sealift.api.ImportRequest;
 import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand;
-import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.Hubs;
-import io.sealift.coordinator.rules.ImportPlan;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Hold;
@@ -24,7 +21,6 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
-import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
@@ -35,6 +31,7 @@ import io.sealift.copy.RequestToken;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.copy.SnapshotId;
 import io.sealift.digest.DiskDigest;
+import io.sealift.digest.DiskSketch;
 import io.sealift.digest.ImageDigest;
 import io.sealift.protocol.Transfer;
 import java.util.ArrayList;
@@ -160,18 +157,14 @@ public record JobFactory(DecisionContext context) implements Decider {
         addSnapshots(job, plan.sourceSnapshots(), wanted.region(), wanted.keyReference());
     Optional<ImageId> imageId =
         plan.sourceImage().map(source -> addCopy(job, wanted, snapshots, source));
-    wanted
-        .existing()
-        .filter(vacant -> Hold.on(state(), vacant.imageId()).isEmpty())
-        .ifPresent(
-            vacant -> new ImageRemoval(context).delete(vacant, CatalogCommand.Retention.DELETE));
+    wanted.existing().ifPresent(this::replace);
     if (imageId.isEmpty()) {
       snapshots.forEach(id -> describe(id, wanted));
     }
     addTarget(job, wanted, imageId, snapshots, plan.bytes());
   }
 
-  private void addTarget(
+  void addTarget(
       CopyJob job,
       CopyPlan.Target target,
       Optional<ImageId> imageId,
@@ -200,6 +193,13 @@ public record JobFactory(DecisionContext context) implements Decider {
                 Hubs.hop(state(), job, target.region())));
   }
 
+  /** Deletes a failed or lost image that a new one replaces, unless a disk still needs it. */
+  void replace(Image vacant) {
+    if (Hold.on(state(), vacant.imageId()).isEmpty()) {
+      new ImageRemoval(context).delete(vacant, CatalogCommand.Retention.DELETE);
+    }
+  }
+
   private ImageId addCopy(
       CopyJob job, CopyPlan.Target target, List<SnapshotId> disks, Image source) {
     Traits traits = ImageProfile.of(state(), source.imageId()).traits().ofCopy();
@@ -209,7 +209,7 @@ public record JobFactory(DecisionContext context) implements Decider {
     return image.imageId();
   }
 
-  private Image addImage(
+  Image addImage(
       CopyJob job,
       CopyPlan.Target target,
       Traits traits,
@@ -265,14 +265,28 @@ public record JobFactory(DecisionContext context) implements Decider {
     return made;
   }
 
-  /** What a new snapshot will hold. */
-  private record Content(SnapshotGeometry geometry, DiskDigest digest, boolean compressed) {
+  /**
+   * What a new snapshot will hold.
+   *
+   * @param origin empty for new content
+   */
+  record Content(
+      SnapshotGeometry geometry,
+      DiskDigest digest,
+      Optional<DiskSketch> sketch,
+      boolean compressed,
+      Optional<SnapshotId> origin) {
     static Content of(Snapshot other) {
-      return new Content(other.geometry(), other.digest(), other.compressed());
+      return new Content(
+          other.geometry(),
+          other.digest(),
+          other.sketch(),
+          other.compressed(),
+          Optional.of(other.origin()));
     }
   }
 
-  private SnapshotId addSnapshot(
+  SnapshotId addSnapshot(
       CopyJob job,
       RegionId region,
       String name,
@@ -297,65 +311,12 @@ public record JobFactory(DecisionContext context) implements Decider {
                 0,
                 Optional.empty(),
                 now(),
-                source.map(Snapshot::origin).orElse(id),
+                content.origin().orElse(id),
                 content.digest(),
+                content.sketch(),
                 content.compressed(),
                 Optional.empty()));
     return id;
-  }
-
-  public CopyJob importImage(AccountId account, ImportPlan plan, Command.SubmitImport submit) {
-    CopyJob job =
-        new CopyJob(
-            newJobId(),
-            account,
-            JobKind.IMPORT,
-            JobState.RUNNING,
-            plan.token(),
-            Optional.empty(),
-            Optional.empty(),
-            List.of(),
-            List.of(plan.region()),
-            CopyRules.DEFAULT_PRIORITY,
-            Optional.empty(),
-            now(),
-            Optional.empty(),
-            changes().cause(),
-            plan.version());
-    accept(
-        job,
-        submit.request(),
-        Optional.of(
-            ImageDigest.of(plan.disks().stream().map(ImportRequest.Disk::digest).toList())));
-    List<SnapshotId> snapshots = new ArrayList<>();
-    for (ImportRequest.Disk disk : plan.disks()) {
-      snapshots.add(
-          addSnapshot(
-              job,
-              plan.region(),
-              plan.attributes().name(),
-              new Content(
-                  SnapshotGeometry.ofSize(disk.sizeBytes()),
-                  disk.digest(),
-                  plan.transfer().allowsCompression()),
-              plan.keyReference(),
-              Optional.empty()));
-    }
-    CopyPlan.Target target = plan.target();
-    Image image = addImage(job, target, plan.traits(), snapshots, Optional.empty());
-    ledger()
-        .entered(
-            image,
-            plan.label(),
-            plan.importedFrom(),
-            submit.accessKeyId().map(key -> new Version.Importer(key, true)));
-    addTarget(
-        job,
-        target,
-        Optional.of(image.imageId()),
-        snapshots,
-        plan.disks().stream().mapToLong(ImportRequest.Disk::sizeBytes).sum());
-    return job;
   }
 
   /**
@@ -371,7 +332,7 @@ public record JobFactory(DecisionContext context) implements Decider {
     return before.map(AcceptedRequest::jobId);
   }
 
-  private void accept(CopyJob job, Object request, Optional<ImageDigest> digest) {
+  void accept(CopyJob job, Object request, Optional<ImageDigest> digest) {
     changes().put(job);
     remember(job.account(), job.requestToken(), job.jobId(), request);
     changes().tell(events().accepted(job, digest));

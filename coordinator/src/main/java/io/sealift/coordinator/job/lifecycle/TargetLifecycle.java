@@ -145,6 +145,9 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     imageStatus(target, ImageStatus.AVAILABLE);
     target.image(state()).ifPresent(ledger()::finished);
     new Rebuilding(context).finished(target);
+    if (target.imported()) {
+      new TargetSources(context).imported(target);
+    }
     for (SnapshotId id : target.snapshots()) {
       Snapshot made = state().snapshot(id).orElseThrow();
       // A source that has now sent the right bytes is trusted again.

@@ -2,6 +2,7 @@ package io.sealift.coordinator.job.lifecycle;
 
 import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.rules.Hubs;
+import io.sealift.coordinator.rules.OlderVersions;
 import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
@@ -72,7 +73,7 @@ public record TargetSources(DecisionContext context) implements Decider {
     for (int i = 0; i < sources.size(); i++) {
       Snapshot disk = state().snapshot(target.snapshots().get(i)).orElseThrow();
       if (disk.committed().isEmpty()) {
-        changes().put(disk.copiedFrom(sources.get(i).asSource()));
+        changes().put(withBaseForSource(target, i, disk.copiedFrom(sources.get(i).asSource())));
       }
     }
     List<SnapshotId> ids = sources.stream().map(Snapshot::snapshotId).toList();
@@ -92,6 +93,33 @@ public record TargetSources(DecisionContext context) implements Decider {
             .withBytesTotal(state().segments().plainBytes(ids));
     changes().put(changed);
     return changed;
+  }
+
+  /**
+   * Chooses the older version of a started copy again, because its new source may not be allowed to
+   * search the present one. A repair keeps the damaged disk, which has the same digest.
+   */
+  private Snapshot withBaseForSource(TargetCopy target, int position, Snapshot disk) {
+    boolean isEqual =
+        disk.base()
+            .flatMap(state()::snapshot)
+            .filter(base -> base.digest().equals(disk.digest()))
+            .isPresent();
+    return disk.prepared().isEmpty() || isEqual
+        ? disk
+        : disk.withBase(new OlderVersions(state()).ofCopy(target, position, disk));
+  }
+
+  /** Lets the running copies that have no older version use an image that was just imported. */
+  void imported(TargetCopy done) {
+    for (TargetCopy copy : state().references().targetsIn(done.region()).toList()) {
+      for (int i = 0; i < copy.snapshots().size() && !copy.imported(); i++) {
+        Snapshot disk = state().snapshot(copy.snapshots().get(i)).orElseThrow();
+        if (disk.base().isEmpty() && disk.committed().isEmpty()) {
+          changes().ensure(withBaseForSource(copy, i, disk));
+        }
+      }
+    }
   }
 
   /** Moves the targets that read a snapshot which its repair has just replaced. */

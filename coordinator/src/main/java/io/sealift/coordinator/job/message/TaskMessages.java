@@ -2,6 +2,7 @@ package io.sealift.coordinator.job.message;
 
 import io.sealift.api.BandwidthCalendar;
 import io.sealift.coordinator.job.lifecycle.CommitBatch;
+import io.sealift.coordinator.rules.OlderVersions;
 import io.sealift.coordinator.state.CatalogEntry;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
@@ -114,6 +115,9 @@ public record TaskMessages(ClusterState state, TaskTickets tickets, TextSigner e
     SourceSnapshot source = snapshot.source().orElseThrow();
     long segmentBytes = snapshot.geometry().segmentLength(work.segment());
     CommittedSnapshot manifest = snapshot(source.snapshotId()).committed().orElseThrow();
+    // After a stall, the older version is left out: one of its files may have caused it.
+    Optional<SnapshotId> base =
+        snapshot.base().filter(any -> target.transfer() != Transfer.FULL && !task.hasStalled());
     return new TaskMessage.CopySegment(
         task.head(),
         snapshot.plan(),
@@ -123,8 +127,10 @@ public record TaskMessages(ClusterState state, TaskTickets tickets, TextSigner e
         tickets.pull(task, source, work.segment(), limitedTime(task, segmentBytes)),
         tickets.grant(task, source),
         target.transfer(),
-        // After a stall, the older version is left out: one of its files may have caused it.
-        snapshot.base().filter(base -> target.transfer() != Transfer.FULL && !task.hasStalled()));
+        base,
+        base.flatMap(state::snapshot)
+            .filter(disk -> new OlderVersions(state).isStoredIn(source.region(), disk))
+            .isPresent());
   }
 
   private Duration limitedTime(CopyTask task, long segmentBytes) {

@@ -131,6 +131,7 @@ record CatalogAdditions(
         entry.createdAt(),
         entry.origin(),
         entry.plan().digest(),
+        entry.sketch(),
         entry.plan().compressed(),
         Optional.empty());
   }
@@ -301,6 +302,7 @@ record CatalogAdditions(
         sibling.createdAt(),
         disk.origin(),
         disk.digest(),
+        Optional.empty(),
         sibling.compressed(),
         Optional.empty());
   }

@@ -32,6 +32,7 @@ function lineOf(parts) {
     tone: 'good',
     text: [
       data,
+      parts.length === 1 && parts[0].base && t('plan.base', parts[0].base),
       parts.find(({ route }) => route.length > 2)?.route.join(' → ') ?? parts.find(({ waitingReason }) => waitingReason)?.waitingReason,
       sum('estimatedSeconds') > 0 && t('plan.time.about', { time: duration(sum('estimatedSeconds')) }),
       place > 0 && t('plan.place', { n: place }),

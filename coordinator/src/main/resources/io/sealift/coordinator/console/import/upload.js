@@ -155,9 +155,11 @@ const hasKey = (image, { keyId, encrypt }) => (keyId ? image.keyId === keyId : e
 
 /** The unfinished import of this digest with the wished region and key, as {jobId, version}. */
 async function unfinished(versions, digest, wish) {
-  for (const { version, label, regions } of versions.filter((each) => each.state === 'CREATING' && each.digest === digest)) {
+  for (const { version, label, regions } of versions.filter((each) => each.digest === digest)) {
     const { jobId, imageId } = regions.find(({ region }) => region === wish.region) || {};
-    if (jobId && (await isRunning(jobId)) && hasKey(await api.get('/v1/images/' + imageId), wish)) {
+    const image = jobId && (await isRunning(jobId)) && (await api.get('/v1/images/' + imageId));
+    // A running copy is not continued: a new import replaces it.
+    if (image && image.origin === 'IMPORT' && hasKey(image, wish)) {
       refuseIf(wish.label && wish.label !== label, 'import.otherLabel');
       return { jobId, version };
     }
@@ -181,12 +183,12 @@ async function uploadAlone(name, disk, wish, onProgress, signal) {
   const { diskDigest, imageDigest, segments } = await hashDisk(disk, (done) => onProgress({ step: 'hashing', done, total: disk.sizeBytes }), signal);
   const request = { requestToken: token(), ...wish, disks: [{ sizeBytes: disk.sizeBytes, digest: diskDigest }] };
   // The coordinator refuses a withdrawn build here.
-  const { upToDate } = await api.post('/v1/imports/check', request);
+  const { upToDate, fills } = await api.post('/v1/imports/check', request);
   const [family] = (await api.get('/v1/families', { name: wish.name, versions: NEAR })).families;
   const versions = family?.versions || [];
   const facts = { data: dataBytesOf(segments), hasRule: Boolean(family?.rule) };
   signal.throwIfAborted();
-  if (upToDate) {
+  if (upToDate && !fills) {
     const isHere = versions.find(({ version }) => version === upToDate)?.regions.some(({ region, state }) => region === wish.region && state === 'AVAILABLE');
     return { ...facts, sent: 0, version: upToDate, isSame: true, isElsewhere: isHere === false };
   }

@@ -32,6 +32,7 @@ function amountOf({ state, queuePlace, bytesDone, bytesTotal, bytesTransferred }
 
 const Facts = ({ target }) => [
   amountOf(target),
+  target.base && t('plan.base', target.base),
   target.attempts > 1 && t('job.attempts', { n: target.attempts }),
 ].filter(Boolean).join(' · ');
 

@@ -7,7 +7,6 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
@@ -18,7 +17,7 @@ import java.util.Random;
  */
 public record ImageMaker(Path directory) {
   private static final int CHUNK = 1 << 20;
-  private static final int PAGE = 4096;
+
   private static final int DATA_EVERY = 10;
 
   /** Two segments of a small disk. */
@@ -34,29 +33,6 @@ public record ImageMaker(Path directory) {
   /** A small image of random bytes, for warm-ups. */
   public TestImage small() throws IOException {
     return random("small.raw", SMALL_BYTES);
-  }
-
-  /** An image of 1 MiB, which shows the fixed costs of a command. */
-  public TestImage tiny() throws IOException {
-    return random("tiny.raw", CHUNK);
-  }
-
-  /**
-   * A new version of a small image. The first eighth is new, and half of each of its pages is zero.
-   * The second eighth has moved by one page.
-   */
-  public TestImage newVersionOf(TestImage older) throws IOException {
-    byte[] disk = Files.readAllBytes(older.file());
-    int eighth = disk.length / 8;
-    System.arraycopy(disk, eighth, disk, eighth + PAGE, eighth - PAGE);
-    Random random = new Random(eighth);
-    byte[] half = new byte[PAGE / 2];
-    Arrays.fill(disk, 0, eighth, (byte) 0);
-    for (int at = 0; at < eighth; at += PAGE) {
-      random.nextBytes(half);
-      System.arraycopy(half, 0, disk, at, half.length);
-    }
-    return new TestImage("random", Files.write(directory.resolve("newer.raw"), disk), disk.length);
   }
 
   private TestImage random(String name, long sizeBytes) throws IOException {

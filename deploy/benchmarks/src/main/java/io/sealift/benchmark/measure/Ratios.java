@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ToDoubleFunction;
 
 /** The results of a group, and the ratios between them that have goals. */
 public final class Ratios {
@@ -14,57 +15,38 @@ public final class Ratios {
     this.outcomes = new ArrayList<>(outcomes);
   }
 
-  /** Adds the processor time of a case, divided by its floor, if both were measured. */
-  public void toFloor(String name, Optional<Double> floor, Optional<Double> most) {
-    divide(name, series(name).map(Series::cpuSecondsPerGib), floor, most);
+  /** Adds the elapsed time of a case, divided by that of another one. */
+  public void toTime(String name, String other, Optional<Double> most) {
+    divide(name, other, Series::median, "x the time", most);
   }
 
-  /**
-   * Like the other {@code toFloor}, but first subtracts the processor time of a case that has only
-   * the fixed costs.
-   */
-  public void toFloor(String name, String fixed, Optional<Double> floor, Optional<Double> most) {
-    Optional<Double> cpu =
-        series(name)
-            .flatMap(
-                all ->
-                    series(fixed)
-                        .map(
-                            less ->
-                                all.cpuSecondsPerGib()
-                                    * (1 - less.cpuSeconds() / all.cpuSeconds())));
-    divide(name, cpu, floor, most);
+  /** Adds the processor time of a case, divided by that of another one. */
+  public void toProcessorTime(String name, String other, double most) {
+    divide(name, other, Series::cpuSeconds, "x the processor time", Optional.of(most));
+  }
+
+  /** Adds the traffic of a case, divided by that of another one with the same disk. */
+  public void toTraffic(String name, String other, double most) {
+    divide(name, other, Series::sentShare, "x the traffic", Optional.of(most));
   }
 
   private void divide(
-      String name, Optional<Double> cpu, Optional<Double> floor, Optional<Double> most) {
-    cpu.flatMap(used -> floor.map(least -> used / least))
-        .ifPresent(ratio -> add(name + " / floor", ratio, "x the processor time", most));
-  }
-
-  /** Adds the elapsed time of a case, divided by that of another one. */
-  public void toTime(String name, String other, Optional<Double> most) {
+      String name,
+      String other,
+      ToDoubleFunction<Series> value,
+      String unit,
+      Optional<Double> most) {
     series(name)
-        .flatMap(ours -> series(other).map(theirs -> ours.median() / theirs.median()))
-        .ifPresent(ratio -> add(name + " / " + other, ratio, "x the time", most));
-  }
-
-  public void add(String name, double value, String unit) {
-    outcomes.add(new Outcome.Value(name, value, unit));
-  }
-
-  /** Adds a value with an upper limit. */
-  public void add(String name, double value, String unit, double most) {
-    add(name, value, unit, Optional.of(most));
+        .flatMap(
+            ours ->
+                series(other)
+                    .map(theirs -> value.applyAsDouble(ours) / value.applyAsDouble(theirs)))
+        .ifPresent(ratio -> add(name + " / " + other, ratio, unit, most));
   }
 
   private void add(String name, double value, String unit, Optional<Double> most) {
-    add(name, value, unit);
+    outcomes.add(new Outcome.Value(name, value, unit));
     most.ifPresent(limit -> requirements.add(new Requirement.Limit(name, true, limit)));
-  }
-
-  public void require(List<Requirement> more) {
-    requirements.addAll(more);
   }
 
   /** Reports the group, unless it has no cases. */

@@ -95,7 +95,7 @@ public final class Rounds {
     }
 
     void measure(Optional<FirstTouch> memory) throws IOException, InterruptedException {
-      if (memory.isPresent() && of.writesImage) {
+      if (memory.isPresent()) {
         memory.get().touch();
       }
       samples.add(of.work.run());
@@ -109,7 +109,7 @@ public final class Rounds {
       }
       return failure.isPresent() || samples.isEmpty()
           ? new Outcome.NotMeasured(of.name, failure.orElse("no rounds"))
-          : new Series(of.name, of.bytes.orElse(groupBytes), samples);
+          : new Series(of.name, groupBytes, samples);
     }
   }
 }

@@ -14,19 +14,7 @@ public enum Peer {
   /** One TCP stream from a file to a file, not encrypted. */
   SOCAT("socat TCP to file", "socat", "socat", "socat", "-V"),
   /** One TCP stream that is encrypted before it is sent. */
-  OPENSSL("openssl enc | socat", "openssl", "openssl", "socat", "version"),
-  /** An encrypted copy in LUKS format. */
-  QEMU_LUKS("qemu-img to LUKS", "qemu-utils", "qemu-img", "qemu-img", "--version"),
-  /** The same copy, over a network block device. */
-  QEMU_NBD("qemu-img NBD to LUKS", "qemu-utils", "qemu-img", "qemu-nbd", "--version"),
-  /** An encrypted copy from a WebDAV server. */
-  RCLONE("rclone WebDAV to crypt", "rclone", "rclone", "rclone", "version"),
-  /** A copy between two repositories with different keys. */
-  RESTIC("restic copy", "restic", "restic", "restic", "version"),
-  /** A whole file over the daemon's protocol. */
-  RSYNC("rsync daemon", "rsync", "rsync", "rsync", "--version"),
-  /** A file that is assembled from a store of chunks. */
-  CASYNC("casync extract", "casync", "casync", "casync", "--version");
+  OPENSSL("openssl enc | socat", "openssl", "openssl", "socat", "version");
 
   private final String label;
   private final String debianPackage;
@@ -50,17 +38,7 @@ public enum Peer {
     Path own = directory.resolve(name().toLowerCase(Locale.ROOT));
     return new Case(label, new PeerCommands(this, image.toAbsolutePath(), own)::measure)
         .warmUps(0)
-        .every(interval())
         .atEnd(() -> Directories.delete(own));
-  }
-
-  /** Larger for programs that take several times as long as Sealift. */
-  private int interval() {
-    return switch (this) {
-      case CP, SOCAT, OPENSSL -> 1;
-      case QEMU_LUKS, RCLONE, RESTIC -> 3;
-      case QEMU_NBD, RSYNC, CASYNC -> 4;
-    };
   }
 
   public String label() {

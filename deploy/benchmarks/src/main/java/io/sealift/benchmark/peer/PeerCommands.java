@@ -8,9 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * How another program copies an image.
@@ -32,7 +30,7 @@ record PeerCommands(Peer peer, Path image, Path directory) {
    * too. In a memory file system, this takes no time.
    */
   Sample measure() throws IOException, InterruptedException {
-    prepare();
+    Files.createDirectories(directory);
     Stopwatch watch = Stopwatch.start();
     copy();
     Directories.syncAll(output());
@@ -49,36 +47,15 @@ record PeerCommands(Peer peer, Path image, Path directory) {
     return directory.resolve("copy");
   }
 
-  /** Creates what the next copy needs. This is not measured. */
-  private void prepare() throws IOException, InterruptedException {
-    boolean isFirst = Files.notExists(directory);
-    Files.createDirectories(directory);
-    if (peer == Peer.RESTIC) {
-      if (isFirst) {
-        restic("from", "init");
-        restic("from", "backup", image.toString());
-      }
-      restic("copy", "init");
-    } else if (peer == Peer.CASYNC && isFirst) {
-      casync("make", image);
-    }
-  }
-
   private void copy() throws IOException, InterruptedException {
     String source = image.toString();
     switch (peer) {
-      case CP -> run(Map.of(), "cp", source, output().toString());
+      case CP -> Programs.run(directory, List.of("cp", source, output().toString()), TIMEOUT);
       case SOCAT -> stream("FILE:" + source, List.of());
       case OPENSSL ->
           stream(
               "STDIN",
               List.of("openssl", "enc", "-aes-256-ctr", "-K", KEY, "-iv", IV, "-in", source));
-      case QEMU_LUKS -> luks(source);
-      case QEMU_NBD -> luksFromNbd();
-      case RCLONE -> rclone();
-      case RESTIC -> restic("copy", "copy", "--from-repo", file("from"));
-      case RSYNC -> rsync();
-      case CASYNC -> casync("extract", output());
     }
   }
 
@@ -92,13 +69,11 @@ record PeerCommands(Peer peer, Path image, Path directory) {
     String listen = "TCP-LISTEN:%d,bind=127.0.0.1,reuseaddr".formatted(port);
     List<String> sender = socat(from, "TCP:127.0.0.1:" + port);
     try (Programs.Running receiving =
-        Programs.start(directory, socat(listen, "CREATE:" + output()), Map.of())) {
+        Programs.start(directory, socat(listen, "CREATE:" + output()))) {
       receiving.awaitListener(port);
       try (Programs.Running sending =
           Programs.pipeline(
-              directory,
-              producer.isEmpty() ? List.of(sender) : List.of(producer, sender),
-              Map.of())) {
+              directory, producer.isEmpty() ? List.of(sender) : List.of(producer, sender))) {
         sending.await(TIMEOUT);
       }
       receiving.await(TIMEOUT);
@@ -107,114 +82,5 @@ record PeerCommands(Peer peer, Path image, Path directory) {
 
   private static List<String> socat(String from, String to) {
     return List.of("socat", "-b", BUFFER, "-u", from, to);
-  }
-
-  private void luks(String from) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of("qemu-img", "convert"));
-    // Writing out of order with the most coroutines is the fastest mode of qemu-img. The hash is
-    // used only for the password. With the default hash, qemu-img sometimes fails to measure its
-    // speed.
-    command.addAll(List.of("-W", "-m", "16"));
-    command.addAll(List.of("--object", "secret,id=s,data=benchmark"));
-    command.addAll(
-        List.of("-f", "raw", "-O", "luks", "-o", "key-secret=s,iter-time=10,hash-alg=sha512"));
-    command.addAll(List.of(from, output().toString()));
-    Programs.run(directory, command, TIMEOUT);
-  }
-
-  /** The same from a network block device. */
-  private void luksFromNbd() throws IOException, InterruptedException {
-    int port = FreePort.any();
-    List<String> server =
-        List.of("qemu-nbd", "-r", "-f", "raw", "-b", "127.0.0.1", "-p", "" + port, "" + image);
-    try (Programs.Running serving = Programs.start(directory, server, Map.of())) {
-      serving.awaitListener(port);
-      luks("nbd://127.0.0.1:" + port);
-      serving.await(TIMEOUT);
-    }
-  }
-
-  private void rclone() throws IOException, InterruptedException {
-    int port = FreePort.any();
-    String address = "127.0.0.1:" + port;
-    Map<String, String> environment =
-        Map.of(
-            "RCLONE_CONFIG",
-            file("none.conf"),
-            "RCLONE_CONFIG_FROM_TYPE",
-            "webdav",
-            "RCLONE_CONFIG_FROM_URL",
-            "http://" + address,
-            "RCLONE_CONFIG_TO_TYPE",
-            "crypt",
-            "RCLONE_CONFIG_TO_REMOTE",
-            output().toString(),
-            // "benchmark", in the form in which rclone stores passwords.
-            "RCLONE_CONFIG_TO_PASSWORD",
-            Programs.version("rclone", "obscure", "benchmark"));
-    List<String> serve = List.of("rclone", "serve", "webdav", folder(), "--addr", address);
-    try (Programs.Running serving = Programs.start(directory, serve, environment)) {
-      serving.awaitListener(port);
-      run(environment, "rclone", "copyto", "from:" + image.getFileName(), "to:copy.raw");
-    }
-  }
-
-  /** {@code restic} copies between repositories with different keys. */
-  private void restic(String repository, String... arguments)
-      throws IOException, InterruptedException {
-    Map<String, String> environment =
-        Map.of(
-            "RESTIC_PASSWORD",
-            "benchmark-" + repository,
-            "RESTIC_CACHE_DIR",
-            file("cache"),
-            "RESTIC_FROM_PASSWORD_COMMAND",
-            "echo benchmark-from");
-    List<String> command = new ArrayList<>(List.of("restic", "-q", "-r", file(repository)));
-    command.addAll(List.of(arguments));
-    Programs.run(directory, command, environment, TIMEOUT);
-  }
-
-  private void rsync() throws IOException, InterruptedException {
-    int port = FreePort.any();
-    Path configuration = directory.resolve("rsyncd.conf");
-    Files.writeString(
-        configuration,
-        """
-        use chroot = no
-        address = 127.0.0.1
-        port = %d
-        [images]
-        path = %s
-        read only = yes
-        uid = %s
-        gid = *
-        """
-            .formatted(port, folder(), System.getProperty("user.name")));
-    List<String> daemon = List.of("rsync", "--daemon", "--no-detach", "--config=" + configuration);
-    try (Programs.Running serving = Programs.start(directory, daemon, Map.of())) {
-      serving.awaitListener(port);
-      String source = "rsync://127.0.0.1:%d/images/%s".formatted(port, image.getFileName());
-      run(Map.of(), "rsync", "--whole-file", "--inplace", source, output().toString());
-    }
-  }
-
-  /** {@code casync} puts an image into its store, or extracts it. */
-  private void casync(String action, Path disk) throws IOException, InterruptedException {
-    String store = "--store=" + file("store.castr");
-    run(Map.of(), "casync", store, action, file("image.caibx"), disk.toString());
-  }
-
-  private void run(Map<String, String> environment, String... command)
-      throws IOException, InterruptedException {
-    Programs.run(directory, List.of(command), environment, TIMEOUT);
-  }
-
-  private String file(String name) {
-    return directory.resolve(name).toString();
-  }
-
-  private String folder() {
-    return image.resolveSibling("").toString();
   }
 }

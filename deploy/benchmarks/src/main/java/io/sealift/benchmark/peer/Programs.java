@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -49,26 +48,17 @@ public final class Programs {
 
   public static void run(Path directory, List<String> command, Duration timeout)
       throws IOException, InterruptedException {
-    run(directory, command, Map.of(), timeout);
-  }
-
-  public static void run(
-      Path directory, List<String> command, Map<String, String> environment, Duration timeout)
-      throws IOException, InterruptedException {
-    try (Running running = start(directory, command, environment)) {
+    try (Running running = start(directory, command)) {
       running.await(timeout);
     }
   }
 
-  public static Running start(Path directory, List<String> command, Map<String, String> environment)
-      throws IOException {
-    return pipeline(directory, List.of(command), environment);
+  public static Running start(Path directory, List<String> command) throws IOException {
+    return pipeline(directory, List.of(command));
   }
 
   /** Starts a pipeline: each program reads the output of the previous one. */
-  public static Running pipeline(
-      Path directory, List<List<String>> commands, Map<String, String> environment)
-      throws IOException {
+  public static Running pipeline(Path directory, List<List<String>> commands) throws IOException {
     File output = File.createTempFile("output", ".txt", directory.toFile());
     List<ProcessBuilder> builders = new ArrayList<>();
     for (List<String> command : commands) {
@@ -77,7 +67,7 @@ public final class Programs {
               .directory(directory.toFile())
               .redirectError(ProcessBuilder.Redirect.appendTo(output)));
     }
-    builders.forEach(builder -> builder.environment().putAll(environment));
+
     builders.get(builders.size() - 1).redirectOutput(ProcessBuilder.Redirect.appendTo(output));
     return new Running(ProcessBuilder.startPipeline(builders), commands.get(0), output.toPath());
   }
@@ -121,10 +111,6 @@ public final class Programs {
       String said = Files.readString(output, StandardCharsets.ISO_8859_1).strip();
       String end = said.substring(Math.max(0, said.length() - MAX_COMPLAINT));
       return new IOException("%s %s: %s".formatted(command.get(0), what, end));
-    }
-
-    public ProcessHandle handle() {
-      return processes.get(0).toHandle();
     }
 
     /** Waits until a program listens on a TCP port of this machine, without connecting to it. */

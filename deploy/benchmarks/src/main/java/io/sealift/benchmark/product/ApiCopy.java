@@ -20,27 +20,19 @@ public record ApiCopy(SourceImage source) {
    */
   private static final int WARM_UPS = 40;
 
-  public static String nameWithScrub(boolean scrubs) {
-    return "Sealift, scrub " + (scrubs ? "running" : "off");
-  }
-
   /** A copy at full speed. The small image is for warm-ups. */
   public Case unlimited(SourceImage small) {
     return new Case(NAME, this::run).warmUps(WARM_UPS, new ApiCopy(small)::run);
   }
 
+  /** A copy that only its link limits. */
+  public Case overLink(String name) {
+    return new Case(name, this::run);
+  }
+
   /** A copy with a limit for the bytes on the network. */
   public Case limited(String name, long maxBytesPerSecond) {
     return new Case(name, () -> run(Optional.of(maxBytesPerSecond)));
-  }
-
-  /**
-   * A copy with or without a scrub of its source region. The scrub starts before the copy, so it
-   * has its full default rate.
-   */
-  public Case withScrub(boolean scrubs, SourceImage small) {
-    return new Case(nameWithScrub(scrubs), () -> runWithScrub(scrubs))
-        .warmUps(WARM_UPS / 2, new ApiCopy(small)::run);
   }
 
   private Sample run() throws IOException, InterruptedException {
@@ -53,14 +45,5 @@ public record ApiCopy(SourceImage source) {
     Sample sample = watch.stop();
     source.cluster().delete(BenchCluster.TARGET, copy.imageId().orElseThrow().value());
     return new Sample(sample.seconds(), sample.cpuSeconds(), copy.bytesTransferred().orElseThrow());
-  }
-
-  private Sample runWithScrub(boolean scrubs) throws IOException, InterruptedException {
-    source.cluster().scrub(scrubs);
-    try {
-      return run();
-    } finally {
-      source.cluster().scrub(false);
-    }
   }
 }

@@ -1,33 +1,23 @@
 package io.sealift.benchmark.product;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.ImageApi;
 import io.sealift.api.ImageJson.ImageDisk;
-import io.sealift.api.RegionApi;
-import io.sealift.api.RegionApi.RegionsChange;
-import io.sealift.api.RegionChange;
-import io.sealift.api.RegionChangeBuilder;
-import io.sealift.api.VersionApi;
-import io.sealift.api.VersionApi.ImageLookup;
 import io.sealift.benchmark.image.TestImage;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.copy.AgentId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.StrictJson;
 import io.sealift.site.Sealift;
+import io.sealift.site.layout.Role;
+import io.sealift.site.layout.SettingsFile;
 import io.sealift.site.trial.TrialCluster;
 import io.sealift.site.trial.TrialSettings;
-import io.sealift.tls.TrustedAuthorities;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import javax.net.ssl.HttpsURLConnection;
 import picocli.CommandLine;
 
 /** A cluster with two regions in one directory, used through its API. */
@@ -77,6 +66,16 @@ public final class BenchCluster implements AutoCloseable {
     cluster = run(plan);
   }
 
+  /** Restarts the cluster, so that everybody reaches the source's blocks through this link. */
+  public void moveBehind(SlowLink link) throws IOException, InterruptedException {
+    stop();
+    SettingsFile agent = new SettingsFile(Role.AGENT, plan.layout().site(SOURCE));
+    agent.set("agent.block-port", link.farPort());
+    agent.set("agent.advertised-block-port", link.nearPort());
+    agent.save();
+    resume();
+  }
+
   /** After a failure, the whole program ends, and with it the cluster. */
   private static TrialCluster run(TrialSettings plan) throws IOException, InterruptedException {
     try {
@@ -93,46 +92,6 @@ public final class BenchCluster implements AutoCloseable {
     } catch (CommandFailure | TimeoutException e) {
       throw new IOException(e.getMessage(), e);
     }
-  }
-
-  /** Starts or ends the scrub of the source region, and returns when it has. */
-  void scrub(boolean runs) throws IOException, InterruptedException {
-    RegionChange change =
-        RegionChangeBuilder.builder().scrubEverySeconds(Optional.of(runs ? 1L : 0L)).build();
-    client().call(RegionApi.CHANGE_REGIONS, new RegionsChange(List.of(SOURCE.value()), change));
-    await("the scrub", () -> runs == isScrubbing());
-  }
-
-  private boolean isScrubbing() throws IOException, InterruptedException {
-    return client().call(RegionApi.LIST_REGIONS).regions().stream()
-        .anyMatch(region -> region.scrub().running());
-  }
-
-  /** Returns the sum of the source agent's series that have this name and contain this label. */
-  double counted(String metric, String label) throws IOException {
-    URI address = URI.create(cluster.metrics(AgentId.of(SOURCE, 1)));
-    HttpsURLConnection connection = (HttpsURLConnection) address.toURL().openConnection();
-    connection.setSSLSocketFactory(
-        TrustedAuthorities.context(cluster.login().authorities().orElseThrow()).getSocketFactory());
-    // An agent's certificate names its region, and no address.
-    connection.setHostnameVerifier((host, session) -> host.equals(address.getHost()));
-    try (InputStream page = connection.getInputStream()) {
-      return new String(page.readAllBytes(), UTF_8)
-          .lines()
-          .filter(line -> line.startsWith(metric + "{") && line.contains(label))
-          .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-          .sum();
-    }
-  }
-
-  /** The bytes that the source agent has counted for this path, such as {@code downloaded}. */
-  public double sourceBytes(String path) throws IOException {
-    return counted("sealift_bytes_total", "path=\"%s\"".formatted(path));
-  }
-
-  /** The requests for blocks that the source agent has got from servers. */
-  double readRequests() throws IOException {
-    return counted("sealift_agent_read_requests_total", "");
   }
 
   ApiClient client() {
@@ -160,19 +119,6 @@ public final class BenchCluster implements AutoCloseable {
       throw new IOException("nothing was imported: %s has this content already".formatted(name));
     }
     return imported.path("imageId").asText();
-  }
-
-  /** Returns the id of the newest image with this name. */
-  String imageId(String name) throws IOException, InterruptedException {
-    return client()
-        .call(VersionApi.LOOK_UP_IMAGE, new ImageLookup(Optional.of(name), Optional.empty()))
-        .image()
-        .imageId()
-        .value();
-  }
-
-  Path directory() {
-    return plan.layout().root();
   }
 
   /** Runs a command in this process, and returns its JSON. */

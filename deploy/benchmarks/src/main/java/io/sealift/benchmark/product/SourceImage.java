@@ -13,12 +13,10 @@ import io.sealift.api.JobState;
 import io.sealift.api.TargetJson;
 import io.sealift.benchmark.image.TestImage;
 import io.sealift.cli.command.JobWatcher;
-import io.sealift.digest.DiskDigest;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyRequestBuilder;
 import io.sealift.protocol.CopyTargetRequest;
 import io.sealift.protocol.CopyTargetRequestBuilder;
-import io.sealift.signature.Hashes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -31,13 +29,7 @@ import java.util.UUID;
  * @param ownsFile whether closing deletes the file, too
  */
 public record SourceImage(
-    BenchCluster cluster,
-    TestImage image,
-    boolean ownsFile,
-    String imageId,
-    DiskDigest digest,
-    Manifest manifest,
-    String manifestDigest)
+    BenchCluster cluster, TestImage image, boolean ownsFile, String imageId, Manifest manifest)
     implements AutoCloseable {
   public static SourceImage importInto(BenchCluster cluster, TestImage image)
       throws IOException, InterruptedException {
@@ -50,6 +42,12 @@ public record SourceImage(
     return importAs(cluster, "bench-warm-up", image, true);
   }
 
+  /** Imports the next version of this name. */
+  public static SourceImage importAs(BenchCluster cluster, String name, TestImage image)
+      throws IOException, InterruptedException {
+    return importAs(cluster, name, image, false);
+  }
+
   private static SourceImage importAs(
       BenchCluster cluster, String name, TestImage image, boolean ownsFile)
       throws IOException, InterruptedException {
@@ -58,8 +56,7 @@ public record SourceImage(
     byte[] manifest = cluster.manifest(disk);
     try {
       Manifest claims = ManifestCodec.parse(manifest).claims();
-      return new SourceImage(
-          cluster, image, ownsFile, imageId, disk.digest(), claims, Hashes.sha256Hex(manifest));
+      return new SourceImage(cluster, image, ownsFile, imageId, claims);
     } catch (EnvelopeException e) {
       throw new IOException(e);
     }

@@ -2,10 +2,12 @@ package io.sealift.benchmark.report;
 
 import io.sealift.agent.envelope.SealSelfTest;
 import io.sealift.benchmark.peer.Peer;
+import io.sealift.benchmark.peer.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -29,6 +31,12 @@ public record Machine(
     for (Peer peer : Peer.values()) {
       if (peer.missing().isEmpty()) {
         versions.put(peer.label(), peer.version());
+      }
+    }
+    for (String program : List.of("rsync", "restic")) {
+      if (Programs.has(program)) {
+        versions.put(
+            program, Programs.version(program, program.equals("rsync") ? "--version" : "version"));
       }
     }
     return new Machine(

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The versions of a small Debian disk. */
 public enum DebianVersion {
@@ -42,6 +43,20 @@ public enum DebianVersion {
   /** Creates the disks of all versions, with packages from this machine's package sources. */
   public static void createAll(Path directory) throws IOException, InterruptedException {
     Programs.script(DebianVersion.class, "create-disks.sh", directory, List.of(), TIMEOUT);
+  }
+
+  /**
+   * Creates two disks with this file system and the programs of {@link #OLDER}: an older one, and a
+   * rebuilt one. Most file systems need root.
+   */
+  public static List<TestImage> createFileSystem(Path directory, String type)
+      throws IOException, InterruptedException {
+    Programs.script(
+        DebianVersion.class, "create-file-system.sh", directory, List.of(type), TIMEOUT);
+    return Stream.of("older", "rebuilt")
+        .map(version -> directory.resolve("%s-%s.raw".formatted(type, version)))
+        .map(file -> new TestImage(type, file, file.toFile().length()))
+        .toList();
   }
 
   public TestImage in(Path directory) {

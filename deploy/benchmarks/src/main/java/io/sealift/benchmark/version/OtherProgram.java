@@ -16,7 +16,8 @@ import java.util.Optional;
 
 /** A program that sends the differences between two versions of a disk. */
 public enum OtherProgram {
-  RSYNC("rsync -z -B 4096"),
+  RSYNC("rsync -z"),
+  RSYNC_4096("rsync -z -B 4096"),
   RESTIC("restic copy"),
   CASYNC("casync"),
   ZSTD("zstd --patch-from");
@@ -36,15 +37,6 @@ public enum OtherProgram {
     return label;
   }
 
-  /** Why the program cannot be measured on this machine. Empty if it can. */
-  public Optional<String> missing() {
-    return Programs.missing(program(), program());
-  }
-
-  private String program() {
-    return name().toLowerCase(Locale.ROOT);
-  }
-
   /**
    * Returns the case in which the program sends the newer version. Nothing is sent over a network.
    * So the time is at least the one that the counted bytes need at this rate.
@@ -59,6 +51,11 @@ public enum OtherProgram {
 
   private Sample measure(TestImage older, TestImage newer, Path directory, long bytesPerSecond)
       throws IOException, InterruptedException {
+    String executable = label.split(" ", 2)[0];
+    Optional<String> missing = Programs.missing(executable, executable);
+    if (missing.isPresent()) {
+      throw new IOException(missing.get());
+    }
     Directories.delete(directory);
     Files.createDirectories(directory);
     run("prepare", older, newer, directory);
@@ -75,7 +72,11 @@ public enum OtherProgram {
   private void run(String step, TestImage older, TestImage newer, Path directory)
       throws IOException, InterruptedException {
     List<String> arguments =
-        List.of(program(), step, older.file().toString(), newer.file().toString());
+        List.of(
+            name().toLowerCase(Locale.ROOT),
+            step,
+            older.file().toString(),
+            newer.file().toString());
     Programs.script(OtherProgram.class, "send-new-version.sh", directory, arguments, TIMEOUT);
   }
 }

@@ -15,11 +15,16 @@ rsync-prepare() {
   cp --sparse=always "$older" copy
 }
 rsync-copy() {
-  rsync -z -B 4096 --no-whole-file --ignore-times --stats "$newer" copy >stats
+  rsync -z "$@" --no-whole-file --ignore-times --stats "$newer" copy >stats
 }
 rsync-count() {
   awk '/^Total bytes (sent|received)/ { gsub(/,/, ""); sum += $4 } END { print sum }' stats
 }
+
+# The same, with blocks of the size of a file system's page.
+rsync_4096-prepare() { rsync-prepare; }
+rsync_4096-copy() { rsync-copy -B 4096; }
+rsync_4096-count() { rsync-count; }
 
 # Counts how much the target's repository grows. The source's repository has another key.
 restic-prepare() {

@@ -182,9 +182,9 @@ class ImportConsoleIT {
     assertThat(page).containsText("Up to date: nightly:2", user.inTime());
     assertThat(user.row("nightly").locator("tr").first()).containsText("2 build 2", user.inTime());
     assertThat(user.row("nightly").locator("tr")).hasCount(2);
-    begin(user, file, SOUTH);
-    assertThat(page).containsText("but it is not available in south", user.inTime());
     assertThat(newestJob().path("jobId").asText()).isEqualTo(job);
+    begin(user, file, SOUTH);
+    assertThat(page).containsText("nightly:2 is imported", user.inTime());
 
     cluster
         .client()

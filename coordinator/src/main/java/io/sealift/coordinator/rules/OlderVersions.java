@@ -1,0 +1,229 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.api.BaseJson;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.FamilyVersions;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.copy.AccountId;
+import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
+import io.sealift.protocol.SourceSnapshot;
+import io.sealift.protocol.Transfer;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Finds the disk in a target region that probably shares the most data with a disk to copy or
+ * import. A bad choice costs time, but the result is the same.
+ *
+ * <p>A sender sees which of its pages the older version has. So a disk of another name is chosen
+ * only if the sender may read it anyway. A copy may also use an equal disk: its sender must show
+ * the hashes behind the digest first, and is then asked for nothing.
+ */
+public record OlderVersions(ClusterState state) {
+  /** How many versions or snapshots are compared, so that a decision takes no longer with more. */
+  private static final int MAX_CANDIDATES = 200;
+
+  /** A disk that shares less than this saves too little to pay for its index. */
+  private static final double MIN_SHARE = 0.05;
+
+  /**
+   * A disk that a region will receive.
+   *
+   * @param versions the versions of the copy and of its source; none for a single snapshot
+   * @param position the disk's position in the image
+   * @param content the disk, or another one with the same plain bytes
+   * @param senderMayRead whether the source region or the importing key may read a snapshot
+   */
+  private record Disk(
+      AccountId account,
+      RegionId target,
+      List<VersionId> versions,
+      int position,
+      Snapshot content,
+      Predicate<Snapshot> senderMayRead) {}
+
+  /**
+   * Returns the older version for one disk of a copy, from its present source. Empty if there is
+   * none, or if the copy crosses no link.
+   */
+  public Optional<SnapshotId> ofCopy(TargetCopy target, int position, Snapshot copy) {
+    return copy.source()
+        .map(SourceSnapshot::region)
+        .filter(source -> !source.equals(target.region()) && target.transfer() != Transfer.FULL)
+        .map(source -> disk(target, position, copy, other -> isStoredIn(source, other)))
+        .flatMap(disk -> equal(disk).findFirst().or(() -> mostSimilar(disk)))
+        .map(Snapshot::snapshotId);
+  }
+
+  /**
+   * Returns the older version for one disk of an import: the one that the disk has, or else the
+   * best one. Empty if there is none, or if the import must send all blocks.
+   *
+   * @param isInScope whether the scope of the access key that uploads covers an image
+   */
+  public Optional<SnapshotId> ofImport(
+      TargetCopy target, int position, Snapshot imported, Predicate<Image> isInScope) {
+    Predicate<Snapshot> mayRead =
+        other -> seenImages(target.account(), other.snapshotId()).anyMatch(isInScope);
+    Disk disk = disk(target, position, imported, mayRead);
+    return imported
+        .base()
+        .flatMap(state::snapshot)
+        .filter(mayRead)
+        .or(() -> equal(disk).filter(mayRead).findFirst())
+        .or(() -> mostSimilar(disk))
+        .map(Snapshot::snapshotId)
+        .filter(base -> target.transfer() != Transfer.FULL);
+  }
+
+  private Disk disk(
+      TargetCopy target, int position, Snapshot disk, Predicate<Snapshot> senderMayRead) {
+    Optional<Image> image = target.image(state);
+    Optional<Image> source =
+        image.flatMap(Image::source).flatMap(found -> state.image(found.imageId()));
+    return new Disk(
+        target.account(),
+        target.region(),
+        Stream.concat(image.stream(), source.stream()).map(Image::version).distinct().toList(),
+        position,
+        disk,
+        senderMayRead);
+  }
+
+  /** Returns the older version that each disk of a planned copy would use. */
+  public List<SnapshotId> planned(AccountId account, CopyPlan plan, CopyPlan.Target target) {
+    RegionId to = target.region();
+    if (!target.bases().isEmpty()
+        || target.transfer() == Transfer.FULL
+        || to.equals(plan.sourceRegion())) {
+      return target.bases();
+    }
+
+    RegionId sender = Hubs.between(state, plan.sourceRegion(), to).orElse(plan.sourceRegion());
+    List<Snapshot> sources = plan.sourceSnapshots();
+    List<VersionId> versions =
+        Stream.concat(target.version().stream(), plan.sourceImage().map(Image::version).stream())
+            .distinct()
+            .toList();
+    return IntStream.range(0, sources.size())
+        .mapToObj(
+            i ->
+                new Disk(
+                    account, to, versions, i, sources.get(i), other -> isStoredIn(sender, other)))
+        .flatMap(disk -> equal(disk).findFirst().or(() -> mostSimilar(disk)).stream())
+        .map(Snapshot::snapshotId)
+        .toList();
+  }
+
+  /**
+   * Whether a region can read its own copy of a disk. An equal digest is not enough, because a
+   * region and an importer together can claim any digest.
+   */
+  public boolean isStoredIn(RegionId region, Snapshot disk) {
+    return state
+        .health()
+        .equalTo(disk, Snapshot.Status.AVAILABLE)
+        .anyMatch(copy -> copy.region().equals(region) && Unusable.of(state, copy).isEmpty());
+  }
+
+  /** Names an older version for an account. Empty if it is deleted, or no longer shared. */
+  public Optional<BaseJson> describe(AccountId account, SnapshotId base) {
+    return seenImages(account, base)
+        .findFirst()
+        .map(
+            image ->
+                new BaseJson(
+                    image.imageId().value(),
+                    (image.account().equals(account) ? "" : image.account() + "/")
+                        + image.version()))
+        .or(
+            () ->
+                state
+                    .snapshot(base)
+                    .filter(disk -> disk.account().equals(account))
+                    .map(disk -> new BaseJson(base.value(), base.value())));
+  }
+
+  /** Returns the images with this disk that the account owns, or that are shared with it. */
+  private Stream<Image> seenImages(AccountId account, SnapshotId disk) {
+    return state
+        .imagesOf(disk)
+        .filter(image -> state.images().relation(account, image).isPresent());
+  }
+
+  private Stream<Snapshot> equal(Disk disk) {
+    return state
+        .contents()
+        .equalIn(disk.account(), disk.target(), disk.content())
+        .filter(
+            other ->
+                other.account().equals(disk.account())
+                    || seenImages(disk.account(), other.snapshotId()).findAny().isPresent())
+        .filter(other -> isUsable(other, disk));
+  }
+
+  /** The nearest version of the same name wins, unless the sketches show a better disk. */
+  private Optional<Snapshot> mostSimilar(Disk disk) {
+    Optional<Snapshot> sameName =
+        (disk.versions().isEmpty()
+                ? sameName(disk)
+                : disk.versions().stream().flatMap(version -> nearest(disk, version)))
+            .filter(other -> other.account().equals(disk.account()) && isUsable(other, disk))
+            .findFirst();
+    Optional<Snapshot> best = sameName;
+    double most = sameName.map(other -> share(disk, other).orElse(1.0)).orElse(0.0);
+    for (Snapshot other :
+        state.contents().similarIn(disk.account(), disk.target(), disk.content()).toList()) {
+      double share = share(disk, other).orElseThrow();
+      if (share > Math.max(most, MIN_SHARE)
+          && isUsable(other, disk)
+          && disk.senderMayRead().test(other)) {
+        best = Optional.of(other);
+        most = share;
+      }
+    }
+    return best;
+  }
+
+  private static Optional<Double> share(Disk disk, Snapshot other) {
+    return disk.content().sketch().flatMap(sketch -> other.sketch().map(sketch::shareIn));
+  }
+
+  private Stream<Snapshot> sameName(Disk disk) {
+    String name = disk.content().name();
+    return state.snapshots().newest(disk.account(), disk.target()).stream()
+        .limit(MAX_CANDIDATES)
+        .filter(candidate -> !name.isEmpty() && candidate.name().equals(name));
+  }
+
+  /** Of two versions that are equally near, the older one is first. */
+  private Stream<Snapshot> nearest(Disk disk, VersionId version) {
+    FamilyVersions family = new FamilyVersions(state, version.family());
+    return state
+        .families()
+        .numbers(version.family())
+        .dropWhile(number -> number > version.number() + MAX_CANDIDATES / 2)
+        .limit(MAX_CANDIDATES)
+        .sorted(
+            Comparator.<Integer, Integer>comparing(number -> Math.abs(number - version.number()))
+                .thenComparing(Comparator.naturalOrder()))
+        .flatMap(number -> family.in(version.family().version(number), disk.target()).stream())
+        .filter(image -> image.snapshots().size() > disk.position())
+        .flatMap(image -> state.snapshot(image.snapshots().get(disk.position())).stream());
+  }
+
+  private boolean isUsable(Snapshot candidate, Disk disk) {
+    return candidate.status() == Snapshot.Status.AVAILABLE
+        && candidate.geometry().hasSameBlocksAs(disk.content().geometry())
+        && Unusable.ofAccess(state, candidate).isEmpty();
+  }
+}

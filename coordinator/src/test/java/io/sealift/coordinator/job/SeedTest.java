@@ -1,0 +1,136 @@
+package io.sealift.coordinator.job;
+
+import static io.sealift.coordinator.job.TestCluster.ACME;
+import static io.sealift.coordinator.job.TestCluster.NORTH;
+import static io.sealift.coordinator.job.TestCluster.SOUTH;
+import static java.util.Optional.empty;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.api.ImportRequest;
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.job.version.Replicator;
+import io.sealift.coordinator.rules.Hubs;
+import io.sealift.coordinator.rules.ImportRules;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.TestDigests;
+import io.sealift.copy.CopyJobId;
+import io.sealift.copy.KeyId;
+import io.sealift.copy.KeyReference;
+import io.sealift.copy.RegionId;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+/** An import at a site fills a version that other regions have. */
+final class SeedTest {
+  private final TestFamily web = new TestFamily();
+  private final TestCluster cluster = web.cluster;
+
+  private ImportRequest request(String build, RegionId region) {
+    return web.request("web", empty(), empty(), empty())
+        .withRegion(region.value())
+        .withDisks(List.of(TestDigests.disk(200L << 20, build)));
+  }
+
+  private TargetCopy started(ImportRequest request) {
+    CopyJobId job = cluster.accepted(ACME, new Command.SubmitImport(request));
+    web.slow.clear();
+    web.work();
+    return cluster.target(job, new RegionId(request.region()));
+  }
+
+  private Image imported(ImportRequest request) {
+    TargetCopy target = started(request);
+    cluster.upload(target, target.snapshots().get(0), 0);
+    return web.completed(target);
+  }
+
+  /** Sets a rule, and returns its copy to the south, which makes no progress. */
+  private TargetCopy slowCopy() {
+    web.slow.add(SOUTH);
+    web.set(TestRule.to(SOUTH));
+    return cluster.target(web.image(1, SOUTH).jobId(), SOUTH);
+  }
+
+  @Test
+  void itEndsTheRunningCopyAndCountsAsACopy() {
+    Image original = imported(request("a", NORTH).withBootMode(Optional.of("UEFI")));
+    TargetCopy copy = slowCopy();
+
+    Image seed = imported(request("a", SOUTH));
+
+    assertThat(cluster.again(copy).state()).isInstanceOf(TargetState.Cancelled.class);
+    assertThat(seed.version()).isEqualTo(original.version());
+    assertThat(seed.build(cluster.state)).isEqualTo(original.build(cluster.state));
+    assertThat(web.availableIn(SOUTH)).containsExactly(1);
+    assertThat(Hubs.copyIn(cluster.state, SOUTH, original.disks(cluster.state).toList()))
+        .isPresent();
+  }
+
+  @Test
+  void theRuleCopiesAgainIfTheImportIsCancelled() {
+    imported(request("a", NORTH));
+    slowCopy();
+
+    cluster.control(started(request("a", SOUTH)).jobId(), Command.Action.CANCEL);
+    web.pass(Replicator.PAUSE);
+
+    assertThat(web.availableIn(SOUTH)).containsExactly(1);
+  }
+
+  @Test
+  void aBuildThatTravelledForDaysDoesNotBecomeTheLatest() {
+    imported(request("a", NORTH));
+    imported(request("b", NORTH));
+
+    assertThat(imported(request("a", SOUTH)).version().number()).isEqualTo(1);
+    assertThat(web.latest()).isEqualTo(2);
+  }
+
+  @Test
+  void anOldBuildIsANewVersionInARegionWithANewerOne() {
+    imported(request("a", NORTH));
+    imported(request("b", NORTH));
+    web.copied("web:2", TestCluster.to(SOUTH));
+
+    assertThat(imported(request("a", SOUTH)).version().number()).isEqualTo(3);
+  }
+
+  @Test
+  void itKeepsTheKeyOfTheCopyThatItEnds() {
+    imported(request("a", NORTH));
+    KeyId key = web.key(SOUTH, "prod");
+    web.slow.add(SOUTH);
+    web.copied("web", TestCluster.to(SOUTH, Optional.of(true), Optional.of(key.value())));
+
+    assertThat(
+            web.refusal(
+                new Command.SubmitImport(request("a", SOUTH).withEncrypt(Optional.of(false)))))
+        .contains("prod");
+    assertThat(imported(request("a", SOUTH)).keyReference()).isEqualTo(KeyReference.of(key));
+  }
+
+  @Test
+  void itDoesNotEndAnotherImport() {
+    imported(request("a", NORTH));
+    TargetCopy first = started(request("a", SOUTH));
+
+    assertThat(web.refusal(new Command.SubmitImport(request("a", SOUTH))))
+        .contains(first.jobId().value());
+  }
+
+  /** A hostile site could claim the digest, report damage, and get the bytes as a repair. */
+  @Test
+  void aKeyOfTheSiteFillsOnlyAVersionThatTheSiteWouldGet() {
+    imported(request("a", NORTH));
+    ImportRules rules = new ImportRules(cluster.state, ACME);
+    Predicate<Image> onlySouth = image -> image.region().equals(SOUTH);
+
+    assertThat(rules.seed(request("a", SOUTH), onlySouth)).isEmpty();
+    slowCopy();
+    assertThat(rules.seed(request("a", SOUTH), onlySouth)).isPresent();
+  }
+}
