@@ -51,8 +51,8 @@ public final class TransferApi {
   /**
    * Whether an import is needed.
    *
-   * @param upToDate the number of the newest finished version, if it equals the import and has a
-   *     usable copy
+   * @param upToDate the number of a finished version that equals the import and has a usable copy.
+   *     In the region where the newest version was imported, only that one counts
    * @param fills the number of an equal version that the region lacks. The import would create the
    *     region's copy of it, and no new version
    */

@@ -11,9 +11,11 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionRate;
+import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.RegionId;
+import io.sealift.copy.SnapshotId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -127,12 +129,13 @@ record TaskClock(DecisionContext context) implements Decider {
    */
   private void endAbandonedImports() {
     for (TargetId id : liveness().nextUploads(state().work().uploading())) {
-      if (isOver(liveness().lastUpload(id, engineTime()), Policy.UPLOAD_TIMEOUT)) {
-        lifecycle()
-            .fail(
-                state().target(id).orElseThrow(),
-                FailureCode.UPLOAD_ABANDONED,
-                "nothing was uploaded for %d hours".formatted(Policy.UPLOAD_TIMEOUT.toHours()));
+      TargetCopy target = state().target(id).orElseThrow();
+      SnapshotId disk = target.snapshots().get(0);
+      boolean isSeed = !state().snapshot(disk).orElseThrow().origin().equals(disk);
+      Duration timeout = isSeed ? Policy.SEED_TIMEOUT : Policy.UPLOAD_TIMEOUT;
+      if (isOver(liveness().lastUpload(id, engineTime()), timeout)) {
+        String time = isSeed ? "an hour" : timeout.toHours() + " hours";
+        lifecycle().fail(target, FailureCode.UPLOAD_ABANDONED, "nothing was uploaded for " + time);
       }
     }
   }

@@ -12,6 +12,7 @@ import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
@@ -87,29 +88,46 @@ public record ImportRules(ClusterState state, AccountId account) {
 
   /** Returns the existing version that the import would fill in its region. */
   public Optional<Seed> seed(ImportRequest request, Predicate<Image> isInScope) {
-    return Seed.find(
-        new FamilyVersions(state, new FamilyId(account, request.name())),
-        requireWellFormed(request),
-        request.build(),
-        isInScope);
+    FamilyVersions family = new FamilyVersions(state, new FamilyId(account, request.name()));
+    return upToDate(request)
+        .flatMap(version -> Seed.of(family, version, new RegionId(request.region()), isInScope));
   }
 
   /**
-   * Returns the newest finished version, if the import would only repeat it and a copy is usable.
-   * Refuses malformed fields and a withdrawn build, as the import would. A request without disks
-   * equals no version, so a client can check its fields before it reads the disks.
+   * Returns the finished version that the import would only repeat, if a copy of it is usable. A
+   * reported copy does not count, so that an import can replace a forged one. Refuses malformed
+   * fields and a withdrawn build, as the import would. A request without disks equals no version,
+   * so a client can check its fields before it reads the disks.
+   *
+   * <p>In the region where the newest version was imported, only that version counts: an old build
+   * is a new version there, because that is how a CI job reverts a change. In other regions, all
+   * versions count, because a disk may travel to a site for days.
    */
   public Optional<VersionId> upToDate(ImportRequest request) {
-    var unused = requireWellFormed(request);
+    RegionId region = requireWellFormed(request);
     FamilyVersions family = new FamilyVersions(state, new FamilyId(account, request.name()));
     Build wanted = request.build();
     requireNotWithdrawn(state, family.id(), "name", wanted);
+    boolean isHome =
+        family
+            .newestFirst()
+            .filter(family::isFinished)
+            .limit(1)
+            .anyMatch(newest -> family.home(newest.id()).equals(region));
     return family
         .newestFirst()
         .filter(family::isFinished)
-        .findFirst()
+        .limit(isHome ? 1 : Long.MAX_VALUE)
         .map(Version::id)
-        .filter(newest -> Seed.equalImages(family, newest, wanted).findAny().isPresent());
+        .filter(
+            version ->
+                family
+                    .images(version)
+                    .filter(family::isUsable)
+                    .filter(image -> !Mismatch.isReportedByOwner(state, image))
+                    .flatMap(image -> image.build(state).stream())
+                    .anyMatch(wanted::matches))
+        .findFirst();
   }
 
   /** Refuses a new version that would bring a withdrawn build back, as a repeated CI job does. */

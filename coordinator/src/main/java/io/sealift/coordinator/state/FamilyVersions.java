@@ -72,6 +72,17 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
     return images(version).map(Image::createdAt).min(Comparator.naturalOrder()).orElseThrow();
   }
 
+  /** Returns the region that the oldest of the version's images was imported in or copied from. */
+  public RegionId home(VersionId version) {
+    Image oldest =
+        images(version)
+            .min(
+                Comparator.comparing(Image::createdAt)
+                    .thenComparing(image -> image.source().isPresent()))
+            .orElseThrow();
+    return oldest.source().map(Image.Source::region).orElse(oldest.region());
+  }
+
   /** Whether the image has failed or is lost, so that a new copy takes its place. */
   public static boolean isVacant(Image image) {
     return image.status() == ImageStatus.CREATE_FAILED || image.status() == ImageStatus.LOST;

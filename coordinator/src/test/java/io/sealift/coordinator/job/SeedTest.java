@@ -19,6 +19,7 @@ import io.sealift.copy.CopyJobId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -36,6 +37,7 @@ final class SeedTest {
   }
 
   private TargetCopy started(ImportRequest request) {
+    cluster.now = cluster.now.plusSeconds(1);
     CopyJobId job = cluster.accepted(ACME, new Command.SubmitImport(request));
     web.slow.clear();
     web.work();
@@ -82,6 +84,19 @@ final class SeedTest {
   }
 
   @Test
+  void theRuleCopiesAgainAnHourAfterTheImportWasAbandoned() {
+    imported(request("a", NORTH));
+    slowCopy();
+    started(request("a", SOUTH));
+
+    for (int minute = 0; minute < 62; minute++) {
+      web.pass(Duration.ofMinutes(1));
+    }
+
+    assertThat(web.availableIn(SOUTH)).containsExactly(1);
+  }
+
+  @Test
   void aBuildThatTravelledForDaysDoesNotBecomeTheLatest() {
     imported(request("a", NORTH));
     imported(request("b", NORTH));
@@ -91,12 +106,15 @@ final class SeedTest {
   }
 
   @Test
-  void anOldBuildIsANewVersionInARegionWithANewerOne() {
+  void aRepeatedOrLateSeedIsUpToDateButTheBuildingRegionCanRevert() {
     imported(request("a", NORTH));
     imported(request("b", NORTH));
     web.copied("web:2", TestCluster.to(SOUTH));
 
-    assertThat(imported(request("a", SOUTH)).version().number()).isEqualTo(3);
+    assertThat(imported(request("a", SOUTH)).version().number()).isEqualTo(1);
+    assertThat(new ImportRules(cluster.state, ACME).upToDate(request("a", SOUTH)))
+        .contains(TestFamily.WEB.version(1));
+    assertThat(imported(request("a", NORTH)).version().number()).isEqualTo(3);
   }
 
   @Test

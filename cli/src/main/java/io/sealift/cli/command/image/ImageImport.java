@@ -106,7 +106,10 @@ public final class ImageImport extends FollowingCommand {
         options
             .typed(client, given)
             .withImportedFrom(origin.describe(files.format(), files.dataDisks()));
-    if (origin.address().isPresent() && files.dataDisks().isEmpty() && requestToken == null) {
+    if (origin.address().isPresent()
+        && files.dataDisks().isEmpty()
+        && requestToken == null
+        && options.version().isEmpty()) {
       ImportRequest request = checked(client, typed);
       Optional<NewestVersion.IsSame> same = NewestVersion.withSameFile(client, request, origin);
       if (same.isPresent()) {
@@ -188,6 +191,14 @@ public final class ImageImport extends FollowingCommand {
       throws IOException, InterruptedException, CommandFailure {
     NewestVersion.Verdict verdict =
         new NewestVersion(client, request, this::note).compare(requestToken == null);
+    if (options.version().isPresent() && !options.version().equals(verdict.equalVersion())) {
+      throw CommandFailure.refused(
+          "--name: the file does not equal a usable copy of %s:%d; compare its digest with those of: %s"
+              .formatted(
+                  request.name(),
+                  options.version().get(),
+                  program().command("image list", request.name())));
+    }
     if (verdict instanceof NewestVersion.IsSame same) {
       state.delete();
       return upToDate(client, request, same);

@@ -5,6 +5,7 @@ import io.sealift.api.JobJson;
 import io.sealift.api.Remedy;
 import io.sealift.api.TargetStateName;
 import io.sealift.api.TransferApi;
+import io.sealift.api.VersionJson;
 import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.ProgramName;
@@ -19,6 +20,7 @@ import io.sealift.client.transfer.RegionFullException;
 import io.sealift.client.transfer.TransferOffer;
 import io.sealift.client.transfer.TransferProgress;
 import java.io.IOException;
+import java.util.List;
 
 /** Runs the job of an import to its end. */
 final class ImportJob {
@@ -72,16 +74,20 @@ final class ImportJob {
     }
   }
 
-  /** Whether the job still runs, and its name has got a newer version meanwhile. */
+  /** Whether the job still imports a new version, and its name has got a newer one meanwhile. */
   boolean isOvertaken() throws IOException, InterruptedException {
     try {
       JobJson job = client.withTimeout(JobWatcher.START_TIMEOUT).call(JobApi.GET_JOB.of(jobId));
+      List<Integer> finished =
+          NewestVersion.versions(client, job.name().orElse("")).stream()
+              .filter(
+                  version -> !version.state().isAnyOf(VersionState.CREATING, VersionState.FAILED))
+              .map(VersionJson::version)
+              .toList();
+      int own = job.version().orElse(0);
       return !JobWatcher.hasEnded(job)
-          && NewestVersion.versions(client, job.name().orElse("")).stream()
-              .anyMatch(
-                  version ->
-                      version.version() > job.version().orElse(0)
-                          && !version.state().isAnyOf(VersionState.CREATING, VersionState.FAILED));
+          && !finished.contains(own)
+          && finished.stream().anyMatch(number -> number > own);
     } catch (RestFailure e) {
       return false;
     }

@@ -17,6 +17,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,6 +29,7 @@ import picocli.CommandLine.Option;
  */
 final class ImportOptions {
   private static final int MAX_NAME = 128;
+  private static final Pattern WITH_VERSION = Pattern.compile("(.+):([0-9]{1,9})");
 
   @Option(
       names = {"-r", "--region"},
@@ -37,7 +40,9 @@ final class ImportOptions {
   @Option(
       names = {"-n", "--name"},
       paramLabel = "NAME",
-      description = "Name of the image, 2 to 128 characters; the file's name by default.")
+      description =
+          "Name of the image, 2 to 128 characters; the file's name by default. With a version, as"
+              + " web:7, the file must equal that version, so no new version can result.")
   private @Nullable String name;
 
   @Mixin private LabelOptions labels = new LabelOptions();
@@ -60,13 +65,21 @@ final class ImportOptions {
       names = "--base",
       paramLabel = "NAME",
       description =
-          "Similar image in that region. Its equal blocks are not sent. By default, the nearest"
-              + " version of the same name.")
+          "Similar image in that region. Its equal blocks are not sent. By default, the most"
+              + " similar one.")
   private @Nullable String base;
 
   @Mixin private MachineOptions machine = new MachineOptions();
 
   @Mixin private TransferOption transfer = new TransferOption();
+
+  /** The version that {@code --name} demands. */
+  Optional<Integer> version() {
+    return Optional.ofNullable(name)
+        .map(WITH_VERSION::matcher)
+        .filter(Matcher::matches)
+        .map(found -> Integer.valueOf(found.group(2)));
+  }
 
   /** The user's choice of the transfer, or else the one in a coordinator's answer. */
   Transfer transfer(ImportAccepted accepted) {
@@ -87,7 +100,10 @@ final class ImportOptions {
         .addTo(ImportRequestBuilder.builder())
         .requestToken("")
         .region(Regions.choose(client, Optional.ofNullable(region)))
-        .name(name == null ? nameOf(file.fileName().orElseThrow()) : name)
+        .name(
+            name == null
+                ? nameOf(file.fileName().orElseThrow())
+                : WITH_VERSION.matcher(name).replaceFirst("$1"))
         .disks(List.of())
         .description(labels.description())
         .resourceGroup(labels.resourceGroup())

@@ -46,7 +46,18 @@ record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> n
   private static final Duration ABANDONED = Duration.ofSeconds(10);
 
   /** The result of the comparison. */
-  sealed interface Verdict {}
+  sealed interface Verdict {
+    /** The existing version that the disks equal. */
+    default Optional<Integer> equalVersion() {
+      if (this instanceof IsSame same) {
+        return Optional.of(same.image().version());
+      }
+      if (this instanceof Continues unfinished) {
+        return Optional.of(unfinished.image().version());
+      }
+      return this instanceof Fills fills ? Optional.of(fills.version()) : Optional.empty();
+    }
+  }
 
   /** The disks are new. The newest number was {@code after}, or 0. */
   record IsNew(int after) implements Verdict {}
@@ -92,6 +103,17 @@ record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> n
       }
     }
     ImportCheck check = client.call(TransferApi.CHECK_IMPORT, request);
+    int newest =
+        versions.stream()
+            .filter(NewestVersion::isImported)
+            .findFirst()
+            .map(VersionJson::version)
+            .orElse(0);
+    if (check.upToDate().filter(equal -> equal < newest).isPresent()) {
+      notes.accept(
+          "this build equals an older version, %1$s:%2$d; to make it the newest one, import it where %1$s:%3$d was imported"
+              .formatted(request.name(), check.upToDate().get(), newest));
+    }
     if (check.fills().isPresent()) {
       return fill(check.fills().get(), versions, joins);
     }

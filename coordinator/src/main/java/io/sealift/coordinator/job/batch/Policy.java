@@ -49,6 +49,9 @@ public record Policy(
   /** An import fails after this time without an upload. */
   public static final Duration UPLOAD_TIMEOUT = Duration.ofHours(24);
 
+  /** The same for an import that fills a version, because a rule's copy waits for it. */
+  public static final Duration SEED_TIMEOUT = Duration.ofHours(1);
+
   public static final Duration OUTCOME_RETENTION = Duration.ofMinutes(10);
 
   /**

@@ -91,8 +91,12 @@ class ReuseIT {
     json("image import %s -r north", file);
     String job = json("image copy seeded --to south --max-rate 64KiB").path("jobId").asText();
 
-    Terminal.Ended seed = run("image import %s -r south --json", file);
+    Terminal.Ended wrong =
+        client.run(
+            "image", "import", disk("wrong", 5, 0).toString(), "-r", "south", "-n", "seeded:1");
+    Terminal.Ended seed = run("image import %s -r south -n seeded:1 --json", file);
 
+    assertThat(wrong.exitCode()).as("%s", wrong).isEqualTo(4);
     assertThat(seed.json().path("version").asInt()).isEqualTo(1);
     assertThat(json("job show %s", job).path("state").asText()).isEqualTo("CANCELLED");
     assertThat(json("image import %s -r south", file).path("upToDate").asBoolean()).isTrue();

@@ -3,6 +3,8 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -53,6 +55,33 @@ class LongLinkIT {
           "copy: %.1f MB/s, one connection: %.1f MB/s%n", copied / 1_000_000, one / 1_000_000);
       assertThat(copied)
           .isGreaterThan(LEAST_BYTES_PER_SECOND > 0 ? LEAST_BYTES_PER_SECOND : 5 * one);
+    } finally {
+      processes.forEach(SealiftProcess::close);
+    }
+  }
+
+  /** The relay of {@code sealift bench} hides the delay from TCP. This link has a real one. */
+  @Test
+  void aRebuiltDebianDiskSendsATenthAtMost() {
+    Path disks = Path.of(System.getProperty("sealift.disks", "none"));
+    assumeTrue(
+        Files.isDirectory(disks), "needs -Dsealift.disks=DIR, from bench --debian-disks DIR");
+    try (LongLink link = new LongLink(work, "-d 25 -b 6250000 -c 20000000", CONGESTION)) {
+      Terminal terminal = startRoles(link);
+      terminal.here("image", "import", "-r", "a", "-n", "far", disks + "/older.raw");
+      terminal.here("image", "copy", "far", "--to", "b", "--wait");
+      terminal.here("image", "import", "-r", "a", "-n", "far", disks + "/rebuilt.raw");
+
+      for (int round = 1; round <= 3; round++) {
+        long begin = System.nanoTime();
+        String job =
+            terminal.here("image", "copy", "far", "--to", "b", "--wait").path("jobId").asText();
+        System.out.printf("rebuilt disk: %.1f s%n", (System.nanoTime() - begin) / 1e9);
+        JsonNode copy = terminal.here("job", "show", job).at("/targets/0");
+        assertThat(copy.path("bytesTransferred").asLong())
+            .isLessThan(copy.path("bytesTotal").asLong() / 10);
+        terminal.here("image", "delete", "far:2", "--region", "b");
+      }
     } finally {
       processes.forEach(SealiftProcess::close);
     }
