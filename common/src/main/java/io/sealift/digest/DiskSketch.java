@@ -36,6 +36,11 @@ public record DiskSketch(long pages, String samples) {
             .collect(Collectors.joining()));
   }
 
+  /** Returns the sketch for a disk that has at most so many pages with data. */
+  public DiskSketch atMost(long dataPages) {
+    return new DiskSketch(Math.min(pages, dataPages), samples);
+  }
+
   /** Returns the value of a sample, or 0 if the disk has none. */
   public int sample(int number) {
     return HexFormat.fromHexDigits(samples, number * DIGITS, (number + 1) * DIGITS);
@@ -59,7 +64,7 @@ public record DiskSketch(long pages, String samples) {
       return 0;
     }
     double jaccard = (equal - Math.sqrt(equal * (1 - (double) equal / used))) / used;
-    double common = jaccard / (1 + jaccard) * ((double) pages + other.pages);
+    double common = Math.min(other.pages, jaccard / (1 + jaccard) * ((double) pages + other.pages));
     return Math.min(1, common / pages);
   }
 

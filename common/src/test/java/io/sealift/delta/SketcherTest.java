@@ -47,6 +47,14 @@ class SketcherTest {
   }
 
   @Test
+  void aSmallDiskCannotClaimToContainALargeOne() {
+    DiskSketch large = sketch(disk.bytes());
+
+    assertThat(large.shareIn(new DiskSketch(Long.MAX_VALUE, large.samples()).atMost(20)))
+        .isEqualTo(0.01);
+  }
+
+  @Test
   void zerosAreNotSimilarToAnything() {
     DiskSketch empty = sketch(new byte[SIZE]);
 

@@ -22,6 +22,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotGeometry;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.Transfer;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -127,7 +128,12 @@ public record ImportRules(ClusterState state, AccountId account) {
                     .filter(image -> !Mismatch.isReportedByOwner(state, image))
                     .flatMap(image -> image.build(state).stream())
                     .anyMatch(wanted::matches))
-        .findFirst();
+        // A later version may only claim the digest of an earlier one. If an import filled it, a
+        // repair would give its region the real bytes.
+        .min(
+            Comparator.<VersionId, Boolean>comparing(
+                    version -> family.in(version, region).filter(Image::isFinished).isEmpty())
+                .thenComparing(VersionId::number));
   }
 
   /** Refuses a new version that would bring a withdrawn build back, as a repeated CI job does. */

@@ -11,6 +11,7 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
+import io.sealift.delta.Pages;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.Transfer;
 import java.util.Comparator;
@@ -72,8 +73,11 @@ public record OlderVersions(ClusterState state) {
    */
   public Optional<SnapshotId> ofImport(
       TargetCopy target, int position, Snapshot imported, Predicate<Image> isInScope) {
+    // Not a shared image, because a ticket would outlive the share.
     Predicate<Snapshot> mayRead =
-        other -> seenImages(target.account(), other.snapshotId()).anyMatch(isInScope);
+        other ->
+            other.account().equals(target.account())
+                && state.imagesOf(other.snapshotId()).anyMatch(isInScope);
     Disk disk = disk(target, position, imported, mayRead);
     return imported
         .base()
@@ -194,8 +198,12 @@ public record OlderVersions(ClusterState state) {
     return best;
   }
 
-  private static Optional<Double> share(Disk disk, Snapshot other) {
-    return disk.content().sketch().flatMap(sketch -> other.sketch().map(sketch::shareIn));
+  /** A forged sketch cannot claim more data than its importer has uploaded. */
+  private Optional<Double> share(Disk disk, Snapshot other) {
+    long pages = state.segments().plainBytes(other.snapshotId()) / Pages.BYTES + 1;
+    return disk.content()
+        .sketch()
+        .flatMap(sketch -> other.sketch().map(claim -> sketch.shareIn(claim.atMost(pages))));
   }
 
   private Stream<Snapshot> sameName(Disk disk) {

@@ -38,7 +38,12 @@ public record Seed(Image original, Optional<Image> replaced) {
     // key
     // must be allowed to read the version, or the region must get it anyway.
     boolean isWanted =
-        here.isPresent() || family.rule().filter(rule -> rule.covers(region)).isPresent();
+        here.filter(Image::isBeingMade).isPresent()
+            || family
+                .rule()
+                .map(rule -> KeptVersions.of(family, rule))
+                .filter(kept -> kept.wanted().contains(version) && kept.wants(version, region))
+                .isPresent();
     return family
         .images(version)
         .filter(image -> family.isUsable(image) && (isWanted || isInScope.test(image)))

@@ -7,10 +7,13 @@ import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.ImportRequest;
+import io.sealift.api.KeyPermission;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.job.version.Replicator;
 import io.sealift.coordinator.rules.Hubs;
 import io.sealift.coordinator.rules.ImportRules;
+import io.sealift.coordinator.state.AccessScope;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
@@ -138,6 +141,42 @@ final class SeedTest {
 
     assertThat(web.refusal(new Command.SubmitImport(request("a", SOUTH))))
         .contains(first.jobId().value());
+  }
+
+  @Test
+  void anHonestImportNeverFillsAVersionThatRepeatsAnEarlierOne() {
+    imported(request("a", NORTH));
+    Account account = cluster.state.account(ACME).orElseThrow();
+    AccessScope south = new AccessScope(KeyPermission.PUSH, List.of(SOUTH), List.of());
+    cluster.state.apply(
+        account.key(),
+        account.withAccessKeys(
+            List.of(
+                new Account.StoredAccessKey("ak-south", "sealed", true)
+                    .withScope(Optional.of(south)))));
+    CopyJobId job =
+        cluster.accepted(
+            ACME, new Command.SubmitImport(request("a", SOUTH), Optional.of("ak-south")));
+    web.work();
+    TargetCopy claim = cluster.target(job, SOUTH);
+    cluster.upload(claim, claim.snapshots().get(0), 0);
+
+    assertThat(web.completed(claim).version().number()).isEqualTo(2);
+    assertThat(new ImportRules(cluster.state, ACME).seed(request("a", NORTH), image -> true))
+        .isEmpty();
+  }
+
+  @Test
+  void aKeyOfTheSiteDoesNotFillAVersionThatTheRuleDoesNotKeepThere() {
+    imported(request("a", NORTH));
+    imported(request("b", NORTH));
+    web.slow.add(SOUTH);
+    web.set(TestRule.to(NORTH, SOUTH).keep(5).keepIn(SOUTH, 1));
+
+    assertThat(
+            new ImportRules(cluster.state, ACME)
+                .seed(request("a", SOUTH), image -> image.region().equals(SOUTH)))
+        .isEmpty();
   }
 
   /** A hostile site could claim the digest, report damage, and get the bytes as a repair. */

@@ -23,6 +23,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
 import io.sealift.digest.DiskSketch;
 import io.sealift.protocol.CopyRequest;
+import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.TaskMessage;
 import java.time.Duration;
 import java.util.Arrays;
@@ -47,7 +48,7 @@ final class SimilarImagesTest {
         i -> 1 + system + (i >= DiskSketch.SAMPLES - changedSamples ? 1_000L * variant : 0));
     ImportRequest.Disk plain = TestDigests.disk(200L << 20, system + "." + variant);
     return new ImportRequest.Disk(
-        plain.sizeBytes(), plain.digest(), Optional.of(DiskSketch.of(1_000, samples)));
+        plain.sizeBytes(), plain.digest(), Optional.of(DiskSketch.of(1, samples)));
   }
 
   private ImportRequest request(String name, ImportRequest.Disk disk) {
@@ -170,16 +171,22 @@ final class SimilarImagesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void anEqualImageOfAnotherAccountServesOnlyIfItIsShared(boolean isShared) {
+  void anEqualImageOfAnotherAccountServesOnlyACopyAndOnlyIfItIsShared(boolean isShared) {
     Image theirs = imported("web", disk(1, 0, 0));
     if (isShared) {
       family.share(theirs, true);
     }
 
     TargetCopy upload = family.uploaded(TestCluster.BOLD, request("mine", disk(1, 0, 0)));
+    Snapshot imported = cluster.snapshot(upload);
+    Snapshot copied =
+        imported.copiedFrom(
+            new SourceSnapshot(SHOP, new SnapshotId("s-mine"), imported.asSource().sealId()));
 
-    assertThat(cluster.snapshot(upload).base())
+    assertThat(new OlderVersions(cluster.state).ofCopy(upload, 0, copied))
         .isEqualTo(Optional.of(diskOf(theirs)).filter(any -> isShared));
+    // The ticket of an import would outlive the share.
+    assertThat(imported.base()).isEmpty();
   }
 
   @ParameterizedTest

@@ -193,11 +193,13 @@ public final class ImageImport extends FollowingCommand {
         new NewestVersion(client, request, this::note).compare(requestToken == null);
     if (options.version().isPresent() && !options.version().equals(verdict.equalVersion())) {
       throw CommandFailure.refused(
-          "--name: the file does not equal a usable copy of %s:%d; compare its digest with those of: %s"
+          "--name: the file %s; compare its digest with that of: %s"
               .formatted(
-                  request.name(),
-                  options.version().get(),
-                  program().command("image list", request.name())));
+                  verdict
+                      .equalVersion()
+                      .map(number -> "is version %d".formatted(number))
+                      .orElse("equals no version that this access key may import here"),
+                  program().command("image show", request.name() + ":" + options.version().get())));
     }
     if (verdict instanceof NewestVersion.IsSame same) {
       state.delete();

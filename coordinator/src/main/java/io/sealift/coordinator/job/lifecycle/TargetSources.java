@@ -7,6 +7,7 @@ import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Unusable;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.RegionId;
@@ -112,12 +113,22 @@ public record TargetSources(DecisionContext context) implements Decider {
 
   /** Lets the running copies that have no older version use an image that was just imported. */
   void imported(TargetCopy done) {
-    for (TargetCopy copy : state().references().targetsIn(done.region()).toList()) {
-      for (int i = 0; i < copy.snapshots().size() && !copy.imported(); i++) {
+    for (TargetCopy copy :
+        state()
+            .references()
+            .targetsIn(done.region())
+            .filter(
+                other -> !other.imported() && !(other.state() instanceof TargetState.Committing))
+            .toList()) {
+      boolean isChanged = false;
+      for (int i = 0; i < copy.snapshots().size(); i++) {
         Snapshot disk = state().snapshot(copy.snapshots().get(i)).orElseThrow();
-        if (disk.base().isEmpty() && disk.committed().isEmpty()) {
-          changes().ensure(withBaseForSource(copy, i, disk));
-        }
+        Snapshot based = disk.base().isEmpty() ? withBaseForSource(copy, i, disk) : disk;
+        changes().ensure(based);
+        isChanged |= !based.equals(disk);
+      }
+      if (isChanged) {
+        lifecycle().sourceChanged(copy);
       }
     }
   }
