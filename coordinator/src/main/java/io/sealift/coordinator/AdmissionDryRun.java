@@ -16,6 +16,7 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.view.PastCopies;
@@ -86,7 +87,9 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
             .flatMap(LinkProbe::bytesPerSecond);
     long growth = growth(state, plan, bases);
     Optional<Long> transferred =
-        past.transferredFor(plan.bytes() - growth).map(bytes -> bytes + growth);
+        areEqual(state, plan, bases)
+            ? Optional.of(0L)
+            : past.transferredFor(plan.bytes() - growth).map(bytes -> bytes + growth);
     Optional<Long> all = Optional.of(plan.bytes());
     // Without an older version in the region, the whole disk is transferred, unless earlier copies
     // show that it compresses.
@@ -179,6 +182,13 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
    */
   private static long growth(ClusterState state, CopyPlan plan, List<SnapshotId> bases) {
     return bases.isEmpty() ? 0 : Math.max(0, plan.bytes() - state.segments().plainBytes(bases));
+  }
+
+  private static boolean areEqual(ClusterState state, CopyPlan plan, List<SnapshotId> bases) {
+    return bases.stream()
+        .map(id -> state.snapshot(id).orElseThrow().digest())
+        .toList()
+        .equals(plan.sourceSnapshots().stream().map(Snapshot::digest).toList());
   }
 
   /** Applies the current rate limit, because earlier copies may have had none, or another one. */

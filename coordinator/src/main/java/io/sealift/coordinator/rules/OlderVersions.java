@@ -1,12 +1,14 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.api.BaseJson;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.RegionId;
@@ -26,8 +28,8 @@ import java.util.stream.Stream;
  * import. A bad choice costs time, but the result is the same.
  *
  * <p>A sender sees which of its pages the older version has. So a disk of another name is chosen
- * only if the sender may read it anyway. A copy may also use an equal disk: its sender must show
- * the hashes behind the digest first, and is then asked for nothing.
+ * only if the sender may read it anyway. A copy may also use an equal disk if the key that imported
+ * its source may read that disk, because the digest is only the claim of that key.
  */
 public record OlderVersions(ClusterState state) {
   /** How many versions or snapshots are compared, so that a decision takes no longer with more. */
@@ -61,8 +63,28 @@ public record OlderVersions(ClusterState state) {
         .map(SourceSnapshot::region)
         .filter(source -> !source.equals(target.region()) && target.transfer() != Transfer.FULL)
         .map(source -> disk(target, position, copy, other -> isStoredIn(source, other)))
-        .flatMap(disk -> equal(disk).findFirst().or(() -> mostSimilar(disk)))
+        .flatMap(this::ofCopy)
         .map(Snapshot::snapshotId);
+  }
+
+  private Optional<Snapshot> ofCopy(Disk disk) {
+    return equal(disk)
+        .filter(other -> disk.senderMayRead().test(other) || importerMayRead(disk, other))
+        .findFirst()
+        .or(() -> mostSimilar(disk));
+  }
+
+  private boolean importerMayRead(Disk disk, Snapshot other) {
+    // The source's version is last.
+    Optional<Version.Importer> importer =
+        disk.versions().stream()
+            .reduce((first, last) -> last)
+            .flatMap(source -> Version.of(state, source).importer());
+    Optional<Account> account = state.account(disk.account());
+    return importer.isPresent()
+        && account.isPresent()
+        && seenImages(disk.account(), other.snapshotId())
+            .anyMatch(image -> account.get().covers(importer.get().accessKeyId(), image));
   }
 
   /**
@@ -123,7 +145,7 @@ public record OlderVersions(ClusterState state) {
             i ->
                 new Disk(
                     account, to, versions, i, sources.get(i), other -> isStoredIn(sender, other)))
-        .flatMap(disk -> equal(disk).findFirst().or(() -> mostSimilar(disk)).stream())
+        .flatMap(disk -> ofCopy(disk).stream())
         .map(Snapshot::snapshotId)
         .toList();
   }

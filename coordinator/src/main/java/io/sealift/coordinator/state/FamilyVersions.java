@@ -90,11 +90,12 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
 
   /**
    * Returns the copy that replaced a failed or lost image. The old image still exists if it has a
-   * hold.
+   * hold. An unfinished import does not count, because nothing can read it.
    */
   public Optional<Image> replacement(Image image) {
     return isVacant(image)
-        ? in(image.version(), image.region()).filter(other -> !isVacant(other))
+        ? in(image.version(), image.region())
+            .filter(other -> !isVacant(other) && !other.onlyClaimsDigest())
         : Optional.empty();
   }
 

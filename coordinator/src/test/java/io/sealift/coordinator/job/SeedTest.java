@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.ImportRequest;
 import io.sealift.api.KeyPermission;
+import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.job.version.Replicator;
 import io.sealift.coordinator.rules.Hubs;
@@ -19,6 +20,7 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.TestDigests;
 import io.sealift.copy.CopyJobId;
+import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
@@ -132,6 +134,23 @@ final class SeedTest {
                 new Command.SubmitImport(request("a", SOUTH).withEncrypt(Optional.of(false)))))
         .contains("prod");
     assertThat(imported(request("a", SOUTH)).keyReference()).isEqualTo(KeyReference.of(key));
+  }
+
+  @Test
+  void aLinkedDiskReadsTheSourceUntilTheImportHasFinished() {
+    imported(request("a", NORTH));
+    ImageId held = slowCopy().imageId().orElseThrow();
+    cluster.done(
+        ACME,
+        new CatalogCommand.AddHold(
+            held, "18f3f62c-e6a7-42ef-842c-708e0ee514f5", "pve1", "/vm1.qcow2", "ak-host"));
+    TargetCopy seed = started(request("a", SOUTH));
+    Image ended = cluster.state.image(held).orElseThrow();
+
+    assertThat(web.versions.replacement(ended)).isEmpty();
+    cluster.upload(seed, seed.snapshots().get(0), 0);
+    Image finished = web.completed(seed);
+    assertThat(web.versions.replacement(ended)).contains(finished);
   }
 
   @Test

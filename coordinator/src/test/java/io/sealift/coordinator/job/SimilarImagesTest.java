@@ -8,16 +8,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.BaseJson;
 import io.sealift.api.ImportRequest;
+import io.sealift.api.KeyPermission;
 import io.sealift.coordinator.AdmissionDryRun;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.rules.OlderVersions;
+import io.sealift.coordinator.state.AccessScope;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.view.JobReader;
+import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
 import io.sealift.copy.SnapshotId;
@@ -31,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which image of another name a transfer uses, and which ones its sender must not search. */
@@ -161,12 +166,37 @@ final class SimilarImagesTest {
     assertThat(task.sourceHasBase()).isFalse();
   }
 
-  @Test
-  void anEqualImageServesAlsoIfTheSourceLacksIt() {
+  /** A hostile source and a key can claim a digest together, and get the bytes as a repair. */
+  @ParameterizedTest
+  @CsvSource({"old-name, true", "other, false"})
+  void anEqualImageThatTheSourceLacksServesOnlyIfTheImporterMayReadIt(
+      String inScope, boolean serves) {
     Image equal = atShop("old-name", disk(1, 1, 4));
     deleteAtSource("old-name:1");
+    uploaded(ACME, request("new-name", disk(1, 1, 4)), List.of("new-name", inScope), true);
+    cluster.creating(family.copy("new-name", TestCluster.to(SHOP)), ACME);
 
-    assertThat(copying("new-name", disk(1, 1, 4)).base()).contains(diskOf(equal));
+    assertThat(cluster.take(TaskMessage.CopySegment.class).base())
+        .isEqualTo(Optional.of(diskOf(equal)).filter(any -> serves));
+  }
+
+  /** Imports into the north, with a key for these names. */
+  private TargetCopy uploaded(
+      AccountId owner, ImportRequest request, List<String> names, boolean completes) {
+    Account account = cluster.state.account(owner).orElseThrow();
+    Account.StoredAccessKey key =
+        new Account.StoredAccessKey("ak-ci", "sealed", true)
+            .withScope(Optional.of(new AccessScope(KeyPermission.PUSH, List.of(), names)));
+    cluster.state.apply(account.key(), account.withAccessKeys(List.of(key)));
+    CopyJobId job =
+        cluster.accepted(owner, new Command.SubmitImport(request, Optional.of(key.id())));
+    family.work();
+    TargetCopy upload = cluster.target(job, NORTH);
+    cluster.upload(upload, upload.snapshots().get(0), 0);
+    if (completes) {
+      family.completed(upload);
+    }
+    return upload;
   }
 
   @ParameterizedTest
@@ -177,7 +207,8 @@ final class SimilarImagesTest {
       family.share(theirs, true);
     }
 
-    TargetCopy upload = family.uploaded(TestCluster.BOLD, request("mine", disk(1, 0, 0)));
+    TargetCopy upload =
+        uploaded(TestCluster.BOLD, request("mine", disk(1, 0, 0)), List.of(), false);
     Snapshot imported = cluster.snapshot(upload);
     Snapshot copied =
         imported.copiedFrom(

@@ -115,9 +115,14 @@ public record TaskMessages(ClusterState state, TaskTickets tickets, TextSigner e
     SourceSnapshot source = snapshot.source().orElseThrow();
     long segmentBytes = snapshot.geometry().segmentLength(work.segment());
     CommittedSnapshot manifest = snapshot(source.snapshotId()).committed().orElseThrow();
-    // After a stall, the older version is left out: one of its files may have caused it.
+    OlderVersions older = new OlderVersions(state);
+    // After a stall, the older version is left out: one of its files may have caused it. So is an
+    // image that is no longer shared.
     Optional<SnapshotId> base =
-        snapshot.base().filter(any -> target.transfer() != Transfer.FULL && !task.hasStalled());
+        snapshot
+            .base()
+            .filter(any -> target.transfer() != Transfer.FULL && !task.hasStalled())
+            .filter(id -> older.describe(target.account(), id).isPresent());
     return new TaskMessage.CopySegment(
         task.head(),
         snapshot.plan(),
@@ -129,7 +134,7 @@ public record TaskMessages(ClusterState state, TaskTickets tickets, TextSigner e
         target.transfer(),
         base,
         base.flatMap(state::snapshot)
-            .filter(disk -> new OlderVersions(state).isStoredIn(source.region(), disk))
+            .filter(disk -> older.isStoredIn(source.region(), disk))
             .isPresent());
   }
 

@@ -249,8 +249,8 @@ class TaskPagesIT {
 
   @Test
   void javaOptionsForLargeClusters() throws IOException {
-    // Not every machine has 8 GiB.
-    String options = PageCommands.find("operations/run.md", "SEALIFT_JAVA_OPTS=", "8g", "512m");
+    // Not every machine has 12 GiB.
+    String options = PageCommands.find("operations/run.md", "SEALIFT_JAVA_OPTS=", "12g", "512m");
 
     assertThat(
             administrator
