@@ -27,6 +27,7 @@ import io.sealift.copy.RegionId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
@@ -141,9 +142,7 @@ final class SeedTest {
     imported(request("a", NORTH));
     ImageId held = slowCopy().imageId().orElseThrow();
     cluster.done(
-        ACME,
-        new CatalogCommand.AddHold(
-            held, "18f3f62c-e6a7-42ef-842c-708e0ee514f5", "pve1", "/vm1.qcow2", "ak-host"));
+        ACME, new CatalogCommand.AddHold(held, new UUID(1, 1), "pve1", "/vm1.qcow2", "ak-host"));
     TargetCopy seed = started(request("a", SOUTH));
     Image ended = cluster.state.image(held).orElseThrow();
 
