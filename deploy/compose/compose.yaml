@@ -85,7 +85,7 @@ x-broker-environment: &broker-environment
   # Each agent is a member of its region's group.
   KAFKA_GROUP_SHARE_MAX_SIZE: 1000
   KAFKA_GROUP_SHARE_MAX_SHARE_SESSIONS: 30000
-  # Limits for floods and hostile sites: docs/kafka.md#floods.
+  # Limits for floods and hostile sites: docs/reference/kafka.md#floods.
   KAFKA_LISTENER_NAME_CLIENT_MAX_CONNECTIONS: 1500
   KAFKA_MAX_CONNECTIONS_PER_IP: 64
   KAFKA_SOCKET_REQUEST_MAX_BYTES: 9437184

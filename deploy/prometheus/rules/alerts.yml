@@ -1,4 +1,4 @@
-# Each alert has a section in docs/operations/alerts.md, which its runbook annotation names.
+# Each alert has a section in docs/reference/alerts.md, which its runbook annotation names.
 groups:
   - name: sealift-alerts
     rules:
@@ -10,7 +10,7 @@ groups:
         annotations:
           summary: >-
             {{ $labels.job }} at {{ $labels.instance }} does not answer
-          runbook: docs/operations/alerts.md#sealifttargetdown
+          runbook: docs/reference/alerts.md#sealifttargetdown
       - alert: SealiftNoEngineOwner
         expr: (max(sealift_engine_owner) or vector(0)) < 1
         for: 1m
@@ -19,7 +19,7 @@ groups:
         annotations:
           summary: >-
             No coordinator makes decisions: requests are accepted, but wait
-          runbook: docs/operations/alerts.md#sealiftnoengineowner
+          runbook: docs/reference/alerts.md#sealiftnoengineowner
       - alert: SealiftSeveralEngineOwners
         expr: sum(sealift_engine_owner) > 1
         for: 2m
@@ -28,7 +28,7 @@ groups:
         annotations:
           summary: >-
             {{ $value }} coordinators report that they own the engine
-          runbook: docs/operations/alerts.md#sealiftseveralengineowners
+          runbook: docs/reference/alerts.md#sealiftseveralengineowners
       - alert: SealiftKafkaProblem
         expr: max by (job, instance) (sealift_kafka_problems) > 0
         for: 1m
@@ -37,7 +37,7 @@ groups:
         annotations:
           summary: >-
             {{ $labels.job }} at {{ $labels.instance }} has problems with Kafka
-          runbook: docs/operations/alerts.md#sealiftkafkaproblem
+          runbook: docs/reference/alerts.md#sealiftkafkaproblem
       - alert: SealiftKafkaUnderReplicated
         expr: max(sealift_kafka_underreplicated_partitions) > 0
         for: 5m
@@ -47,7 +47,7 @@ groups:
           summary: >-
             {{ $value }} Kafka partitions have too few replicas in sync: a broker is down or too
             slow
-          runbook: docs/operations/alerts.md#sealiftkafkaunderreplicated
+          runbook: docs/reference/alerts.md#sealiftkafkaunderreplicated
       - alert: SealiftKafkaDiskNearlyFull
         expr: min(sealift_kafka_disk_free_bytes) < 2147483648
         for: 5m
@@ -56,14 +56,14 @@ groups:
         annotations:
           summary: >-
             The disk of a Kafka broker has less than 2 GiB free
-          runbook: docs/operations/alerts.md#sealiftkafkadisknearlyfull
+          runbook: docs/reference/alerts.md#sealiftkafkadisknearlyfull
       - alert: SealiftAuditFails
         expr: sum by (job, instance) (increase(sealift_audit_failures_total[10m])) > 0
         labels:
           severity: critical
         annotations:
           summary: "{{ $labels.job }} at {{ $labels.instance }} cannot write its audit log"
-          runbook: docs/operations/alerts.md#sealiftauditfails
+          runbook: docs/reference/alerts.md#sealiftauditfails
       - alert: SealiftSetAside
         expr: sum by (instance) (increase(sealift_set_aside_total[15m])) > 0
         labels:
@@ -72,7 +72,7 @@ groups:
           summary: >-
             The coordinator at {{ $labels.instance }} has set aside a record or task that it could
             not decide
-          runbook: docs/operations/alerts.md#sealiftsetaside
+          runbook: docs/reference/alerts.md#sealiftsetaside
 
       - alert: SealiftRegionWithoutAgents
         expr: max by (region) (sealift_agents{state="alive"}) == 0
@@ -82,7 +82,7 @@ groups:
         annotations:
           summary: >-
             Region {{ $labels.region }} has no live agent
-          runbook: docs/operations/alerts.md#sealiftregionwithoutagents
+          runbook: docs/reference/alerts.md#sealiftregionwithoutagents
       - alert: SealiftSiteBehind
         expr: max(sealift_problems{code="SITE_BEHIND"}) > 0
         for: 15m
@@ -91,7 +91,7 @@ groups:
         annotations:
           summary: >-
             A site is behind, so withdrawn rights may still work there
-          runbook: docs/operations/alerts.md#sealiftsitebehind
+          runbook: docs/reference/alerts.md#sealiftsitebehind
       - alert: SealiftAgentCloned
         expr: max(sealift_problems{code="AGENT_CLONED"}) > 0
         for: 5m
@@ -100,7 +100,7 @@ groups:
         annotations:
           summary: >-
             Two machines run the same agent
-          runbook: docs/operations/alerts.md#sealiftagentcloned
+          runbook: docs/reference/alerts.md#sealiftagentcloned
       - alert: SealiftHostLate
         expr: max(sealift_problems{code=~"HOST_LATE|HOST_SILENT",severity="NEEDS_PERSON"}) > 0
         for: 15m
@@ -109,7 +109,7 @@ groups:
         annotations:
           summary: >-
             A host may lack the latest version of an image
-          runbook: docs/operations/alerts.md#sealifthostlate
+          runbook: docs/reference/alerts.md#sealifthostlate
       # Compares with the last hour, so that an agent that never returns causes only one alert.
       - alert: SealiftAgentSilent
         expr: >-
@@ -121,7 +121,7 @@ groups:
         annotations:
           summary: >-
             An agent of region {{ $labels.region }} has stopped reporting without deregistering
-          runbook: docs/operations/alerts.md#sealiftagentsilent
+          runbook: docs/reference/alerts.md#sealiftagentsilent
       - alert: SealiftAttemptStuck
         expr: max by (instance, region) (sealift_attempts_stuck) > 0
         for: 1m
@@ -130,7 +130,7 @@ groups:
         annotations:
           summary: >-
             Agent {{ $labels.instance }} of region {{ $labels.region }} hangs in a read or write
-          runbook: docs/operations/alerts.md#sealiftattemptstuck
+          runbook: docs/reference/alerts.md#sealiftattemptstuck
       - alert: SealiftJobStalled
         expr: max by (job_id, region) (sealift_target_stalled_seconds) > 600
         for: 1m
@@ -140,7 +140,7 @@ groups:
           summary: >-
             Job {{ $labels.job_id }} to {{ $labels.region }} has made no progress for
             {{ $value | humanizeDuration }}
-          runbook: docs/operations/alerts.md#sealiftjobstalled
+          runbook: docs/reference/alerts.md#sealiftjobstalled
       - alert: SealiftJobLate
         expr: >-
           max by (job_id, region) (sealift_target_running_seconds) > 900 + max by
@@ -153,7 +153,7 @@ groups:
           summary: >-
             Job {{ $labels.job_id }} to {{ $labels.region }} has run for
             {{ $value | humanizeDuration }}, longer than expected for its size
-          runbook: docs/operations/alerts.md#sealiftjoblate
+          runbook: docs/reference/alerts.md#sealiftjoblate
       - alert: SealiftQueueOld
         expr: max by (region) (sealift_queue_age_seconds) > 3600
         for: 5m
@@ -163,7 +163,7 @@ groups:
           summary: >-
             The first target in the queue of region {{ $labels.region }} has waited for
             {{ $value | humanizeDuration }}
-          runbook: docs/operations/alerts.md#sealiftqueueold
+          runbook: docs/reference/alerts.md#sealiftqueueold
       - alert: SealiftTaskLag
         expr: >-
           max by (region) (sealift_task_lag) > 0 and on (region) max by (region)
@@ -175,7 +175,7 @@ groups:
         annotations:
           summary: >-
             {{ $value }} tasks wait for region {{ $labels.region }}, but no agent takes them
-          runbook: docs/operations/alerts.md#sealifttasklag
+          runbook: docs/reference/alerts.md#sealifttasklag
       - alert: SealiftManyRetries
         expr: sum(rate(sealift_redispatches_total[10m])) * 60 > 5
         for: 10m
@@ -184,7 +184,7 @@ groups:
         annotations:
           summary: >-
             {{ $value | humanize }} tasks a minute are published again
-          runbook: docs/operations/alerts.md#sealiftmanyretries
+          runbook: docs/reference/alerts.md#sealiftmanyretries
       - alert: SealiftFencedResults
         expr: sum(rate(sealift_fenced_results_total[10m])) * 60 > 1
         for: 10m
@@ -193,7 +193,7 @@ groups:
         annotations:
           summary: >-
             {{ $value | humanize }} results a minute are ignored because they are too late
-          runbook: docs/operations/alerts.md#sealiftfencedresults
+          runbook: docs/reference/alerts.md#sealiftfencedresults
       - alert: SealiftAttemptsFail
         expr: >-
           sum by (region, code)
@@ -206,7 +206,7 @@ groups:
           summary: >-
             {{ $value | humanize }} attempts a minute fail in region {{ $labels.region
             }} with {{ $labels.code }}
-          runbook: docs/operations/alerts.md#sealiftattemptsfail
+          runbook: docs/reference/alerts.md#sealiftattemptsfail
       - alert: SealiftKeyServiceFails
         expr: >-
           sum by (region)
@@ -218,7 +218,7 @@ groups:
         annotations:
           summary: >-
             The key service of region {{ $labels.region }} fails
-          runbook: docs/operations/alerts.md#sealiftkeyservicefails
+          runbook: docs/reference/alerts.md#sealiftkeyservicefails
       - alert: SealiftKeyServiceSlow
         expr: >-
           histogram_quantile(0.99, sum by (region, le)
@@ -230,7 +230,7 @@ groups:
           summary: >-
             One of a hundred calls to the key service of region {{ $labels.region }} takes more
             than {{ $value | humanizeDuration }}
-          runbook: docs/operations/alerts.md#sealiftkeyserviceslow
+          runbook: docs/reference/alerts.md#sealiftkeyserviceslow
       - alert: SealiftKeysMissing
         expr: max by (region, problem) (sealift_key_ring_problem) > 0
         for: 1m
@@ -240,7 +240,7 @@ groups:
           summary: >-
             The key ring of region {{ $labels.region }} is {{ $labels.problem }}, so images there
             cannot be decrypted
-          runbook: docs/operations/alerts.md#sealiftkeysmissing
+          runbook: docs/reference/alerts.md#sealiftkeysmissing
       - alert: SealiftKeySoonDeleted
         expr: min by (region) (sealift_key_deletion_seconds) < 3 * 86400
         for: 1m
@@ -250,7 +250,7 @@ groups:
           summary: >-
             A key of region {{ $labels.region }} will be deleted in
             {{ $value | humanizeDuration }}, and its images can then never be decrypted
-          runbook: docs/operations/alerts.md#sealiftkeysoondeleted
+          runbook: docs/reference/alerts.md#sealiftkeysoondeleted
       - alert: SealiftStoreUnavailable
         expr: max by (region) (sealift_store_problem) > 0
         for: 2m
@@ -259,7 +259,7 @@ groups:
         annotations:
           summary: >-
             An agent of region {{ $labels.region }} cannot use its store
-          runbook: docs/operations/alerts.md#sealiftstoreunavailable
+          runbook: docs/reference/alerts.md#sealiftstoreunavailable
       - alert: SealiftKeyProtectionUnavailable
         expr: max by (region) (sealift_key_protection_problem) > 0
         for: 2m
@@ -268,7 +268,7 @@ groups:
         annotations:
           summary: >-
             An agent of region {{ $labels.region }} cannot use Vault or its password source
-          runbook: docs/operations/alerts.md#sealiftkeyprotectionunavailable
+          runbook: docs/reference/alerts.md#sealiftkeyprotectionunavailable
       - alert: SealiftImagesUnprotected
         expr: max by (region) (sealift_snapshots_unprotected) > 0
         for: 1d
@@ -277,7 +277,7 @@ groups:
         annotations:
           summary: >-
             Region {{ $labels.region }} has older disks that Vault does not protect
-          runbook: docs/operations/alerts.md#sealiftimagesunprotected
+          runbook: docs/reference/alerts.md#sealiftimagesunprotected
       - alert: SealiftStoreNearlyFull
         expr: min by (region) (sealift_store_free_bytes / sealift_store_size_bytes) < 0.1
         for: 5m
@@ -287,7 +287,7 @@ groups:
           summary: >-
             Only {{ $value | humanizePercentage }} of the store of region {{
             $labels.region }} is free
-          runbook: docs/operations/alerts.md#sealiftstorenearlyfull
+          runbook: docs/reference/alerts.md#sealiftstorenearlyfull
       - alert: SealiftStoreFull
         expr: min by (region) (sealift_store_free_bytes / sealift_store_size_bytes) < 0.02
         for: 1m
@@ -297,7 +297,7 @@ groups:
           summary: >-
             Only {{ $value | humanizePercentage }} of the store of region {{
             $labels.region }} is free
-          runbook: docs/operations/alerts.md#sealiftstorefull
+          runbook: docs/reference/alerts.md#sealiftstorefull
       - alert: SealiftKeysNotBackedUp
         expr: max by (region) (sealift_keys_unsaved) > 0
         for: 2h
@@ -306,7 +306,7 @@ groups:
         annotations:
           summary: >-
             Region {{ $labels.region }} has keys that no backup contains
-          runbook: docs/operations/alerts.md#sealiftkeysnotbackedup
+          runbook: docs/reference/alerts.md#sealiftkeysnotbackedup
       - alert: SealiftRestoreUnfinished
         expr: max by (step) (sealift_restore_pending) > 0
         for: 30m
@@ -315,7 +315,7 @@ groups:
         annotations:
           summary: >-
             The restore of a backup still waits for its {{ $labels.step }}
-          runbook: docs/operations/alerts.md#sealiftrestoreunfinished
+          runbook: docs/reference/alerts.md#sealiftrestoreunfinished
       - alert: SealiftImageDamaged
         expr: max by (region) (sealift_snapshots_damaged) > 0
         for: 1m
@@ -324,7 +324,7 @@ groups:
         annotations:
           summary: >-
             Region {{ $labels.region }} has {{ $value }} damaged snapshots that are not repaired yet
-          runbook: docs/operations/alerts.md#sealiftimagedamaged
+          runbook: docs/reference/alerts.md#sealiftimagedamaged
       - alert: SealiftSourceFaulty
         expr: max(sealift_problems{code="SOURCE_FAULTY",severity="NEEDS_PERSON"}) > 0
         for: 5m
@@ -333,7 +333,7 @@ groups:
         annotations:
           summary: >-
             A region is reported to send bytes that do not match their digest
-          runbook: docs/operations/alerts.md#sealiftsourcefaulty
+          runbook: docs/reference/alerts.md#sealiftsourcefaulty
       - alert: SealiftDamageFound
         expr: sum by (region) (increase(sealift_damage_found_total[1h])) > 0
         for: 1m
@@ -342,7 +342,7 @@ groups:
         annotations:
           summary: >-
             A check has found damage in the store of region {{ $labels.region }}
-          runbook: docs/operations/alerts.md#sealiftdamagefound
+          runbook: docs/reference/alerts.md#sealiftdamagefound
       - alert: SealiftScrubLate
         expr: max by (region) (sealift_scrub_late_seconds) > 86400
         for: 1m
@@ -351,7 +351,7 @@ groups:
         annotations:
           summary: >-
             The scrub of region {{ $labels.region }} is {{ $value | humanizeDuration }} late
-          runbook: docs/operations/alerts.md#sealiftscrublate
+          runbook: docs/reference/alerts.md#sealiftscrublate
       - alert: SealiftRegionLags
         expr: max by (region) (sealift_replication_lag_seconds) > 6 * 3600
         for: 1h
@@ -360,7 +360,7 @@ groups:
         annotations:
           summary: >-
             Region {{ $labels.region }} lacks a version that is {{ $value | humanizeDuration }} old
-          runbook: docs/operations/alerts.md#sealiftregionlags
+          runbook: docs/reference/alerts.md#sealiftregionlags
       - alert: SealiftAccessKeyExpires
         expr: min by (account) (sealift_access_key_remaining_seconds) < 7 * 86400
         for: 1h
@@ -369,7 +369,7 @@ groups:
         annotations:
           summary: >-
             An access key of account {{ $labels.account }} expires within a week, or has expired
-          runbook: docs/operations/alerts.md#sealiftaccesskeyexpires
+          runbook: docs/reference/alerts.md#sealiftaccesskeyexpires
       - alert: SealiftCertificateExpires
         expr: >-
           min by (job, instance, certificate) (sealift_certificate_remaining_seconds) <
@@ -381,7 +381,7 @@ groups:
           summary: >-
             Certificate {{ $labels.certificate }} of {{ $labels.instance }} expires in
             {{ $value | humanizeDuration }}
-          runbook: docs/operations/alerts.md#sealiftcertificateexpires
+          runbook: docs/reference/alerts.md#sealiftcertificateexpires
       - alert: SealiftSendfileShareFallen
         expr: >-
           cluster:sealift_sendfile:ratio_rate5m < 0.9 and
@@ -392,7 +392,7 @@ groups:
         annotations:
           summary: >-
             Only {{ $value | humanizePercentage }} of the blocks are sent by sendfile or compressed
-          runbook: docs/operations/alerts.md#sealiftsendfilesharefallen
+          runbook: docs/reference/alerts.md#sealiftsendfilesharefallen
       - alert: SealiftDecisionsSlow
         expr: cluster:sealift_decision_latency_seconds:p99_5m > 1
         for: 10m
@@ -402,4 +402,4 @@ groups:
           summary: >-
             One of a hundred decisions takes more than {{ $value | humanizeDuration }}
             to become durable
-          runbook: docs/operations/alerts.md#sealiftdecisionsslow
+          runbook: docs/reference/alerts.md#sealiftdecisionsslow

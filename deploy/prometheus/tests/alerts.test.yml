@@ -19,7 +19,7 @@ tests:
               instance: "a:1"
             exp_annotations:
               summary: "sealift-region-agent at a:1 does not answer"
-              runbook: "docs/operations/alerts.md#sealifttargetdown"
+              runbook: "docs/reference/alerts.md#sealifttargetdown"
   - name: SealiftTargetDown is quiet
     interval: 1m
     input_series:
@@ -43,7 +43,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "No coordinator makes decisions: requests are accepted, but wait"
-              runbook: "docs/operations/alerts.md#sealiftnoengineowner"
+              runbook: "docs/reference/alerts.md#sealiftnoengineowner"
   - name: SealiftNoEngineOwner is quiet
     interval: 1m
     input_series:
@@ -69,7 +69,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "2 coordinators report that they own the engine"
-              runbook: "docs/operations/alerts.md#sealiftseveralengineowners"
+              runbook: "docs/reference/alerts.md#sealiftseveralengineowners"
   - name: SealiftSeveralEngineOwners is quiet
     interval: 1m
     input_series:
@@ -95,7 +95,7 @@ tests:
               instance: "a:1"
             exp_annotations:
               summary: "sealift-region-agent at a:1 has problems with Kafka"
-              runbook: "docs/operations/alerts.md#sealiftkafkaproblem"
+              runbook: "docs/reference/alerts.md#sealiftkafkaproblem"
   - name: SealiftKafkaProblem is quiet
     interval: 1m
     input_series:
@@ -119,7 +119,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "12 Kafka partitions have too few replicas in sync: a broker is down or too slow"
-              runbook: "docs/operations/alerts.md#sealiftkafkaunderreplicated"
+              runbook: "docs/reference/alerts.md#sealiftkafkaunderreplicated"
   - name: SealiftKafkaUnderReplicated is quiet
     interval: 1m
     input_series:
@@ -141,7 +141,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "The disk of a Kafka broker has less than 2 GiB free"
-              runbook: "docs/operations/alerts.md#sealiftkafkadisknearlyfull"
+              runbook: "docs/reference/alerts.md#sealiftkafkadisknearlyfull"
   - name: SealiftKafkaDiskNearlyFull is quiet
     interval: 1m
     input_series:
@@ -165,7 +165,7 @@ tests:
               instance: "c:1"
             exp_annotations:
               summary: "sealift-coordinator at c:1 cannot write its audit log"
-              runbook: "docs/operations/alerts.md#sealiftauditfails"
+              runbook: "docs/reference/alerts.md#sealiftauditfails"
   - name: SealiftAuditFails is quiet
     interval: 1m
     input_series:
@@ -190,7 +190,7 @@ tests:
               instance: "c:1"
             exp_annotations:
               summary: "The coordinator at c:1 has set aside a record or task that it could not decide"
-              runbook: "docs/operations/alerts.md#sealiftsetaside"
+              runbook: "docs/reference/alerts.md#sealiftsetaside"
   - name: SealiftSetAside is quiet
     interval: 1m
     input_series:
@@ -215,7 +215,7 @@ tests:
               region: "west"
             exp_annotations:
               summary: "Region west has no live agent"
-              runbook: "docs/operations/alerts.md#sealiftregionwithoutagents"
+              runbook: "docs/reference/alerts.md#sealiftregionwithoutagents"
   - name: SealiftRegionWithoutAgents is quiet
     interval: 1m
     input_series:
@@ -242,7 +242,7 @@ tests:
               region: "west"
             exp_annotations:
               summary: "An agent of region west has stopped reporting without deregistering"
-              runbook: "docs/operations/alerts.md#sealiftagentsilent"
+              runbook: "docs/reference/alerts.md#sealiftagentsilent"
       # It is known by then.
       - eval_time: 80m
         alertname: SealiftAgentSilent
@@ -272,7 +272,7 @@ tests:
               region: "west"
             exp_annotations:
               summary: "Agent west-1 of region west hangs in a read or write"
-              runbook: "docs/operations/alerts.md#sealiftattemptstuck"
+              runbook: "docs/reference/alerts.md#sealiftattemptstuck"
   - name: SealiftAttemptStuck is quiet
     interval: 1m
     input_series:
@@ -296,7 +296,7 @@ tests:
               region: "west"
             exp_annotations:
               summary: "Job j-1 to west has made no progress for 15m 0s"
-              runbook: "docs/operations/alerts.md#sealiftjobstalled"
+              runbook: "docs/reference/alerts.md#sealiftjobstalled"
   - name: SealiftJobStalled is quiet
     interval: 1m
     input_series:
@@ -322,7 +322,7 @@ tests:
               region: "west"
             exp_annotations:
               summary: "Job j-1 to west has run for 30m 0s, longer than expected for its size"
-              runbook: "docs/operations/alerts.md#sealiftjoblate"
+              runbook: "docs/reference/alerts.md#sealiftjoblate"
   - name: SealiftJobLate is quiet
     interval: 1m
     input_series:
@@ -355,7 +355,7 @@ tests:
               region: "west"
             exp_annotations:
               summary: "The first target in the queue of region west has waited for 1h 16m 40s"
-              runbook: "docs/operations/alerts.md#sealiftqueueold"
+              runbook: "docs/reference/alerts.md#sealiftqueueold"
   - name: SealiftQueueOld is quiet
     interval: 1m
     input_series:
@@ -382,7 +382,7 @@ tests:
               region: "west"
             exp_annotations:
               summary: "4 tasks wait for region west, but no agent takes them"
-              runbook: "docs/operations/alerts.md#sealifttasklag"
+              runbook: "docs/reference/alerts.md#sealifttasklag"
   - name: SealiftTaskLag is quiet
     interval: 1m
     input_series:
@@ -408,7 +408,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "10 tasks a minute are published again"
-              runbook: "docs/operations/alerts.md#sealiftmanyretries"
+              runbook: "docs/reference/alerts.md#sealiftmanyretries"
   - name: SealiftManyRetries is quiet
     interval: 1m
     input_series:
@@ -430,7 +430,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "10 results a minute are ignored because they are too late"
-              runbook: "docs/operations/alerts.md#sealiftfencedresults"
+              runbook: "docs/reference/alerts.md#sealiftfencedresults"
   - name: SealiftFencedResults is quiet
     interval: 1m
     input_series:
@@ -454,7 +454,7 @@ tests:
               code: "STORE_FAILED"
             exp_annotations:
               summary: "10 attempts a minute fail in region west with STORE_FAILED"
-              runbook: "docs/operations/alerts.md#sealiftattemptsfail"
+              runbook: "docs/reference/alerts.md#sealiftattemptsfail"
   - name: SealiftAttemptsFail is quiet
     interval: 1m
     input_series:
@@ -479,7 +479,7 @@ tests:
               region: "west"
             exp_annotations:
               summary: "The key service of region west fails"
-              runbook: "docs/operations/alerts.md#sealiftkeyservicefails"
+              runbook: "docs/reference/alerts.md#sealiftkeyservicefails"
   - name: SealiftKeyServiceFails is quiet
     interval: 1m
     input_series:
@@ -508,7 +508,7 @@ tests:
               region: "west"
             exp_annotations:
               summary: "One of a hundred calls to the key service of region west takes more than 9.925s"
-              runbook: "docs/operations/alerts.md#sealiftkeyserviceslow"
+              runbook: "docs/reference/alerts.md#sealiftkeyserviceslow"
   - name: SealiftKeyServiceSlow is quiet
     interval: 1m
     input_series:
@@ -534,7 +534,7 @@ tests:
               problem: "outdated"
             exp_annotations:
               summary: "The key ring of region west is outdated, so images there cannot be decrypted"
-              runbook: "docs/operations/alerts.md#sealiftkeysmissing"
+              runbook: "docs/reference/alerts.md#sealiftkeysmissing"
   - name: SealiftKeysMissing is quiet
     interval: 1m
     input_series:
@@ -557,7 +557,7 @@ tests:
               region: "west"
             exp_annotations:
               summary: "A key of region west will be deleted in 2h 0m 0s, and its images can then never be decrypted"
-              runbook: "docs/operations/alerts.md#sealiftkeysoondeleted"
+              runbook: "docs/reference/alerts.md#sealiftkeysoondeleted"
   - name: SealiftKeySoonDeleted is quiet
     interval: 1m
     input_series:
@@ -580,7 +580,7 @@ tests:
               region: "west"
             exp_annotations:
               summary: "An agent of region west cannot use its store"
-              runbook: "docs/operations/alerts.md#sealiftstoreunavailable"
+              runbook: "docs/reference/alerts.md#sealiftstoreunavailable"
   - name: SealiftStoreUnavailable is quiet
     interval: 1m
     input_series:
@@ -603,7 +603,7 @@ tests:
               region: "west"
             exp_annotations:
               summary: "An agent of region west cannot use Vault or its password source"
-              runbook: "docs/operations/alerts.md#sealiftkeyprotectionunavailable"
+              runbook: "docs/reference/alerts.md#sealiftkeyprotectionunavailable"
   - name: SealiftKeyProtectionUnavailable is quiet
     interval: 1m
     input_series:
@@ -626,7 +626,7 @@ tests:
               region: "west"
             exp_annotations:
               summary: "Region west has older disks that Vault does not protect"
-              runbook: "docs/operations/alerts.md#sealiftimagesunprotected"
+              runbook: "docs/reference/alerts.md#sealiftimagesunprotected"
   - name: SealiftImagesUnprotected is quiet
     interval: 1m
     input_series:
@@ -651,7 +651,7 @@ tests:
               region: "west"
             exp_annotations:
               summary: "Only 5% of the store of region west is free"
-              runbook: "docs/operations/alerts.md#sealiftstorenearlyfull"
+              runbook: "docs/reference/alerts.md#sealiftstorenearlyfull"
   - name: SealiftStoreNearlyFull is quiet
     interval: 1m
     input_series:
@@ -678,7 +678,7 @@ tests:
               region: "west"
             exp_annotations:
               summary: "Only 1% of the store of region west is free"
-              runbook: "docs/operations/alerts.md#sealiftstorefull"
+              runbook: "docs/reference/alerts.md#sealiftstorefull"
   - name: SealiftStoreFull is quiet
     interval: 1m
     input_series:
@@ -703,7 +703,7 @@ tests:
               region: "north"
             exp_annotations:
               summary: "Region north has keys that no backup contains"
-              runbook: "docs/operations/alerts.md#sealiftkeysnotbackedup"
+              runbook: "docs/reference/alerts.md#sealiftkeysnotbackedup"
   - name: SealiftKeysNotBackedUp is quiet
     interval: 1m
     input_series:
@@ -726,7 +726,7 @@ tests:
               step: "confirmation"
             exp_annotations:
               summary: "The restore of a backup still waits for its confirmation"
-              runbook: "docs/operations/alerts.md#sealiftrestoreunfinished"
+              runbook: "docs/reference/alerts.md#sealiftrestoreunfinished"
   - name: SealiftRestoreUnfinished is quiet
     interval: 1m
     input_series:
@@ -749,7 +749,7 @@ tests:
               region: "west"
             exp_annotations:
               summary: "Region west has 2 damaged snapshots that are not repaired yet"
-              runbook: "docs/operations/alerts.md#sealiftimagedamaged"
+              runbook: "docs/reference/alerts.md#sealiftimagedamaged"
   - name: SealiftImageDamaged is quiet
     interval: 1m
     input_series:
@@ -771,7 +771,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "A site is behind, so withdrawn rights may still work there"
-              runbook: "docs/operations/alerts.md#sealiftsitebehind"
+              runbook: "docs/reference/alerts.md#sealiftsitebehind"
   - name: SealiftSiteBehind is quiet
     interval: 1m
     input_series:
@@ -793,7 +793,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "Two machines run the same agent"
-              runbook: "docs/operations/alerts.md#sealiftagentcloned"
+              runbook: "docs/reference/alerts.md#sealiftagentcloned"
   - name: SealiftAgentCloned is quiet
     interval: 1m
     input_series:
@@ -815,7 +815,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "A host may lack the latest version of an image"
-              runbook: "docs/operations/alerts.md#sealifthostlate"
+              runbook: "docs/reference/alerts.md#sealifthostlate"
   - name: SealiftHostLate is quiet
     interval: 1m
     input_series:
@@ -837,7 +837,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "A region is reported to send bytes that do not match their digest"
-              runbook: "docs/operations/alerts.md#sealiftsourcefaulty"
+              runbook: "docs/reference/alerts.md#sealiftsourcefaulty"
   - name: SealiftSourceFaulty is quiet
     interval: 1m
     input_series:
@@ -860,7 +860,7 @@ tests:
               region: "west"
             exp_annotations:
               summary: "A check has found damage in the store of region west"
-              runbook: "docs/operations/alerts.md#sealiftdamagefound"
+              runbook: "docs/reference/alerts.md#sealiftdamagefound"
   - name: SealiftDamageFound is quiet
     interval: 1m
     input_series:
@@ -883,7 +883,7 @@ tests:
               region: "west"
             exp_annotations:
               summary: "The scrub of region west is 1d 1h 0m 0s late"
-              runbook: "docs/operations/alerts.md#sealiftscrublate"
+              runbook: "docs/reference/alerts.md#sealiftscrublate"
   - name: SealiftScrubLate is quiet
     interval: 1m
     input_series:
@@ -906,7 +906,7 @@ tests:
               region: "west"
             exp_annotations:
               summary: "Region west lacks a version that is 8h 0m 0s old"
-              runbook: "docs/operations/alerts.md#sealiftregionlags"
+              runbook: "docs/reference/alerts.md#sealiftregionlags"
   - name: SealiftRegionLags is quiet
     interval: 1m
     input_series:
@@ -932,7 +932,7 @@ tests:
               account: "images"
             exp_annotations:
               summary: "An access key of account images expires within a week, or has expired"
-              runbook: "docs/operations/alerts.md#sealiftaccesskeyexpires"
+              runbook: "docs/reference/alerts.md#sealiftaccesskeyexpires"
   - name: SealiftAccessKeyExpires is quiet
     interval: 1m
     input_series:
@@ -957,7 +957,7 @@ tests:
               certificate: "agent-control"
             exp_annotations:
               summary: "Certificate agent-control of a:1 expires in 2h 0m 0s"
-              runbook: "docs/operations/alerts.md#sealiftcertificateexpires"
+              runbook: "docs/reference/alerts.md#sealiftcertificateexpires"
   - name: SealiftCertificateExpires is quiet
     interval: 1m
     input_series:
@@ -981,7 +981,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "Only 50% of the blocks are sent by sendfile or compressed"
-              runbook: "docs/operations/alerts.md#sealiftsendfilesharefallen"
+              runbook: "docs/reference/alerts.md#sealiftsendfilesharefallen"
   - name: SealiftSendfileShareFallen is quiet
     interval: 1m
     input_series:
@@ -1011,7 +1011,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "One of a hundred decisions takes more than 2.485s to become durable"
-              runbook: "docs/operations/alerts.md#sealiftdecisionsslow"
+              runbook: "docs/reference/alerts.md#sealiftdecisionsslow"
   - name: SealiftDecisionsSlow is quiet
     interval: 1m
     input_series:

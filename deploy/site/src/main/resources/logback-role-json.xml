@@ -1,5 +1,5 @@
 <included>
-  <!-- The fields are listed in docs/operations/audit-and-traces.md; messages are constant, so there are no arguments to fill in. -->
+  <!-- The fields are listed in docs/reference/audit-and-traces.md; messages are constant, so there are no arguments to fill in. -->
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <encoder class="io.sealift.site.run.PrintableJsonEncoder">
       <withSequenceNumber>false</withSequenceNumber>

@@ -1,4 +1,4 @@
-# The source for the build in docs/from-ci.md. Its guest switches itself off.
+# The source for the build in docs/guides/from-ci.md. Its guest switches itself off.
 source "qemu" "web" {
   iso_url          = "base.raw"
   iso_checksum     = "none"

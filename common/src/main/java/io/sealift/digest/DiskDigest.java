@@ -7,7 +7,7 @@ import java.util.HexFormat;
 
 /**
  * Names the plain bytes of one disk. It does not depend on the file format, the region, the key or
- * compression. {@code docs/formats.md} defines it.
+ * compression. {@code docs/reference/formats.md} defines it.
  *
  * @param value {@code sld1-} and 64 lower-case hexadecimal digits
  */

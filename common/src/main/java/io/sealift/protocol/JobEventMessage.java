@@ -13,7 +13,7 @@ import java.util.Map;
  *     io.sealift.target.<state>}, {@code io.sealift.job.<state>}, {@code
  *     io.sealift.snapshot.<change>}
  * @param subject the id of the job or the snapshot, or the request token of a refused request
- * @param data plain JSON values, documented in docs/kafka.md
+ * @param data plain JSON values, documented in docs/reference/kafka.md
  */
 public record JobEventMessage(
     String specversion,

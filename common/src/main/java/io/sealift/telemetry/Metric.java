@@ -5,7 +5,9 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Describes one metric of {@link MetricNames} for users, for the page docs/metrics.md. */
+/**
+ * Describes one metric of {@link MetricNames} for users, for the page docs/reference/metrics.md.
+ */
 @Target(ElementType.FIELD)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface Metric {

@@ -6,7 +6,7 @@ import static io.sealift.telemetry.Metric.Kind.TIMER;
 
 /**
  * The names of metrics in Micrometer, except for {@link TargetMetricNames}. The page
- * docs/metrics.md is generated from the descriptions in this class.
+ * docs/reference/metrics.md is generated from the descriptions in this class.
  */
 public final class MetricNames {
   @Metric(

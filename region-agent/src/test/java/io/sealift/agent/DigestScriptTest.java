@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The script in {@code docs/formats.md} computes the same digests as Sealift. */
+/** The script in {@code docs/reference/formats.md} computes the same digests as Sealift. */
 @Tag("slow")
 class DigestScriptTest {
   private static final int BLOCK = 512 << 10;
@@ -43,7 +43,7 @@ class DigestScriptTest {
   }
 
   private static String page() throws IOException {
-    return Files.readString(Path.of("../docs/formats.md"));
+    return Files.readString(Path.of("../docs/reference/formats.md"));
   }
 
   private static String script() throws IOException {

@@ -30,8 +30,8 @@ import java.util.regex.Pattern;
 
 /**
  * The part of the catalogue that a snapshot's manifest holds, as it was at the commit. With it, the
- * snapshot and its image come back without a journal. docs/formats.md lists the fields. Its region
- * can change it, so a coordinator signs it.
+ * snapshot and its image come back without a journal. docs/reference/formats.md lists the fields.
+ * Its region can change it, so a coordinator signs it.
  *
  * @param profile only for a snapshot that was copied or taken without an image
  * @param image empty for such a snapshot

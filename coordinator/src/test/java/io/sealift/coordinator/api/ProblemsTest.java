@@ -99,7 +99,7 @@ final class ProblemsTest extends ProblemsFixture {
 
   @Test
   void theReferenceExplainsEveryCode() throws Exception {
-    String page = Files.readString(Path.of("../docs/operations/problems.md"));
+    String page = Files.readString(Path.of("../docs/reference/problems.md"));
 
     assertThat(ProblemCode.values())
         .allSatisfy(code -> assertThat(page).contains("| `%s` |".formatted(code)));

@@ -34,8 +34,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * An agent's saved state, as {@code docs/formats.md} describes it. It is encrypted under the
- * region's key ring, so a writer of the store cannot plant an access key. Each page has its own
+ * An agent's saved state, as {@code docs/reference/formats.md} describes it. It is encrypted under
+ * the region's key ring, so a writer of the store cannot plant an access key. Each page has its own
  * file, so a change writes little. Used by one thread at a time.
  */
 final class StateFiles implements AutoCloseable {

@@ -42,7 +42,10 @@ class TransferMemoryTest {
         .isLessThanOrEqualTo(heap * MIB * 15 / 16);
   }
 
-  /** See {@code docs/deploy/cluster.md}. The agents of {@code compose.yaml} have the first size. */
+  /**
+   * See {@code docs/reference/deployment.md}. The agents of {@code compose.yaml} have the first
+   * size.
+   */
   @ParameterizedTest
   @CsvSource({"192, 2", "224, 3", "256, 4", "640, 16"})
   void theDocumentedHeapSufficesWithTheSerialCollector(long xmx, int slots) {

@@ -62,7 +62,7 @@ public final class RegionAdd extends ClientCommand {
     if (!client.call(SiteApi.LIST_CERTIFICATES).hasAuthority()) {
       printout.result(added);
       printout.line(
-          "%s This cluster signs no certificates, so there is no join token. With 'sealift up', restart it with all regions in --regions. Otherwise, start an agent with agent.region = %s, as the Kafka user %s (docs/sites.md)."
+          "%s This cluster signs no certificates, so there is no join token. With 'sealift up', restart it with all regions in --regions. Otherwise, start an agent with agent.region = %s, as the Kafka user %s (docs/guides/sites.md)."
               .formatted(done, id, added.principal()));
       String user = added.principal();
       if (!user.equals(Principals.agent(id))) {

@@ -1,4 +1,4 @@
-// The digest of a disk, as docs/formats.md defines it. The page computes it, so no region can change the image.
+// The digest of a disk, as docs/reference/formats.md defines it. The page computes it, so no region can change the image.
 import { refuseIf } from './file.js';
 import { join } from './hpke.js';
 

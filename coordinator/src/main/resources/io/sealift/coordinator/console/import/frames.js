@@ -1,4 +1,4 @@
-// The sealed frames of one upload, as docs/agent-http.md describes them. A page cannot keep a request open, so it sends
+// The sealed frames of one upload, as docs/reference/agent-http.md describes them. A page cannot keep a request open, so it sends
 // its answers in advance.
 const BLOCK_LIST = 1;
 const WANT_BLOCKS = 2;

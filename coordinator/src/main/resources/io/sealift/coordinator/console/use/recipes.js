@@ -1,4 +1,4 @@
-// The commands that start a VM from an image. They follow docs/start-a-vm.md and docs/templates.md.
+// The commands that start a VM from an image. They follow docs/guides/start-a-vm.md and docs/guides/templates.md.
 import { quoted } from '../parts/basics.js';
 
 const GIB = 2 ** 30;

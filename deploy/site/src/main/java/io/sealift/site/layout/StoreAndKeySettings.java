@@ -70,7 +70,7 @@ public final class StoreAndKeySettings {
                     List.of(
                         name
                             + ": is not one of the s3.* and keys.* settings in"
-                            + " docs/configuration.md")));
+                            + " docs/reference/configuration.md")));
   }
 
   /** The settings that name files, with absolute paths. */
@@ -161,7 +161,7 @@ public final class StoreAndKeySettings {
     try (StoreLocation after = RegionAgentSettings.storeLocation(directory, bucket())) {
       if (wanted.isPresent() && !wanted.equals(after.identity().map(StoreIdentity::storeId))) {
         throw new IOException(
-            "the region's store is in %s, not in %s: move it first, as docs/s3.md describes"
+            "the region's store is in %s, not in %s: move it first, as docs/guides/s3.md describes"
                 .formatted(from, after));
       }
     } catch (StoreException e) {

@@ -37,7 +37,7 @@ public record GivenSettings(Map<String, String> values) {
           files.stream().filter(file -> file.key(name).isPresent()).toList();
       if (owners.isEmpty() || FIXED.contains(name)) {
         throw CommandFailure.usage(
-            "--set: %s is not a setting that this command takes; see docs/configuration.md"
+            "--set: %s is not a setting that this command takes; see docs/reference/configuration.md"
                 .formatted(name));
       }
       for (SettingsFile file : owners) {

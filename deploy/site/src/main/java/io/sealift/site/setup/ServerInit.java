@@ -116,7 +116,7 @@ public final class ServerInit extends Subcommand {
     RegionId given = RegionOption.parse("--region", region);
     if (!saved.orElse(given).equals(given)) {
       throw CommandFailure.refused(
-          "this machine was set up with --region %s; repeat that, or start over as docs/sites.md describes"
+          "this machine was set up with --region %s; repeat that, or start over as docs/reference/sites.md describes"
               .formatted(saved.orElseThrow()));
     }
     return given;

@@ -29,7 +29,7 @@ record ScopeAttacks(Scene scene) {
       Pattern.compile(
           "GET (/health/.*|/v1/openapi.json|/v1/authority)|POST /v1/(sessions|join|join/status)");
 
-  /** The promise of docs/access.md, written a second time. */
+  /** The promise of docs/guides/access.md, written a second time. */
   private static final Pattern PULL =
       Pattern.compile(
           String.join(

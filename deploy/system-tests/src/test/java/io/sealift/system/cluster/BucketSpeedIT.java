@@ -20,7 +20,8 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
- * Compares a copy between two buckets with plain GET and PUT of the same objects. See docs/s3.md.
+ * Compares a copy between two buckets with plain GET and PUT of the same objects. See
+ * docs/guides/s3.md.
  */
 @EnabledIfSystemProperty(
     named = "sealift.long",

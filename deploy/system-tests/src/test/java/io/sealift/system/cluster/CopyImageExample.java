@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The example of {@code docs/clients.md}. The page contains the marked part of this file. */
+/**
+ * The example of {@code docs/guides/clients.md}. The page contains the marked part of this file.
+ */
 final class CopyImageExample {
   private CopyImageExample() {}
 

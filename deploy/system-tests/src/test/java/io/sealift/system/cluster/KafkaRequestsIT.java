@@ -36,7 +36,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Copies that are asked for with Kafka's own console producer, as docs/kafka.md shows it. */
+/**
+ * Copies that are asked for with Kafka's own console producer, as docs/reference/kafka.md shows it.
+ */
 @OnSharedCluster
 class KafkaRequestsIT {
   private static final TestDisk DISK = new TestDisk(19, 2, 2);
@@ -90,7 +92,7 @@ class KafkaRequestsIT {
         .tools(work, Map.of())
         .run(
             PageCommands.find(
-                "kafka.md",
+                "reference/kafka.md",
                 sign,
                 sign,
                 "cat lines",

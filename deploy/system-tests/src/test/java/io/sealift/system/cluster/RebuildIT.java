@@ -73,7 +73,7 @@ class RebuildIT {
 
   /** The manual's commands, from the step at which the cluster runs again. */
   private static List<String> steps() throws IOException {
-    return PageCommands.inSentences("operations/run.md", "Rebuilding the catalogue").stream()
+    return PageCommands.inSentences("reference/operations.md", "Rebuilding the catalogue").stream()
         .dropWhile(command -> !command.startsWith("sealift rebuild"))
         .toList();
   }

@@ -36,9 +36,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the recipes for CI, URLs, Kafka and alerts. The cluster uses TLS and access rules. */
 @OnSharedCluster
 class RecipesIT {
-  private static final Path FROM_CI = Path.of("../../docs/from-ci.md");
-  private static final Path START_A_VM = Path.of("../../docs/start-a-vm.md");
-  private static final String ALERTS = "operations/alerts.md";
+  private static final Path FROM_CI = Path.of("../../docs/guides/from-ci.md");
+  private static final Path START_A_VM = Path.of("../../docs/guides/start-a-vm.md");
+  private static final String ALERTS = "reference/alerts.md";
   private static final Pattern EXPRESSION =
       Pattern.compile("\\$\\{\\{ (?:vars|secrets)\\.(\\w+) }}");
 
@@ -173,8 +173,9 @@ class RecipesIT {
     Workplace host = new Workplace(directory, pullKey);
     // The usual port may be taken.
     try (SealiftProcess server =
-        host.start(PageCommands.of(START_A_VM, "").get(0) + " --listen 127.0.0.1:0")) {
-      host.with("URL", server.awaitLine("http://")).run(PageCommands.of(START_A_VM, "Download"));
+        host.start(PageCommands.of(START_A_VM, "Download").get(0) + " --listen 127.0.0.1:0")) {
+      host.with("URL", server.awaitLine("http://"))
+          .run(PageCommands.of(START_A_VM, "Download").subList(1, 3));
     }
 
     Path exported = directory.resolve("exported.qcow2");
@@ -210,18 +211,18 @@ class RecipesIT {
     Files.writeString(
         directory.resolve("request.json"),
         PageCommands.find(
-            "kafka.md",
+            "reference/kafka.md",
             "\"requestToken\": \"nightly",
             "\"m-1",
             "\"" + image,
             "key-9",
             client.createKey("west")));
 
-    user.run(atBroker("kafka.md", "request sign --with-key"));
+    user.run(atBroker("reference/kafka.md", "request sign --with-key"));
 
     follow(
         user,
-        atBroker("kafka.md", "--topic sealift.job-events"),
+        atBroker("reference/kafka.md", "--topic sealift.job-events"),
         "io.sealift.job.succeeded.*nightly-");
     new Terminal(directory, client.environment()).assertExportIsSame("web", "west", disk);
   }

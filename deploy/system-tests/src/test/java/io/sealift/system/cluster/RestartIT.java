@@ -124,7 +124,7 @@ class RestartIT {
         });
   }
 
-  /** As docs/operations/run.md says: two coordinators come and go meanwhile. */
+  /** As docs/reference/operations.md says: two coordinators come and go meanwhile. */
   @Test
   void theKeyThatSealsAccessKeysIsExchanged() throws Exception {
     Path keys = cluster.directory().resolve("coordinator").resolve("secrets.key");

@@ -224,7 +224,7 @@ class TransportSecurityIT {
         .tools(work, Map.of())
         .run(
             PageCommands.find(
-                "operations/run.md",
+                "reference/operations.md",
                 "kafka-configs.sh",
                 "HOST:PORT",
                 kafka.bootstrapServers(),
@@ -241,7 +241,8 @@ class TransportSecurityIT {
     String server =
         String.join(
                 "\n",
-                PageCommands.of(Path.of("../../docs/deploy/cluster.md"), "Behind a reverse proxy"))
+                PageCommands.of(
+                    Path.of("../../docs/reference/deployment.md"), "Behind a reverse proxy"))
             .replace("/etc/nginx/sealift", kafka.certificates(Principals.COORDINATOR).toString())
             .replace(
                 "north.example:8080",

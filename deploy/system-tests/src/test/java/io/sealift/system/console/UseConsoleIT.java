@@ -136,7 +136,7 @@ class UseConsoleIT {
     for (String platform : List.of("KubeVirt", "OpenStack", "Incus", "Proxmox")) {
       String shown = String.join("\n", copySteps(user, platform));
       String manual =
-          String.join("\n", PageCommands.of(Path.of("../../docs/templates.md"), platform));
+          String.join("\n", PageCommands.of(Path.of("../../docs/guides/templates.md"), platform));
       assertThat(shown.replace("--region north", "--region south").replace("size:1Gi", "size:20Gi"))
           .isEqualTo(manual.replace("\\\n  ", "").replace("debian-12", "web"));
       user.measure(platform);

@@ -24,12 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
 
 /**
- * Imports and exports in the command line's container, as {@code docs/deploy/cluster.md} describes
- * them.
+ * Imports and exports in the command line's container, as {@code docs/guides/containers.md}
+ * describes them.
  */
 @OnContainers
 class ComposeGuideIT {
-  private static final Path GUIDE = Path.of("../../docs/deploy/cluster.md");
+  private static final Path GUIDE = Path.of("../../docs/guides/containers.md");
 
   /** Two thirds of it are data. */
   private static final int MEBIBYTES = 780;

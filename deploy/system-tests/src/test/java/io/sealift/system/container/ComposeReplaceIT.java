@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** An upgrade of the containers, as docs/deploy/cluster.md says, while a copy runs. */
+/** An upgrade of the containers, as docs/guides/containers.md says, while a copy runs. */
 @OnContainers
 class ComposeReplaceIT {
   private static final int MEBIBYTES = 160;

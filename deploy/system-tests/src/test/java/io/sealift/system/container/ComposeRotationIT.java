@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Certificates are exchanged while a copy runs, as docs/operations/run.md says, and it ends right.
- * Nine containers are restarted one after the other, so it takes minutes: {@code
+ * Certificates are exchanged while a copy runs, as docs/reference/operations.md says, and it ends
+ * right. Nine containers are restarted one after the other, so it takes minutes: {@code
  * -Dsealift.long=true}.
  */
 @OnContainers
@@ -50,7 +50,8 @@ class ComposeRotationIT {
   }
 
   /**
-   * As docs/operations/run.md says: both are trusted until everybody has a certificate of the new.
+   * As docs/reference/operations.md says: both are trusted until everybody has a certificate of the
+   * new.
    */
   @Test
   @EnabledIfSystemProperty(named = "sealift.long", matches = "true")

@@ -128,7 +128,7 @@ class DocumentedParametersTest {
 
   @Test
   void everyDocumentedErrorOfACopyIsRaisedOrExplained() throws IOException {
-    String page = Files.readString(DOCS.resolve("ecs-api.md"));
+    String page = Files.readString(DOCS.resolve("reference/ecs-api.md"));
     String explained =
         page.substring(page.indexOf("## Errors of CopyImage"), page.indexOf("## Settings"));
     Set<String> rules = new TreeSet<>();

@@ -58,6 +58,20 @@ class MarkdownTest {
     }
   }
 
+  @Test
+  void theIndexLeadsToEveryPage() throws IOException {
+    Path docs = ROOT.resolve("docs");
+    String index = Files.readString(docs.resolve("README.md"));
+
+    assertThat(pages())
+        .filteredOn(
+            page ->
+                page.startsWith(docs)
+                    && !page.startsWith(docs.resolve("decisions"))
+                    && !page.endsWith("README.md"))
+        .allSatisfy(page -> assertThat(index).contains("(" + docs.relativize(page) + ")"));
+  }
+
   static List<Path> pages() throws IOException {
     try (Stream<Path> top = Files.list(ROOT);
         Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {

@@ -35,6 +35,6 @@ class ReadmeTest {
   void itStartsTheVmWithTheTestedRecipe() throws IOException {
     assertThat(inReadme("(qemu-system[^`]+)"))
         .hasSize(1)
-        .allMatch(page("docs/start-a-vm.md")::contains);
+        .allMatch(page("docs/guides/start-a-vm.md")::contains);
   }
 }

@@ -31,13 +31,13 @@ class ReferencePagesTest {
 
   @Test
   void theMetricsPageIsUpToDate() throws IOException {
-    isUpToDate("metrics.md", MetricsPage.write());
+    isUpToDate("reference/metrics.md", MetricsPage.write());
   }
 
   @Test
   void theConfigurationPageIsUpToDate() throws IOException {
     isUpToDate(
-        "configuration.md",
+        "reference/configuration.md",
         ConfigReference.page(
             ConfigReference.section("Coordinator", KAFKA_CLIENT, CoordinatorSettings.KEYS),
             ConfigReference.section("Region agent", KAFKA_CLIENT, RegionAgentConfig.KEYS),
@@ -46,7 +46,7 @@ class ReferencePagesTest {
 
   @Test
   void theApiCompatibilityPageIsUpToDate() throws IOException {
-    isUpToDate("api-compatibility.md", CompatibilityPage.write(RegisteredActions.all()));
+    isUpToDate("reference/api-compatibility.md", CompatibilityPage.write(RegisteredActions.all()));
   }
 
   @Test
@@ -64,7 +64,7 @@ class ReferencePagesTest {
             .stripTrailing()
             .stripIndent();
 
-    Path page = DOCS.resolve("clients.md");
+    Path page = DOCS.resolve("guides/clients.md");
     String text = Files.readString(page);
     int begin = text.indexOf("```java\n") + 8;
     String before = text.substring(begin, text.indexOf("\n```", begin));

@@ -38,7 +38,7 @@ class ThreatModelTest {
   void eachClaimNamesATestThatExists() throws IOException {
     Map<String, String> tests = tests();
     List<String> problems = new ArrayList<>();
-    List<String> page = Files.readAllLines(ROOT.resolve("docs/threat-model.md"));
+    List<String> page = Files.readAllLines(ROOT.resolve("docs/reference/threat-model.md"));
     boolean claims = false;
     for (String line : page) {
       claims = line.startsWith("|") && (claims || line.startsWith("| cannot | test |"));

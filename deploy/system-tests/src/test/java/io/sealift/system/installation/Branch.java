@@ -19,7 +19,7 @@ import org.assertj.core.api.InstanceOfAssertFactories;
  * login with the key in {@code /mnt/host.env}. QEMU emulates the processor.
  */
 final class Branch {
-  private static final Path START_A_VM = Path.of("../../docs/start-a-vm.md");
+  private static final Path START_A_VM = Path.of("../../docs/guides/start-a-vm.md");
   private static final String AGENT = "sealift-region-agent";
   private static final String SERVE = "sealift-serve";
   private static final String COORDINATOR = "sealift-coordinator";

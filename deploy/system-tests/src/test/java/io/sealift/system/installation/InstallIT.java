@@ -9,9 +9,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the commands of docs/install.md on a system without Java. */
+/** Runs the commands of docs/guides/install.md on a system without Java. */
 class InstallIT {
-  private static final Path PAGE = Path.of("../../docs/install.md");
+  private static final Path PAGE = Path.of("../../docs/guides/install.md");
   private static final String PACKAGE = "sealift_*.deb";
 
   @TempDir private Path directory;

@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The commands that a Markdown page tells its readers to run. */
@@ -16,6 +18,7 @@ public final class PageCommands {
   public static final Pattern CODE = Pattern.compile("(?ms)^ *```\\w*$(.*?)^ *```$|`([^`]+)`");
 
   private static final Path DOCS = Path.of("../../docs");
+  private static final Pattern PROMPT = Pattern.compile("(\\w*)\\$ (.*)");
   private static final String FENCE = "```";
   private static final String HEADING = "## ";
 
@@ -25,36 +28,80 @@ public final class PageCommands {
    * A code block.
    *
    * @param section the heading above it
-   * @param text the lines since the previous block
+   * @param isSession whether it shows commands after a prompt, and their output
    */
-  record Block(String section, List<String> text, List<String> commands) {}
+  record Block(String section, boolean isSession, List<String> lines) {
+    List<String> commands() {
+      return isSession ? typed().stream().map(Typed::command).toList() : lines;
+    }
+
+    List<Typed> typed() {
+      List<Typed> typed = new ArrayList<>();
+      for (String line : String.join("\n", lines).replace("\\\n", "").lines().toList()) {
+        Matcher prompt = PROMPT.matcher(line);
+        if (prompt.matches()) {
+          typed.add(new Typed(prompt.group(1), prompt.group(2), new ArrayList<>()));
+        } else {
+          typed.get(typed.size() - 1).output().add(line);
+        }
+      }
+      return typed;
+    }
+  }
+
+  /**
+   * A command of a session.
+   *
+   * @param machine the word before the prompt's dollar sign; it may be empty
+   */
+  record Typed(String machine, String command, List<String> output) {
+    /**
+     * Checks that the shown lines occur in the real output, in their order. Numbers, units and the
+     * width of spaces may differ, and "…" stands for any text.
+     */
+    void assertShows(String real) {
+      String shown =
+          output.stream()
+              .filter(line -> !line.equals("…") && !line.isEmpty())
+              .map(
+                  line ->
+                      Stream.of(normal(line).split("…", -1))
+                          .map(Pattern::quote)
+                          .collect(Collectors.joining(".*")))
+              .collect(Collectors.joining("$(?s:.*?)^", "(?m)^", "$"));
+      if (!output.isEmpty()) {
+        assertThat(normal(real)).as(command).containsPattern(shown);
+      }
+    }
+
+    private static String normal(String text) {
+      return text.replaceAll("(?m) +$", "")
+          .replaceAll(" +", " ")
+          .replaceAll("[0-9][0-9.]*( [KMG]?i?B)?", "0");
+    }
+  }
 
   /** All code blocks. */
   static List<Block> blocks(Path page) throws IOException {
     List<Block> blocks = new ArrayList<>();
     String section = "";
-    List<String> text = new ArrayList<>();
-    List<String> commands = new ArrayList<>();
     boolean code = false;
     for (String line : Files.readAllLines(page)) {
       if (line.startsWith(FENCE)) {
-        if (code) {
-          blocks.add(new Block(section, text, commands));
-          text = new ArrayList<>();
-          commands = new ArrayList<>();
-        }
         code = !code;
+        if (code) {
+          blocks.add(new Block(section, line.equals(FENCE + "console"), new ArrayList<>()));
+        }
       } else if (code) {
-        commands.add(line);
-      } else {
-        text.add(line);
-        section = line.startsWith(HEADING) ? line.substring(HEADING.length()) : section;
+        blocks.get(blocks.size() - 1).lines().add(line);
+      } else if (line.startsWith(HEADING)) {
+        section = line.substring(HEADING.length());
       }
     }
     return blocks;
   }
 
-  /** The lines of all code blocks in one section. */
+  /** The lines of all code blocks in one section, without prompts and output. */
   public static List<String> of(Path page, String section) throws IOException {
     List<String> commands =
         blocks(page).stream()

@@ -85,7 +85,8 @@ class TicketKeyIT {
   private void startKafkaAsTheManualSays() throws IOException {
     operator = KafkaTools.install(directory, Map.of());
     String[] commands =
-        PageCommands.find("kafka.md", "init certificates --dir", "=kafka-1", "=127.0.0.1,localhost")
+        PageCommands.find(
+                "reference/kafka.md", "init certificates --dir", "=kafka-1", "=127.0.0.1,localhost")
             .split("\n(?=sealift)", 2);
     operator.run(commands[0]);
     Path broker = directory.resolve("tls/broker-1");
@@ -172,7 +173,7 @@ class TicketKeyIT {
     String key = restarted.announcement().key();
     String[] commands =
         PageCommands.find(
-                "operations/run.md",
+                "reference/operations.md",
                 "null.marker",
                 "HOST:PORT",
                 kafka.bootstrapServers(),

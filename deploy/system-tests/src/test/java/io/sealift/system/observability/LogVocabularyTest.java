@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What the program logs with, and what docs/operations/audit-and-traces.md says of it. */
+/** What the program logs with, and what docs/reference/audit-and-traces.md says of it. */
 class LogVocabularyTest {
   private static final Path ROOT = Path.of("../..");
   private static final List<String> MODULES =
@@ -50,7 +50,7 @@ class LogVocabularyTest {
 
   private static Set<String> documented() throws IOException {
     String page =
-        Files.readString(ObservabilityFiles.DOCS.resolve("operations/audit-and-traces.md"));
+        Files.readString(ObservabilityFiles.DOCS.resolve("reference/audit-and-traces.md"));
     int start = page.indexOf("These are all fields:");
     String table = page.substring(start, page.indexOf("```", start));
     Set<String> names = new TreeSet<>();

@@ -79,7 +79,10 @@ public final class ObservabilityFiles {
     return names;
   }
 
-  /** Every series that the product serves, by a page in the form of {@code docs/metrics.md}. */
+  /**
+   * Every series that the product serves, by a page in the form of {@code
+   * docs/reference/metrics.md}.
+   */
   static Set<String> exported(String page) {
     Set<String> names = new TreeSet<>();
     page.lines()

@@ -63,14 +63,14 @@ class RulesAndDashboardsTest {
     assertThat(alert.path("labels").path("severity").asText()).isIn("warning", "critical");
     assertThat(alert.path("annotations").path("summary").asText()).isNotBlank();
     assertThat(alert.path("annotations").path("runbook").asText())
-        .isEqualTo("docs/operations/alerts.md#" + name.toLowerCase(Locale.ROOT));
+        .isEqualTo("docs/reference/alerts.md#" + name.toLowerCase(Locale.ROOT));
   }
 
   @Test
   void everyRunbookIsOfAnAlertAndEveryAlertIsTested() throws IOException {
     List<String> names = alerts().stream().map(Named::getName).toList();
 
-    assertThat(Files.readAllLines(ObservabilityFiles.DOCS.resolve("operations/alerts.md")))
+    assertThat(Files.readAllLines(ObservabilityFiles.DOCS.resolve("reference/alerts.md")))
         .filteredOn(line -> line.startsWith("## Sealift"))
         .containsExactlyElementsOf(names.stream().map(name -> "## " + name).toList());
     assertThat(Files.readAllLines(ObservabilityFiles.PROMETHEUS.resolve("tests/alerts.test.yml")))

@@ -15,9 +15,9 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/operations/backup.md for {@code sealift up}, in a shell. */
+/** Runs the commands of docs/guides/backup.md for {@code sealift up}, in a shell. */
 class BackupPageIT {
-  private static final Path PAGE = Path.of("../../docs/operations/backup.md");
+  private static final Path PAGE = Path.of("../../docs/guides/backup.md");
   private static final String READY = "Sealift is running";
 
   @TempDir private Path directory;
@@ -40,7 +40,7 @@ class BackupPageIT {
       awaitUnsavedKeys(terminal, "2", "2");
       assertThat(terminal.run("status").out())
           .contains("no backup of the key ring of north, south");
-      PageCommands.of(PAGE, "Back up one machine").forEach(this::run);
+      PageCommands.of(PAGE, "Back up a trial").forEach(this::run);
       awaitUnsavedKeys(terminal, "0", "0");
 
       assertThat(terminal.get("/v1/jobs/" + job).path("state").asText()).isEqualTo("RUNNING");
@@ -67,13 +67,13 @@ class BackupPageIT {
       up.awaitLine(READY);
       terminal.here(
           "image", "import", DiskImages.write(directory.resolve("web.raw"), 2, 7).toString());
-      PageCommands.of(PAGE, "Back up one machine").forEach(this::run);
+      PageCommands.of(PAGE, "Back up a trial").forEach(this::run);
       up.signal("TERM");
       up.awaitExit();
     }
     run("truncate -s -3000 .sealift/regions/north/kafka/data/sealift.journal-0/*0.log");
 
-    List<String> restore = PageCommands.of(PAGE, "Restore one machine");
+    List<String> restore = PageCommands.of(PAGE, "Restore a trial");
     run(restore.get(0));
 
     try (SealiftProcess up = start(restore.get(1))) {
@@ -85,7 +85,7 @@ class BackupPageIT {
   }
 
   private void restoreAndCheck(Terminal terminal, Path disk) throws IOException {
-    List<String> restore = PageCommands.of(PAGE, "Restore one machine");
+    List<String> restore = PageCommands.of(PAGE, "Restore a trial");
     assertThat(restore).hasSize(3);
     run(restore.get(0));
     try (SealiftProcess up = start(restore.get(1))) {

@@ -22,14 +22,14 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Boots a real Debian with the recipes of docs/start-a-vm.md, and imports it again with that of
- * docs/files.md. QEMU emulates the processor. {@code TwoSitesIT} runs the recipe for QEMU with an
- * independent disk.
+ * Boots a real Debian with the recipes of docs/guides/start-a-vm.md, and imports it again with that
+ * of docs/guides/files.md. QEMU emulates the processor. {@code TutorialIT} runs the recipe for QEMU
+ * with an independent disk.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BootIT {
-  private static final Path START_A_VM = Path.of("../../docs/start-a-vm.md");
-  private static final Path FILES = Path.of("../../docs/files.md");
+  private static final Path START_A_VM = Path.of("../../docs/guides/start-a-vm.md");
+  private static final Path FILES = Path.of("../../docs/guides/files.md");
   private static final String READY = "nbd+unix://";
 
   private Optional<RunningCluster> cluster = Optional.empty();

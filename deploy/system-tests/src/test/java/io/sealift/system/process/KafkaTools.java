@@ -46,12 +46,18 @@ public final class KafkaTools {
   }
 
   /**
-   * Writes the client settings of docs/kafka.md for the role with this directory of certificates.
+   * Writes the client settings of docs/reference/kafka.md for the role with this directory of
+   * certificates.
    */
   public static void writeSettings(Path file, Path certificates) throws IOException {
     Files.writeString(
         file,
         PageCommands.find(
-            "kafka.md", "ssl.keystore.type", "kafka.client.", "", "tls/coordinator", certificates));
+            "reference/kafka.md",
+            "ssl.keystore.type",
+            "kafka.client.",
+            "",
+            "tls/coordinator",
+            certificates));
   }
 }

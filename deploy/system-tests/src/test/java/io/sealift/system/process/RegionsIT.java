@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster gets a region and loses one, as docs/operations/run.md has it. */
+/** A cluster gets a region and loses one, as docs/reference/operations.md has it. */
 class RegionsIT {
   @TempDir Path work;
 

@@ -63,7 +63,7 @@ class RoleLogsIT {
             new Workplace(work, Map.of())
                 .run(
                     PageCommands.find(
-                        "operations/audit-and-traces.md", agent, agent, "cat agent.log")))
+                        "reference/audit-and-traces.md", agent, agent, "cat agent.log")))
         .hasLineCount(messages(log).size())
         .containsPattern("\"at\":\"20.*region agent ready.*\"agentId\":\"a-1\"");
   }

@@ -39,9 +39,9 @@ class StoreSetupIT {
         .run(
             List.of(
                 "vault secrets disable transit",
-                PageCommands.find("vault.md", "vault policy write", "south", "north"),
+                PageCommands.find("guides/vault.md", "vault policy write", "south", "north"),
                 "(umask 077; vault token create -policy sealift-north -field token >token)",
-                PageCommands.find("operations/alerts.md", "vault status")));
+                PageCommands.find("reference/alerts.md", "vault status")));
   }
 
   @AfterAll
@@ -142,7 +142,9 @@ class StoreSetupIT {
       sites.stop("north", "region-agent");
 
       new Workplace(work, Map.of())
-          .run(PageCommands.find("vault.md", "web-protected", "web:7", "web:1", "south", "north"));
+          .run(
+              PageCommands.find(
+                  "guides/vault.md", "web-protected", "web:7", "web:1", "south", "north"));
       user.assertExportIsSame("web-protected", "north", disk);
       assertThat(user.runHere("status").out()).doesNotContain("protect");
     }
@@ -150,7 +152,7 @@ class StoreSetupIT {
 
   private static String vaultOptionsOfTheManual() throws IOException {
     return PageCommands.find(
-            "vault.md",
+            "guides/vault.md",
             "keys.vault.url =",
             "south",
             "north",
@@ -167,7 +169,7 @@ class StoreSetupIT {
     new Workplace(work, Map.of())
         .run(
             PageCommands.find(
-                "s3.md",
+                "guides/s3.md",
                 "sealift join",
                 "sudo -E ",
                 "",

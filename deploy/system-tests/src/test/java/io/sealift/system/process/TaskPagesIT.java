@@ -42,7 +42,7 @@ class TaskPagesIT {
   @BeforeAll
   void importAnImage() throws IOException {
     build(administrator, 1);
-    administrator.run(commands("files.md", "Import a file"));
+    administrator.run(commands("guides/files.md", "Import a file"));
   }
 
   @AfterAll
@@ -54,17 +54,17 @@ class TaskPagesIT {
   void versions(@TempDir Path directory) throws IOException {
     administrator.run(List.of("sealift account create weekly > weekly.env"));
     Workplace user = user("weekly.env", directory);
-    List<String> weekly = commands("versions.md", "");
+    List<String> weekly = commands("guides/versions.md", "");
     build(user, 1);
     user.run(weekly.subList(0, 2));
     Path second = build(user, 2);
 
     user.run(weekly.subList(2, 4));
     user.run(
-        commands("versions.md", "Rollback").stream()
+        commands("guides/versions.md", "Rollback").stream()
             .map(line -> line.replace("web:8", "web:2"))
             .toList());
-    user.run(commands("versions.md", "Replication rules"));
+    user.run(commands("reference/versions.md", "Replication rules"));
 
     new Terminal(directory, user.environment()).assertExportIsSame("web", "west", second);
   }
@@ -75,19 +75,19 @@ class TaskPagesIT {
     Workplace user = user("keys.env", directory);
     Path disk = build(user, 5);
     user.run(List.of(IMPORT));
-    user.run(commands("keys.md", ""));
+    user.run(commands("guides/keys.md", ""));
     Terminal own = new Terminal(directory, user.environment());
     own.here("image", "copy", "web", "--to", "south=prod", "--wait");
 
-    user.run(commands("keys.md", "Rotate a key"));
-    user.run(commands("keys.md", "Disable or delete a key"));
+    user.run(commands("guides/keys.md", "Rotate a key"));
+    user.run(commands("guides/keys.md", "Disable or delete a key"));
 
     own.assertExportIsSame("web", "south", disk);
   }
 
   @Test
   void access(@TempDir Path directory) throws IOException {
-    List<String> keys = commands("access.md", "");
+    List<String> keys = commands("guides/access.md", "");
     administrator.run(keys.subList(0, 3));
     administrator.run(List.of("sealift account create partner > partner.env"));
     Workplace owner = user("owner.env", directory);
@@ -102,10 +102,10 @@ class TaskPagesIT {
                 Objects.requireNonNull(owner.environment().get("SEALIFT_ENDPOINT")));
     new Workplace(directory, Map.of()).run(List.of(login, keys.get(4), compare));
 
-    List<String> share = commands("access.md", "Share an image");
+    List<String> share = commands("guides/access.md", "Share an image");
     owner.run(share.subList(0, 1));
     user("partner.env", directory).run(List.of(share.get(1), compare));
-    administrator.run(commands("access.md", "Quotas"));
+    administrator.run(commands("guides/access.md", "Quotas"));
 
     String job =
         new Terminal(directory, owner.environment())
@@ -113,7 +113,7 @@ class TaskPagesIT {
             .path("jobId")
             .asText();
     administrator.run(
-        commands("access.md", "Images and jobs of other accounts").stream()
+        commands("reference/access.md", "Images and jobs of other accounts").stream()
             .map(line -> line.replace("JOB", job))
             .toList());
     cluster.client().awaitJob(job, now -> now.path("state").asText().equals("CANCELLED"));
@@ -124,13 +124,13 @@ class TaskPagesIT {
     administrator.run(List.of("sealift account create files > files.env"));
     Workplace user = user("files.env", directory);
     build(user, 4);
-    user.run(commands("files.md", "Describe the machine"));
+    user.run(commands("guides/files.md", "Describe the machine"));
     new Terminal(directory, user.environment())
         .here("image", "copy", "web", "--to", "south", "--wait");
     Files.delete(directory.resolve("web.qcow2"));
 
     user.run(
-        commands("files.md", "Export").stream()
+        commands("guides/files.md", "Export").stream()
             .map(line -> line.replace("/dev/vg0/web", "volume").replace("ssh HOST", "sh -c"))
             .toList());
 
@@ -140,7 +140,7 @@ class TaskPagesIT {
   @Test
   void sites() throws IOException {
     for (String section : List.of("Hubs", "Bandwidth", "Remove a region")) {
-      administrator.run(commands("sites.md", section));
+      administrator.run(commands("guides/sites.md", section));
     }
 
     assertThat(cluster.get("/v1/regions").findValuesAsText("via")).containsExactly("eu-hub");
@@ -154,20 +154,20 @@ class TaskPagesIT {
     terminal.here("image", "copy", "web", "--to", "south", "--wait");
     String snapshot =
         terminal.here("image", "show", "web", "--region", "south").findPath("snapshotId").asText();
-    administrator.run(commands("operations/scrub.md", "Scrub"));
+    administrator.run(commands("reference/scrub.md", "Scrub"));
     // Only a lost image waits for the command. Others repair themselves.
     Directories.delete(
         cluster.directory().resolve("regions/south/store/snapshots").resolve(snapshot));
     terminal.here("rebuild", "--region", "south");
 
-    administrator.run(commands("operations/scrub.md", "Repair"));
+    administrator.run(commands("reference/scrub.md", "Repair"));
 
     terminal.assertExportIsSame("web", "south", administrator.directory().resolve("own.raw"));
   }
 
   @Test
   void console() throws IOException {
-    administrator.with("BROWSER", "true").run(commands("console.md", ""));
+    administrator.with("BROWSER", "true").run(commands("guides/console.md", ""));
   }
 
   @Test
@@ -177,7 +177,7 @@ class TaskPagesIT {
     String key = user.here("key", "create", "--region", "west").path("keyId").asText();
     String job =
         user.here("image", "copy", "web", "--to", "west=" + key, "--wait").path("jobId").asText();
-    String page = "operations/audit-and-traces.md";
+    String page = "reference/audit-and-traces.md";
     String audit = ".sealift/regions/*/audit/*.jsonl";
 
     String uses =
@@ -210,7 +210,7 @@ class TaskPagesIT {
             .asText();
 
     administrator.run(
-        PageCommands.find("operations/alerts.md", "key-create OWNER", "OWNER", "alerts")
+        PageCommands.find("reference/alerts.md", "key-create OWNER", "OWNER", "alerts")
             + " >hour.env");
     Workplace owner = user("hour.env", directory);
 
@@ -225,7 +225,7 @@ class TaskPagesIT {
 
   /** Runs a command of the page on alerts, and returns the job after it. */
   private JsonNode advise(Workplace owner, String part, String job) throws IOException {
-    owner.run(PageCommands.find("operations/alerts.md", part, "JOB", job));
+    owner.run(PageCommands.find("reference/alerts.md", part, "JOB", job));
     return cluster.client().job(job);
   }
 
@@ -234,7 +234,7 @@ class TaskPagesIT {
     assumeTrue(InstalledProgram.find("openssl").isPresent(), "openssl is not installed");
     String enter = "cd .sealift/regions/north/key-ring";
 
-    administrator.run(List.of(enter, PageCommands.find("operations/run.md", "password.new")));
+    administrator.run(List.of(enter, PageCommands.find("reference/operations.md", "password.new")));
 
     Terminal user = ownerOfAnImage("password", directory);
     Awaitility.await()
@@ -250,7 +250,8 @@ class TaskPagesIT {
   @Test
   void javaOptionsForLargeClusters() throws IOException {
     // Not every machine has 12 GiB.
-    String options = PageCommands.find("operations/run.md", "SEALIFT_JAVA_OPTS=", "12g", "512m");
+    String options =
+        PageCommands.find("reference/operations.md", "SEALIFT_JAVA_OPTS=", "12g", "512m");
 
     assertThat(
             administrator
@@ -268,7 +269,8 @@ class TaskPagesIT {
 
     String targets =
         administrator.run(
-            PageCommands.find("clients.md", "openssl dgst", ".sealift/client.env", "shell.env")
+            PageCommands.find(
+                    "guides/clients.md", "openssl dgst", ".sealift/client.env", "shell.env")
                 + "\necho $job >job");
 
     assertThat(targets).matches("south \\w+ \\d+ %\nwest \\w+ \\d+ %\n");
