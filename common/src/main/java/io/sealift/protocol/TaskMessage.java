@@ -53,8 +53,8 @@ public sealed interface TaskMessage {
    * @param grantTicket for the source's data key
    * @param base an older version of the disk in this region. Its equal blocks are not transferred.
    *     If it cannot be used, the whole segment is transferred
-   * @param sourceHasBase whether the source region stores the base too. Only then is it searched at
-   *     any offset
+   * @param findsAnyOffset whether the base may be searched at any offset, because the sender may
+   *     read it anyway
    */
   @RecordBuilder
   record CopySegment(
@@ -67,7 +67,7 @@ public sealed interface TaskMessage {
       String grantTicket,
       Transfer transfer,
       Optional<SnapshotId> base,
-      boolean sourceHasBase)
+      boolean findsAnyOffset)
       implements TaskMessage, TaskMessageCopySegmentBuilder.With {
     /** Returns the same task, for which all blocks are transferred. */
     public CopySegment withoutBase() {

@@ -1,7 +1,6 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.api.BaseJson;
-import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FamilyVersions;
 import io.sealift.coordinator.state.Image;
@@ -27,9 +26,9 @@ import java.util.stream.Stream;
  * Finds the disk in a target region that probably shares the most data with a disk to copy or
  * import. A bad choice costs time, but the result is the same.
  *
- * <p>A sender sees which of its pages the older version has. So a disk of another name is chosen
- * only if the sender may read it anyway. A copy may also use an equal disk if the key that imported
- * its source may read that disk, because the digest is only the claim of that key.
+ * <p>A sender sees which of its pages the older version has, and the key that imported the source
+ * chose those pages and sees the traffic. So a disk of another name is chosen only if both may read
+ * it anyway. An equal disk needs only the key's right, because the sender is asked for no page.
  */
 public record OlderVersions(ClusterState state) {
   /** How many versions or snapshots are compared, so that a decision takes no longer with more. */
@@ -39,12 +38,18 @@ public record OlderVersions(ClusterState state) {
   private static final double MIN_SHARE = 0.05;
 
   /**
+   * The nearest version wins unless another name shares this much more, because sketches are
+   * samples.
+   */
+  private static final double MARGIN = 0.2;
+
+  /**
    * A disk that a region will receive.
    *
-   * @param versions the versions of the copy and of its source; none for a single snapshot
+   * @param versions the versions of the copy and then of its source; none for a single snapshot
    * @param position the disk's position in the image
    * @param content the disk, or another one with the same plain bytes
-   * @param senderMayRead whether the source region or the importing key may read a snapshot
+   * @param senderMayRead whether a snapshot may be searched without limits
    */
   private record Disk(
       AccountId account,
@@ -62,29 +67,38 @@ public record OlderVersions(ClusterState state) {
     return copy.source()
         .map(SourceSnapshot::region)
         .filter(source -> !source.equals(target.region()) && target.transfer() != Transfer.FULL)
-        .map(source -> disk(target, position, copy, other -> isStoredIn(source, other)))
+        .map(source -> disk(target, position, copy, other -> maySearch(target, source, other)))
         .flatMap(this::ofCopy)
         .map(Snapshot::snapshotId);
   }
 
   private Optional<Snapshot> ofCopy(Disk disk) {
     return equal(disk)
-        .filter(other -> disk.senderMayRead().test(other) || importerMayRead(disk, other))
+        .filter(
+            other ->
+                disk.senderMayRead().test(other)
+                    || importerMayRead(disk.account(), disk.versions(), other).orElse(false))
         .findFirst()
         .or(() -> mostSimilar(disk));
   }
 
-  private boolean importerMayRead(Disk disk, Snapshot other) {
-    // The source's version is last.
-    Optional<Version.Importer> importer =
-        disk.versions().stream()
-            .reduce((first, last) -> last)
-            .flatMap(source -> Version.of(state, source).importer());
-    Optional<Account> account = state.account(disk.account());
-    return importer.isPresent()
-        && account.isPresent()
-        && seenImages(disk.account(), other.snapshotId())
-            .anyMatch(image -> account.get().covers(importer.get().accessKeyId(), image));
+  /** Whether the key that imported the source may read a copy of the disk. Empty if no key did. */
+  private Optional<Boolean> importerMayRead(
+      AccountId account, List<VersionId> versions, Snapshot disk) {
+    return versions.stream()
+        .reduce((copy, source) -> source)
+        .flatMap(source -> Version.of(state, source).importer())
+        .map(
+            importer ->
+                Stream.concat(
+                        Stream.of(disk), state.health().equalTo(disk, Snapshot.Status.AVAILABLE))
+                    .flatMap(copy -> seenImages(account, copy.snapshotId()))
+                    .anyMatch(
+                        image ->
+                            state
+                                .account(account)
+                                .filter(own -> own.covers(importer.accessKeyId(), image))
+                                .isPresent()));
   }
 
   /**
@@ -113,16 +127,15 @@ public record OlderVersions(ClusterState state) {
 
   private Disk disk(
       TargetCopy target, int position, Snapshot disk, Predicate<Snapshot> senderMayRead) {
+    return new Disk(
+        target.account(), target.region(), versions(target), position, disk, senderMayRead);
+  }
+
+  private List<VersionId> versions(TargetCopy target) {
     Optional<Image> image = target.image(state);
     Optional<Image> source =
         image.flatMap(Image::source).flatMap(found -> state.image(found.imageId()));
-    return new Disk(
-        target.account(),
-        target.region(),
-        Stream.concat(image.stream(), source.stream()).map(Image::version).distinct().toList(),
-        position,
-        disk,
-        senderMayRead);
+    return Stream.concat(image.stream(), source.stream()).map(Image::version).distinct().toList();
   }
 
   /** Returns the older version that each disk of a planned copy would use. */
@@ -144,21 +157,30 @@ public record OlderVersions(ClusterState state) {
         .mapToObj(
             i ->
                 new Disk(
-                    account, to, versions, i, sources.get(i), other -> isStoredIn(sender, other)))
+                    account,
+                    to,
+                    versions,
+                    i,
+                    sources.get(i),
+                    other -> maySearch(account, versions, sender, other)))
         .flatMap(disk -> ofCopy(disk).stream())
         .map(Snapshot::snapshotId)
         .toList();
   }
 
-  /**
-   * Whether a region can read its own copy of a disk. An equal digest is not enough, because a
-   * region and an importer together can claim any digest.
-   */
-  public boolean isStoredIn(RegionId region, Snapshot disk) {
+  /** Whether a copy from this region may search a disk under any name, and at any offset. */
+  public boolean maySearch(TargetCopy target, RegionId sender, Snapshot disk) {
+    return maySearch(target.account(), versions(target), sender, disk);
+  }
+
+  /** An equal digest is not enough, because a region and an importer together can claim any. */
+  private boolean maySearch(
+      AccountId account, List<VersionId> versions, RegionId sender, Snapshot disk) {
     return state
-        .health()
-        .equalTo(disk, Snapshot.Status.AVAILABLE)
-        .anyMatch(copy -> copy.region().equals(region) && Unusable.of(state, copy).isEmpty());
+            .health()
+            .equalTo(disk, Snapshot.Status.AVAILABLE)
+            .anyMatch(copy -> copy.region().equals(sender) && Unusable.of(state, copy).isEmpty())
+        && importerMayRead(account, versions, disk).orElse(true);
   }
 
   /** Names an older version for an account. Empty if it is deleted, or no longer shared. */
@@ -206,7 +228,7 @@ public record OlderVersions(ClusterState state) {
             .filter(other -> other.account().equals(disk.account()) && isUsable(other, disk))
             .findFirst();
     Optional<Snapshot> best = sameName;
-    double most = sameName.map(other -> share(disk, other).orElse(1.0)).orElse(0.0);
+    double most = sameName.map(other -> share(disk, other).orElse(1.0) + MARGIN).orElse(0.0);
     for (Snapshot other :
         state.contents().similarIn(disk.account(), disk.target(), disk.content()).toList()) {
       double share = share(disk, other).orElseThrow();

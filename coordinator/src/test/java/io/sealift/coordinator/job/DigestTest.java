@@ -109,7 +109,7 @@ class DigestTest {
   @Test
   void anUnfinishedImportOnlyClaimsItsDigest() {
     imported("a");
-    web.imported(ACME, request("secret", "s"));
+    Image secret = web.imported(ACME, request("secret", "s"));
     web.uploaded(ACME, request("web", "a"));
     TargetCopy claim = web.uploaded(ACME, request("web", "s"));
     Snapshot claimed = state.snapshot(claim.snapshots().get(0)).orElseThrow();
@@ -120,7 +120,7 @@ class DigestTest {
             new OlderVersions(state)
                 .ofImport(claim, 0, claimed, image -> image.version().family().equals(WEB)))
         .contains(web.image(1, NORTH).snapshots().get(0));
-    assertThat(Hubs.isComing(state, NORTH, List.of(claimed))).isFalse();
+    assertThat(Hubs.isComing(state, NORTH, secret.disks(state).toList())).isFalse();
     TargetCopy copy = web.copied("secret", TestImages.named(SOUTH, "web", empty()));
     assertThat(web.cluster.image(copy).version()).isEqualTo(WEB.version(4));
   }

@@ -96,7 +96,7 @@ final class SimilarImagesTest {
     TaskMessage.CopySegment task = copying("db", disk(1, 3, 4));
 
     assertThat(task.base()).contains(diskOf(best));
-    assertThat(task.sourceHasBase()).isTrue();
+    assertThat(task.findsAnyOffset()).isTrue();
   }
 
   @Test
@@ -146,6 +146,26 @@ final class SimilarImagesTest {
     assertThat(copying("probe", disk(1, 2, 4)).base()).isEmpty();
   }
 
+  /** The key chooses the bytes, and sees the traffic of their copy. */
+  @ParameterizedTest
+  @CsvSource({"secret, true", "other, false"})
+  void aCopySearchesAnotherNameOnlyIfItsImporterMayReadIt(String inScope, boolean searches) {
+    Image secret = atShop("secret", disk(1, 1, 4));
+    uploaded(ACME, request("probe", disk(1, 2, 4)), List.of("probe", inScope), true);
+    cluster.creating(family.copy("probe", TestCluster.to(SHOP)), ACME);
+
+    assertThat(cluster.take(TaskMessage.CopySegment.class).base())
+        .isEqualTo(Optional.of(diskOf(secret)).filter(any -> searches));
+  }
+
+  @Test
+  void aFewSamplesDoNotBeatTheVersionOfTheSameName() {
+    Image older = atShop("web", disk(1, 1, 6));
+    atShop("db", disk(1, 2, 2));
+
+    assertThat(copying("web", disk(1, 3, 2)).base()).contains(diskOf(older));
+  }
+
   @Test
   void aClaimedDigestDoesNotCountAsHavingTheImage() {
     atShop("secret", disk(1, 1, 4));
@@ -163,7 +183,7 @@ final class SimilarImagesTest {
     TaskMessage.CopySegment task = copying("web", disk(1, 2, 4));
 
     assertThat(task.base()).contains(diskOf(older));
-    assertThat(task.sourceHasBase()).isFalse();
+    assertThat(task.findsAnyOffset()).isFalse();
   }
 
   /** A hostile source and a key can claim a digest together, and get the bytes as a repair. */

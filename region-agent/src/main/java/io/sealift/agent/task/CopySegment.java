@@ -143,7 +143,7 @@ public record CopySegment(
         BlockBuffers.Loan loan = buffers.borrow(geometry.blockSizeBytes());
         OlderVersion older = bases.open(task.base(), geometry)) {
       older.useFor(task.transfer());
-      if (task.sourceHasBase()) {
+      if (task.findsAnyOffset()) {
         older.allowAnyOffset();
       }
       work.timer().lap(StageTimer.Stage.KEY_SERVICE);

@@ -86,7 +86,7 @@ public abstract class AccessKeyAction extends ClientCommand {
               .toArray();
 
       if (builds.length > 0) {
-        String purpose = "if it was stolen, leave out the versions that you trust, and run";
+        String purpose = "if it was stolen, remove your own versions from this command, and run it";
         note(program().hint(Remedy.of(purpose, "image withdraw", builds).forAccount(account())));
       }
       for (ImportedVersion each : imported) {

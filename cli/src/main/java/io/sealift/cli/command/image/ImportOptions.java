@@ -131,7 +131,7 @@ final class ImportOptions {
                 .idOfOlderVersion(ObjectFinder.Kind.IMAGE, base, chosen, isRepeated);
     if (base != null && baseId.isEmpty()) {
       notes.accept(
-          "--base: region %s has no single image \"%s\"; Sealift chooses the older version"
+          "--base: region %s has no single image \"%s\"; Sealift chooses the most similar one"
               .formatted(chosen, base));
       base = null;
     }

@@ -134,7 +134,7 @@ public record TaskMessages(ClusterState state, TaskTickets tickets, TextSigner e
         target.transfer(),
         base,
         base.flatMap(state::snapshot)
-            .filter(disk -> older.isStoredIn(source.region(), disk))
+            .filter(disk -> older.maySearch(target, source.region(), disk))
             .isPresent());
   }
 

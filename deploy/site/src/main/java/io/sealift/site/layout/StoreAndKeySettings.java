@@ -161,7 +161,7 @@ public final class StoreAndKeySettings {
     try (StoreLocation after = RegionAgentSettings.storeLocation(directory, bucket())) {
       if (wanted.isPresent() && !wanted.equals(after.identity().map(StoreIdentity::storeId))) {
         throw new IOException(
-            "the region's store is in %s, not in %s: move it first, as docs/guides/s3.md describes"
+            "the region's store is in %s, not in %s: move it first, as docs/reference/s3.md describes"
                 .formatted(from, after));
       }
     } catch (StoreException e) {

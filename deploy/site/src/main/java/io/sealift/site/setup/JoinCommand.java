@@ -272,8 +272,7 @@ public final class JoinCommand extends Subcommand {
     if (links.stream()
         .anyMatch(link -> link.problem().isPresent() && link.source().value().equals(region))) {
       printout.line(
-          "Closed ports of %s matter only for copies from it, not for copies to it."
-              .formatted(region));
+          "%s can receive images. It needs open ports only to send them.".formatted(region));
     }
     return links;
   }

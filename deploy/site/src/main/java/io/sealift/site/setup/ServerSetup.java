@@ -133,7 +133,7 @@ public record ServerSetup(
       role.save();
     }
     return List.of(
-        "The server is now %s. Unless %s still leads to it, users log in again, and each other site needs:"
+        "The server is now %s. If %s no longer points here, users must log in again, and each other site must run:"
             .formatted(host, old),
         "  %s join %s".formatted(program, ShellWord.quoted(url())));
   }

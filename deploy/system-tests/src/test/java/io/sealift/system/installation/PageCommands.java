@@ -69,7 +69,7 @@ public final class PageCommands {
                           .map(Pattern::quote)
                           .collect(Collectors.joining(".*")))
               .collect(Collectors.joining("$(?s:.*?)^", "(?m)^", "$"));
-      if (!output.isEmpty()) {
+      if (output.stream().anyMatch(line -> !line.equals("…"))) {
         assertThat(normal(real)).as(command).containsPattern(shown);
       }
     }

@@ -169,7 +169,7 @@ class StoreSetupIT {
     new Workplace(work, Map.of())
         .run(
             PageCommands.find(
-                "guides/s3.md",
+                "reference/s3.md",
                 "sealift join",
                 "sudo -E ",
                 "",
