@@ -81,7 +81,7 @@ class ResumedTransferTest extends WithTransfers {
     assertThat(run.err().lines())
         .filteredOn(line -> line.contains("--base"))
         .containsExactly(
-            "--base: region a has no single image \"%s\"; Sealift chooses the older version"
+            "--base: region a has no single image \"%s\"; Sealift chooses the most similar one"
                 .formatted(base));
     assertThat(proxy.bodies("POST /v1/imports"))
         .singleElement()

@@ -17,7 +17,7 @@ public final class TransferOption {
           "How blocks are sent; by default, an import follows its rule, and otherwise the cluster's"
               + " settings decide. compact: finds moved data and compresses; plain: skips only"
               + " equal blocks; auto: compact below 32 MB/s, else plain; full: all blocks, also"
-              + " those of an older version.")
+              + " those that the region has.")
   private @Nullable Transfer transfer;
 
   /** The user's choice, as the API names it. */

@@ -214,6 +214,7 @@ public record ImportRules(ClusterState state, AccountId account) {
         .filter(Image::isBeingMade)
         .map(Image::keyReference)
         .or(() -> own.ruleKey("keyId", new FamilyId(own.account(), request.name()), region))
+        .or(() -> seed.flatMap(Seed::replaced).map(Image::keyReference))
         .orElse(
             seed.filter(found -> found.original().isEncrypted()).isPresent()
                 ? KeyReference.SERVICE

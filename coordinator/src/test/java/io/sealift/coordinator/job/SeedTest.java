@@ -6,6 +6,7 @@ import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.ImportRequest;
 import io.sealift.api.KeyPermission;
 import io.sealift.coordinator.command.CatalogCommand;
@@ -20,10 +21,12 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.TestDigests;
 import io.sealift.copy.CopyJobId;
+import io.sealift.copy.FailureCode;
 import io.sealift.copy.ImageId;
 import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.RegionId;
+import io.sealift.protocol.TaskMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -134,6 +137,18 @@ final class SeedTest {
             web.refusal(
                 new Command.SubmitImport(request("a", SOUTH).withEncrypt(Optional.of(false)))))
         .contains("prod");
+    assertThat(imported(request("a", SOUTH)).keyReference()).isEqualTo(KeyReference.of(key));
+  }
+
+  @Test
+  void itKeepsTheKeyOfACopyThatHasFailed() {
+    imported(request("a", NORTH));
+    KeyId key = web.key(SOUTH, "prod");
+    web.slow.add(SOUTH);
+    web.copied("web", TestCluster.to(SOUTH, Optional.of(true), Optional.of(key.value())));
+    cluster.fail(cluster.take(TaskMessage.PrepareTarget.class), FailureCode.NO_SPACE);
+
+    assertThat(web.image(1, SOUTH).status()).isEqualTo(ImageStatus.CREATE_FAILED);
     assertThat(imported(request("a", SOUTH)).keyReference()).isEqualTo(KeyReference.of(key));
   }
 
