@@ -55,7 +55,7 @@ public final class Pages {
     return Arrays.equals(plain, page * BYTES, page * BYTES + bytes, ZEROS, 0, bytes);
   }
 
-  /** Returns the length of one page of so many bytes. */
+  /** Returns the length of one page of an array with this length. */
   static int lengthOf(int page, int length) {
     return Math.min(BYTES, length - page * BYTES);
   }

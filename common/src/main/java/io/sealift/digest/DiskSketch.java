@@ -36,7 +36,7 @@ public record DiskSketch(long pages, String samples) {
             .collect(Collectors.joining()));
   }
 
-  /** Returns the sketch for a disk that has at most so many pages with data. */
+  /** Returns the sketch for a disk that has at most this number of pages with data. */
   public DiskSketch atMost(long dataPages) {
     return new DiskSketch(Math.min(pages, dataPages), samples);
   }
@@ -64,7 +64,8 @@ public record DiskSketch(long pages, String samples) {
       return 0;
     }
     double jaccard = (equal - Math.sqrt(equal * (1 - (double) equal / used))) / used;
-    double common = Math.min(other.pages, jaccard / (1 + jaccard) * ((double) pages + other.pages));
+    double common =
+        Math.min((double) other.pages, jaccard / (1 + jaccard) * ((double) pages + other.pages));
     return Math.min(1, common / pages);
   }
 

@@ -1,6 +1,5 @@
 package io.sealift.benchmark;
 
-import io.sealift.benchmark.image.ImageKind;
 import io.sealift.benchmark.measure.Case;
 import io.sealift.benchmark.peer.Peer;
 import java.nio.file.Path;
@@ -35,13 +34,6 @@ final class BenchOptions {
       paramLabel = "GIB",
       description = "Sizes of the images in GiB. Default: 1,4.")
   List<Integer> sizes = List.of();
-
-  @Option(
-      names = "--image",
-      split = ",",
-      paramLabel = "KIND",
-      description = "Content of the images: random, zeros (90 %%), ext4. Default: all.")
-  List<ImageKind> kinds = List.of();
 
   @Option(
       names = "--place",
@@ -98,11 +90,6 @@ final class BenchOptions {
   /** Whether to measure images in this place. A quick run uses only one place. */
   boolean wants(Place place) {
     return places.isEmpty() ? !quick || place == Place.MEMORY : places.contains(place);
-  }
-
-  /** Whether to measure images of this kind. A quick run uses only one kind. */
-  boolean wants(ImageKind kind) {
-    return kinds.isEmpty() ? !quick || kind == ImageKind.RANDOM : kinds.contains(kind);
   }
 
   /** Returns the programs to compare with. */

@@ -1,11 +1,9 @@
 package io.sealift.benchmark;
 
-import io.sealift.benchmark.image.ImageKind;
 import io.sealift.benchmark.image.ImageMaker;
 import io.sealift.benchmark.measure.Group;
 import io.sealift.benchmark.measure.Rounds;
 import io.sealift.benchmark.measure.WorkDirectory;
-import io.sealift.benchmark.peer.Programs;
 import io.sealift.benchmark.product.BenchCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 
 /** One run of the benchmark: all cases, for each place and each image, in turns. */
@@ -79,14 +76,9 @@ final class BenchRun {
           progress.accept("not enough space in %s for images of %d GiB".formatted(parent, size));
           continue;
         }
-        ImageMaker maker = new ImageMaker(work);
-        for (ImageKind kind : ImageKind.values()) {
-          if (options.wants(kind) && (kind != ImageKind.EXT4 || Programs.has("mkfs.ext4"))) {
-            progress.accept(
-                "%s image of %d GiB".formatted(kind.name().toLowerCase(Locale.ROOT), size));
-            run.measure(kind.make(maker, size * GIB), this::add);
-          }
-        }
+
+        progress.accept("random image of %d GiB".formatted(size));
+        run.measure(new ImageMaker(work).random(size * GIB), this::add);
       }
     }
   }

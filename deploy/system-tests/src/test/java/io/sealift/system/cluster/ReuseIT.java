@@ -9,7 +9,10 @@ import io.sealift.system.process.Terminal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,7 +32,13 @@ class ReuseIT {
   }
 
   private Terminal.Ended run(String line, Object... values) {
-    return client.run(line.formatted(values).split(" ", -1)).succeeded();
+    Iterator<Object> next = List.of(values).iterator();
+    return client
+        .run(
+            Stream.of(line.split(" ", -1))
+                .map(word -> word.equals("%s") ? next.next().toString() : word)
+                .toArray(String[]::new))
+        .succeeded();
   }
 
   private JsonNode json(String line, Object... values) {

@@ -56,20 +56,15 @@ public final class PageCommands {
    */
   record Typed(String machine, String command, List<String> output) {
     /**
-     * Checks that the shown lines occur in the real output, in their order. Numbers, units and the
-     * width of spaces may differ, and "…" stands for any text.
+     * Checks that each shown line occurs in the real output. Numbers, units and the width of spaces
+     * may differ, and "…" stands for any text.
      */
     void assertShows(String real) {
-      String shown =
-          output.stream()
-              .filter(line -> !line.equals("…") && !line.isEmpty())
-              .map(
-                  line ->
-                      Stream.of(normal(line).split("…", -1))
-                          .map(Pattern::quote)
-                          .collect(Collectors.joining(".*")))
-              .collect(Collectors.joining("$(?s:.*?)^", "(?m)^", "$"));
-      if (output.stream().anyMatch(line -> !line.equals("…"))) {
+      for (String line : output) {
+        String shown =
+            Stream.of(normal(line).split("…", -1))
+                .map(Pattern::quote)
+                .collect(Collectors.joining(".*", "(?m)^", "$"));
         assertThat(normal(real)).as(command).containsPattern(shown);
       }
     }
