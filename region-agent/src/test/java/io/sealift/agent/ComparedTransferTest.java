@@ -140,7 +140,8 @@ class ComparedTransferTest {
   })
   void aPartNamesOnlyBlocksAndPagesThatExist(String blocks, String pages, int status)
       throws Exception {
-    String request = blocks + new String(HexFormat.of().parseHex(pages), StandardCharsets.US_ASCII);
+    String request =
+        "P" + blocks + new String(HexFormat.of().parseHex(pages), StandardCharsets.US_ASCII);
     List<Message> messages =
         List.of(Message.of(UserCalls.WANT_PART, request), Message.of(UserCalls.DONE, ""));
 
