@@ -35,8 +35,7 @@ public record Seed(Image original, Optional<Image> replaced) {
       return Optional.empty();
     }
     // The digest is only a claim, and a repair would give the region the version's bytes. So the
-    // key
-    // must be allowed to read the version, or the region must get it anyway.
+    // key must be allowed to read the version, or the region must get it anyway.
     boolean isWanted =
         here.filter(Image::isBeingMade).isPresent()
             || family
