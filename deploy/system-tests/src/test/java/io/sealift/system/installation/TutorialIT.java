@@ -66,7 +66,7 @@ class TutorialIT {
         typed -> typed.assertShows(run(typed.machine() + ".example", List.of(typed.command()))));
     run(
         "south.example",
-        List.of("qemu-img compare /var/lib/imitated-pve/base-*-disk-0 /mnt/web.raw"));
+        List.of("qemu-img compare $(ls -S /var/lib/imitated-pve/base-* | head -1) /mnt/web.raw"));
     Machine.await()
         .untilAsserted(
             () ->
