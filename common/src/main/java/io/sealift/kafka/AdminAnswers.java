@@ -16,8 +16,12 @@ public final class AdminAnswers {
    * Waits for the answer and returns it.
    *
    * @throws KafkaException if Kafka refuses or does not answer
+   * @throws InterruptedException even if the answer is there: a closing role fails its own calls
    */
   public static <T> T value(KafkaFuture<T> future) throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
     try {
       return future.get();
     } catch (ExecutionException e) {

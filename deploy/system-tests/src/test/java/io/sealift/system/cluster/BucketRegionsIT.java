@@ -229,7 +229,12 @@ class BucketRegionsIT {
         .with("RCLONE_S3_ENDPOINT", seaweed.endpoint().toString())
         .run(
             PageCommands.find(
-                "s3.md", "rclone copy", "/var/lib/sealift/store", from, "s3:images/south", to));
+                "reference/s3.md",
+                "rclone copy",
+                "/var/lib/sealift/store",
+                from,
+                "s3:images/south",
+                to));
   }
 
   @Test

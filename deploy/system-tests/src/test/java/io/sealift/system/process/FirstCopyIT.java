@@ -27,7 +27,7 @@ class FirstCopyIT {
     Shell.run("qemu-img", "convert", "-O", "qcow2", disk.toString(), image.toString());
     SealiftProcess.install(directory);
     List<String> commands = commandsOfReadme();
-    assertThat(commands).hasSize(6).first().asString().startsWith("./sealift up ");
+    assertThat(commands).hasSize(5).first().asString().startsWith("./sealift up ");
 
     try (SealiftProcess cluster = run(commands.get(0))) {
       cluster.awaitLine("  ./sealift image copy web --to south,west --wait");
@@ -54,10 +54,10 @@ class FirstCopyIT {
 
   private static List<String> commandsOfReadme() throws IOException {
     String readme = Files.readString(REPOSITORY.resolve("README.md"));
-    // DemoIT runs the demo.
+    // DemoIT runs the demo, and this is one of the tests.
     return readme
         .lines()
-        .filter(line -> line.startsWith("./sealift ") && !line.endsWith(" demo"))
+        .filter(line -> line.matches("[.]/sealift (?!demo$|test$).*"))
         .toList();
   }
 }

@@ -169,7 +169,7 @@ class StoreSetupIT {
     new Workplace(work, Map.of())
         .run(
             PageCommands.find(
-                "reference/s3.md",
+                "guides/s3.md",
                 "sealift join",
                 "sudo -E ",
                 "",
