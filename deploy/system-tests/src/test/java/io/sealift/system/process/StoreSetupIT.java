@@ -144,7 +144,7 @@ class StoreSetupIT {
       new Workplace(work, Map.of())
           .run(
               PageCommands.find(
-                  "guides/vault.md", "web-protected", "web:7", "web:1", "south", "north"));
+                  "reference/vault.md", "web-protected", "web:7", "web:1", "south", "north"));
       user.assertExportIsSame("web-protected", "north", disk);
       assertThat(user.runHere("status").out()).doesNotContain("protect");
     }
