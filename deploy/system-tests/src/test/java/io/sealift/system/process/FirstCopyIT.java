@@ -55,9 +55,6 @@ class FirstCopyIT {
   private static List<String> commandsOfReadme() throws IOException {
     String readme = Files.readString(REPOSITORY.resolve("README.md"));
     // DemoIT runs the demo, and this is one of the tests.
-    return readme
-        .lines()
-        .filter(line -> line.matches("[.]/sealift (?!demo$|test$).*"))
-        .toList();
+    return readme.lines().filter(line -> line.matches("[.]/sealift (?!demo$|test$).*")).toList();
   }
 }
