@@ -91,6 +91,6 @@ public record BandwidthCalendar(
         "region %s receives nothing until %s"
             .formatted(
                 region,
-                nextChange(now).map(format::format).orElse("its bandwidth calendar is changed")));
+                nextChange(now).map(format::format).orElse("its bandwidth limit is changed")));
   }
 }

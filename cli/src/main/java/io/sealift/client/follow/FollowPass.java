@@ -61,8 +61,8 @@ public final class FollowPass {
     SiteCatalog site = source.catalog();
     SiteImage latest = site.find(entry.image());
     latest.notice().ifPresent(notes);
-    if (version.filter(latest.releasedLater()::contains).isPresent()) {
-      // For example, the site's disk was replaced. Going back would look like a rollback.
+    if (version.filter(number -> isAhead(number, latest, site)).isPresent()) {
+      // Going back would look like a rollback.
       return;
     }
     ImageJson image = latest.image();
@@ -83,6 +83,19 @@ public final class FollowPass {
     }
     version = Optional.of(mark.version());
     removeUnwanted(others, latest, site);
+  }
+
+  /**
+   * Whether a version is newer than the site's latest one, and is not withdrawn. The site may have
+   * lost it with its disk, or a restored head office may have forgotten its release.
+   */
+  private static boolean isAhead(int number, SiteImage latest, SiteCatalog site) {
+    return latest.releasedLater().contains(number)
+        || site.images().stream()
+            .map(SiteImage::image)
+            .filter(it -> it.owner().equals(latest.image().owner()))
+            .filter(it -> it.version() > latest.image().version())
+            .anyMatch(it -> it.version() == number && !it.withdrawn().orElse(false));
   }
 
   /** Removes what a killed pass has left, and returns the other templates. */

@@ -187,6 +187,24 @@ final class FollowPassTest implements FollowPass.Source {
   }
 
   @Test
+  void aReleaseThatARestoreHasForgottenTakesNoHostBack() throws Exception {
+    release(1, 2);
+    SiteImage queued =
+        new SiteImage(
+            image(2, true, 1).image(),
+            List.of(),
+            new Open<>("QUEUED"),
+            false,
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            Optional.empty());
+
+    assertThat(pass(image(1, true, 1), queued)).contains(2);
+    assertThat(pass(image(1, true, 1), image(2, false, 1))).as("after a rollback").contains(1);
+  }
+
+  @Test
   void aWithdrawnVersionLosesItsNameAlsoInARegionThatIsBehind() throws Exception {
     release(1, 2);
 

@@ -144,7 +144,8 @@ public record AccountRules(ClusterState state, AccountId caller) {
     // A theft may be noticed only after the key's deletion.
     if (!found
         && (request.change() != KeyChange.DISABLE || legacy.versions().findAny().isEmpty())) {
-      throw RefusedException.notFound("accessKeyId", "the account has no such key");
+      throw RefusedException.notFound("accessKeyId", "the account has no such key")
+          .remedy("to see the keys", "account list");
     }
     Account changed = account.withAccessKeys(keys);
     boolean administered =

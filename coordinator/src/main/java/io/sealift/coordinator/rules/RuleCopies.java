@@ -300,6 +300,16 @@ public record RuleCopies(
               .check(request, Set.of(CopyOption.DEFAULT_KEY)),
           tries + 1);
     } catch (RefusedException e) {
+      if (e.refusal().reason() == Reason.NO_SUCH_KEY && rule.covers(region)) {
+        return new Blocked(
+            "the rule's key no longer exists",
+            Remedy.of(
+                "create a key, and name it with all regions of the rule",
+                "image replicate",
+                family.id().name(),
+                "--to",
+                region + "=KEY,OTHERS"));
+      }
       boolean isKeyDisabled =
           e.refusal().reason() == Reason.KEY_NOT_ENABLED
               && e.refusal().details().contains(KeyState.DISABLED.words());

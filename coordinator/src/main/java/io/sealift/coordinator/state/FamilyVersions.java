@@ -150,15 +150,23 @@ public record FamilyVersions(ClusterState state, FamilyId id, AccountId viewer) 
 
   /**
    * Whether the region has lost its image of the version, or a rule is replacing that image. A rule
-   * does so also outside of its regions, for example where the versions are imported.
+   * does so also outside of its regions, for example where the versions are imported. After a
+   * restore, that region has no lost image of the versions that are newer than the backup.
    */
   public boolean isRefilled(VersionId version, RegionId region) {
     return in(version, region)
-        .filter(
+        .map(
             image ->
                 image.status() == ImageStatus.LOST
                     || Version.of(state, version).copyTo(region).isPresent())
-        .isPresent();
+        .orElseGet(() -> hasLostOlderImport(version, region));
+  }
+
+  private boolean hasLostOlderImport(VersionId version, RegionId region) {
+    return state.images().ownedBy(id.account()::equals, region, ImageStatus.LOST).stream()
+        .map(Image::version)
+        .filter(lost -> lost.family().equals(id) && lost.number() < version.number())
+        .anyMatch(lost -> home(lost).equals(region));
   }
 
   /** Returns those of the regions that have no usable image of the version. */

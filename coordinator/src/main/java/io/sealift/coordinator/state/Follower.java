@@ -48,7 +48,7 @@ public record Follower(FamilyId family, AccountId account, HostReport report, In
     }
     // A host does not go back to the older version of a region that is behind.
     boolean hasAllItCan =
-        has.flatMap(versions::find).filter(versions::isReleased).isPresent()
+        has.flatMap(versions::find).filter(it -> !it.has(Version.Status.WITHDRAWN)).isPresent()
             && versions.latestIn(report.region()).map(it -> it.version().number()).orElse(0)
                 <= has.get();
     return hasAllItCan ? FollowerState.WAITING : FollowerState.BEHIND;

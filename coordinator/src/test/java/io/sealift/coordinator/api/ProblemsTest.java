@@ -158,7 +158,7 @@ final class ProblemsTest extends ProblemsFixture {
     var off = new BandwidthCalendar(Optional.of(0L), List.of(), "UTC");
     api.cluster.put(new RegionSettings(WEST, empty(), off, empty()));
     assertThat(problem(ALICE_KEY, ProblemCode.RELEASE_BLOCKED).path("message").asText())
-        .contains("until its bandwidth calendar is changed");
+        .contains("until its bandwidth limit is changed");
     api.cluster.put(new RegionAbsence(WEST, NOW, empty(), 0));
 
     JsonNode own = problem(ALICE_KEY, ProblemCode.RELEASE_BLOCKED);

@@ -250,4 +250,29 @@ class AbsentRegionTest {
     assertThat(Stream.of(1, 2, 3).map(number -> web.image(number, NORTH).keyReference()))
         .containsExactly(KeyReference.DEFAULT, KeyReference.of(key), KeyReference.SERVICE);
   }
+
+  /** After a restore, the import region has no image of a version that is newer than the backup. */
+  @Test
+  void theImportRegionAlsoGetsNewerVersionsOfWhichItHasNoLostImage() {
+    web.imports(2);
+    web.run(TestFamily.delete("web:2", Optional.of(NORTH), false));
+    web.run(TestFamily.delete("web:3", Optional.of(NORTH), false));
+    assertThat(web.availableIn(NORTH)).containsExactly(1);
+
+    lose(web.image(1, NORTH));
+    web.work();
+
+    assertThat(web.availableIn(NORTH)).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void anotherRegionOutsideOfTheRuleGetsOnlyItsLostImageBack() {
+    web.set(TestRule.to(SOUTH));
+    web.imports(2);
+
+    lose(web.image(1, WEST));
+    web.work();
+
+    assertThat(web.availableIn(WEST)).containsExactly(1);
+  }
 }

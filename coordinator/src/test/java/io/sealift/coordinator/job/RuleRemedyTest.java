@@ -38,4 +38,15 @@ class RuleRemedyTest {
 
     assertThat(web.waitingReason(2, SOUTH)).endsWith("key cancel-deletion " + key);
   }
+
+  @Test
+  void aKeyThatIsGoneIsNamedWithTheCommandThatGivesTheRuleAnother() {
+    KeyId key = keyOfACopy();
+    web.cluster.state.apply(web.cluster.state.key(key.value()).orElseThrow().key(), null);
+
+    web.imported();
+
+    assertThat(web.waitingReason(3, SOUTH))
+        .endsWith("image replicate web --to " + SOUTH + "=KEY,OTHERS");
+  }
 }

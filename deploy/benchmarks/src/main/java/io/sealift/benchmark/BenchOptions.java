@@ -25,9 +25,6 @@ final class BenchOptions {
           "Use one image of 1 GiB in memory, and fewer rounds. Takes less than 5" + " minutes.")
   boolean quick;
 
-  @Option(names = "--json", paramLabel = "FILE", description = "Write all results to this file.")
-  @Nullable Path json;
-
   @Option(
       names = "--size",
       split = ",",

@@ -193,12 +193,14 @@ public final class ImageImport extends FollowingCommand {
         new NewestVersion(client, request, this::note).compare(requestToken == null);
     if (options.version().isPresent() && !options.version().equals(verdict.equalVersion())) {
       throw CommandFailure.refused(
-          "--name: the file %s; compare its digest with that of: %s"
+          "--name: the file %s; compare its digest and copies with: %s"
               .formatted(
                   verdict
                       .equalVersion()
                       .map(number -> "is version %d".formatted(number))
-                      .orElse("equals no version that this access key may import here"),
+                      .orElse(
+                          "equals no version that has a usable copy and that this access key may"
+                              + " import here (without the number, it becomes a new version)"),
                   program().command("image show", request.name() + ":" + options.version().get())));
     }
     if (verdict instanceof NewestVersion.IsSame same) {

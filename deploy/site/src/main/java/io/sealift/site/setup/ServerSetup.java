@@ -135,7 +135,8 @@ public record ServerSetup(
     return List.of(
         "The server is now %s. If %s no longer points here, users must log in again, and each other site must run:"
             .formatted(host, old),
-        "  %s join %s".formatted(program, ShellWord.quoted(url())));
+        "  %s join %s".formatted(program, ShellWord.quoted(url())),
+        "Each hypervisor must log in again, and then repeat its 'image follow' commands.");
   }
 
   private boolean brokerAnswers() {
