@@ -60,11 +60,11 @@ public final class FollowPass {
     List<Template> present = completeTemplates();
     SiteCatalog site = source.catalog();
     SiteImage latest = site.find(entry.image());
-    latest.notice().ifPresent(notes);
     if (version.filter(number -> isAhead(number, latest, site)).isPresent()) {
       // Going back would look like a rollback.
       return;
     }
+    latest.notice().ifPresent(notes);
     ImageJson image = latest.image();
     Mark mark = entry.mark(image.version(), image.build().orElseThrow());
     if (present.stream().map(Template::mark).noneMatch(mark::equals)) {
