@@ -67,8 +67,8 @@ public record RuleCopies(
   /** The region has a usable image. */
   public record Present() implements Step {}
 
-  /** A job makes the image. */
-  public record Running(TargetCopy target) implements Step {}
+  /** A job makes the image. A view may not have that job yet, because it reads record by record. */
+  public record Running() implements Step {}
 
   /** A copy can start, unless the region has no agent or is busy with another version. */
   public record Start(CopyPlan plan, int tries) implements Step {}
@@ -149,7 +149,7 @@ public record RuleCopies(
     Optional<Image> there =
         family.in(version, region).filter(image -> !FamilyVersions.isVacant(image));
     if (there.isPresent() && there.get().isBeingMade()) {
-      return new Running(state().target(new TargetId(there.get().jobId(), region)).orElseThrow());
+      return new Running();
     }
     Optional<Unusable> unusable =
         there
