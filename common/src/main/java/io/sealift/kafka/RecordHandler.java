@@ -14,6 +14,12 @@ public interface RecordHandler {
   void handle(ConsumerRecord<String, byte[]> record);
 
   /**
+   * Called after each poll, for each partition. The offset also passes the markers that end Kafka's
+   * transactions, which {@link #handle} never gets.
+   */
+  default void handledBefore(TopicPartition partition, long offset) {}
+
+  /**
    * Called before the first record, and again if the connection broke before all old records were
    * read.
    *

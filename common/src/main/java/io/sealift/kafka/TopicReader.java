@@ -269,6 +269,7 @@ public final class TopicReader implements AutoCloseable {
       // Positions also pass records that are never delivered: transaction markers and aborted
       // records.
       positions.replaceAll((partition, position) -> consumer.position(partition));
+      positions.forEach(handler::handledBefore);
       if (!records.isEmpty()) {
         progressedAtNanos = System.nanoTime();
         health.resolved(part);

@@ -13,6 +13,7 @@ import io.sealift.copy.RegionId;
 import io.sealift.kafka.RecordHandler;
 import io.sealift.protocol.MessageFormatException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,6 +31,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -75,8 +77,11 @@ public final class JournalFollower implements RecordHandler {
   private final Set<String> ignored = new HashSet<>();
   private final Map<String, String> unknown = new HashMap<>();
 
-  /** The offset after the last record that the view contains. */
-  private long shown;
+  /** The valid records of a transaction that is not read to its end. The view lacks them. */
+  private final List<Change> unfinished = new ArrayList<>();
+
+  /** The offset after the last record that was read. */
+  private long next;
 
   /** While the journal is read again: the keys of which no record has arrived yet. */
   private volatile @Nullable Set<String> unconfirmed;
@@ -110,7 +115,7 @@ public final class JournalFollower implements RecordHandler {
 
   /**
    * Computes a result from the state and its offset. At the engine's owner, the state has only
-   * whole transactions, unlike the view. The engine waits meanwhile.
+   * whole transactions. The engine waits meanwhile.
    */
   public <T> T read(BiFunction<ClusterState, Long, T> question) {
     lock.lock();
@@ -150,6 +155,7 @@ public final class JournalFollower implements RecordHandler {
   @Override
   public void readingAgain() {
     view.outdated(true);
+    show();
     Set<String> keys = view.read(known -> new HashSet<>(known.entities().keySet()));
     keys.addAll(unknown.keySet());
     unconfirmed = keys;
@@ -198,10 +204,38 @@ public final class JournalFollower implements RecordHandler {
     if (keys != null) {
       keys.remove(record.key());
     }
-    if (record.offset() >= shown) {
-      apply(record);
-      shown = record.offset() + 1;
+    if (record.offset() > next) {
+      show();
     }
+    if (record.offset() >= next) {
+      apply(record);
+      next = record.offset() + 1;
+    }
+  }
+
+  @Override
+  public void handledBefore(TopicPartition partition, long offset) {
+    if (offset > next) {
+      show();
+    }
+  }
+
+  /**
+   * Gives a transaction to the view in one step. Otherwise a request could find an image without
+   * its job. A gap in the offsets shows the end of a transaction, because its marker takes one.
+   */
+  private void show() {
+    view.visit(shown -> unfinished.forEach(change -> shown.apply(change.key(), change.value())));
+    for (Change change : unfinished) {
+      if (WORK.stream().noneMatch(change.key()::startsWith)) {
+        catalogChanges.incrementAndGet();
+      }
+      change.entity().ifPresent(seen);
+      if (change.key().startsWith(Region.KIND)) {
+        regionChanges.incrementAndGet();
+      }
+    }
+    unfinished.clear();
   }
 
   private void apply(ConsumerRecord<String, byte[]> record) {
@@ -211,13 +245,14 @@ public final class JournalFollower implements RecordHandler {
     if (isNew) {
       lock.lock();
     }
-    Change change;
-    boolean valid;
     try {
       // The header comes first, because it tells the format.
       Generation writer = JournalCodec.generation(record.headers());
-      change = change(record);
-      valid = isValid(change, writer);
+      Change change = change(record);
+      boolean valid = isValid(change, writer);
+      if (valid) {
+        unfinished.add(change);
+      }
       if (record.offset() >= end) {
         if (valid) {
           state.apply(change.key(), change.value());
@@ -232,16 +267,6 @@ public final class JournalFollower implements RecordHandler {
     } finally {
       if (isNew) {
         lock.unlock();
-      }
-    }
-    if (valid) {
-      if (WORK.stream().noneMatch(change.key()::startsWith)) {
-        catalogChanges.incrementAndGet();
-      }
-      view.apply(change.key(), change.value());
-      change.entity().ifPresent(seen);
-      if (change.key().startsWith(Region.KIND)) {
-        regionChanges.incrementAndGet();
       }
     }
   }

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This coordinator's copy of the cluster state. It is built from the journal, so it shows only
- * durable changes. Safe for use by many threads. Only one thread reads at a time, because reading
- * pending work builds its index.
+ * durable changes, and only whole transactions. Safe for use by many threads. Only one thread reads
+ * at a time, because reading pending work builds its index.
  */
 public final class ClusterView {
   private final ClusterState state = new ClusterState();

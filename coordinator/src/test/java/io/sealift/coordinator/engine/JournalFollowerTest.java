@@ -21,14 +21,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class JournalFollowerTest {
   private static final Garbage GARBAGE =
       new Garbage(new RegionId("east"), new SnapshotId("s-1"), false);
+
+  private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
 
   private final ClusterView view = new ClusterView();
   private final List<Entity> seen = new ArrayList<>();
@@ -37,6 +39,12 @@ class JournalFollowerTest {
 
   private void read(int generation, String key, byte @Nullable [] value) {
     follower.handle(record(generation, key, value));
+    commit();
+  }
+
+  /** The marker that ends a transaction takes one offset. */
+  private void commit() {
+    follower.handledBefore(JOURNAL, ++offset);
   }
 
   private ConsumerRecord<String, byte[]> record(
@@ -103,20 +111,47 @@ class JournalFollowerTest {
   }
 
   @Test
-  void aLargeBatchIsAppliedInItsOrderUpToADamagedRecord() {
-    List<Garbage> written =
-        IntStream.range(0, 1_000)
-            .mapToObj(i -> new Garbage(GARBAGE.region(), new SnapshotId("s-" + i), false))
-            .toList();
-    List<ConsumerRecord<String, byte[]>> batch = new ArrayList<>();
-    for (Garbage each : written) {
-      batch.add(
-          record(1, each.key(), offset == 900 ? new byte[] {'{'} : JournalCodec.encode(each)));
-    }
+  void theViewShowsATransactionOnlyAfterItsEnd() {
+    Garbage second = new Garbage(GARBAGE.region(), new SnapshotId("s-2"), false);
 
-    assertThatThrownBy(() -> batch.forEach(follower::handle))
-        .hasMessageContaining(written.get(900).key());
-    assertThat(seen).isEqualTo(written.subList(0, 900));
+    follower.handle(record(1, GARBAGE.key(), JournalCodec.encode(GARBAGE)));
+    follower.handledBefore(JOURNAL, offset);
+    assertThat(shown()).isEmpty();
+    follower.handle(record(1, second.key(), JournalCodec.encode(second)));
+    assertThat(seen).isEmpty();
+    commit();
+
+    assertThat(view.read(ClusterState::entities).values()).containsExactly(GARBAGE, second);
+    assertThat(seen).containsExactly(GARBAGE, second);
+  }
+
+  @Test
+  void theNextTransactionInAPollEndsTheOneBefore() {
+    follower.handle(record(1, GARBAGE.key(), JournalCodec.encode(GARBAGE)));
+    offset++;
+    follower.handle(record(1, GARBAGE.key(), null));
+
+    assertThat(shown()).contains(GARBAGE);
+  }
+
+  @Test
+  void aTransactionWithADamagedRecordIsNotShown() {
+    follower.handle(record(1, GARBAGE.key(), JournalCodec.encode(GARBAGE)));
+
+    assertThatThrownBy(() -> follower.handle(record(1, "snapshot/s-1", new byte[] {'{'})))
+        .hasMessageContaining("snapshot/s-1");
+    assertThat(shown()).isEmpty();
+  }
+
+  @Test
+  void anUnfinishedTransactionDoesNotOutliveItsTombstone() {
+    follower.handle(record(1, GARBAGE.key(), JournalCodec.encode(GARBAGE)));
+
+    follower.readingAgain();
+    follower.handledBefore(JOURNAL, 10);
+    follower.reachedEnd();
+
+    assertThat(shown()).isEmpty();
   }
 
   @Test
@@ -127,7 +162,7 @@ class JournalFollowerTest {
     read(1, kept);
 
     follower.readingAgain();
-    offset = 1;
+    offset = 2;
     read(1, kept);
     offset = 10;
     read(1, added);

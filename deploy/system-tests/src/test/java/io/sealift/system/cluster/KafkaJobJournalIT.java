@@ -13,6 +13,7 @@ import io.sealift.coordinator.engine.JournalMark;
 import io.sealift.coordinator.engine.KafkaJobJournal;
 import io.sealift.coordinator.engine.Outbox;
 import io.sealift.coordinator.engine.UnusableJournalException;
+import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.view.ClusterView;
@@ -36,6 +37,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.awaitility.Awaitility;
@@ -108,11 +111,7 @@ class KafkaJobJournalIT extends JobJournalContract {
 
   @Test
   void aTakeoverReadsOnlyWhatTheStandbyHasNotRead() throws Exception {
-    Map<String, Optional<Entity>> many = new HashMap<>();
-    for (int i = 0; i < 2_000; i++) {
-      Garbage garbage = new Garbage(REGIONS.get(0), new SnapshotId("s-many" + i), false);
-      many.put(garbage.key(), Optional.of(garbage));
-    }
+    Map<String, Optional<Entity>> many = garbage(2_000);
     try (JobJournal owner = open();
         FollowedJournal standby = new FollowedJournal()) {
       owner.claim("coordinator-1");
@@ -130,6 +129,38 @@ class KafkaJobJournalIT extends JobJournalContract {
       assertThat(standby.read.size() - before).isLessThanOrEqualTo(4);
       assertThat(standby.read).doesNotHaveDuplicates();
     }
+  }
+
+  @Test
+  void aViewGetsATransactionInOneStepEvenIfItNeedsSeveralPolls() throws Exception {
+    Map<String, Optional<Entity>> many = garbage(12_000);
+    ClusterView view = new ClusterView();
+    Set<Integer> sizes = ConcurrentHashMap.newKeySet();
+    JournalFollower follower =
+        new JournalFollower(view, entity -> sizes.add(view.read(ClusterState::size)));
+    KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry());
+    try (JobJournal owner = open();
+        TopicReader reader =
+            TopicReader.fromBeginning(kafka, List.of(Topics.JOURNAL), health, follower)) {
+      owner.claim("coordinator-1");
+      owner.append(many, Outbox.EMPTY);
+
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(30))
+          .until(() -> sizes.contains(many.size() + 1));
+      // The claim is a transaction with one record.
+      assertThat(sizes).containsExactlyInAnyOrder(1, many.size() + 1);
+      assertThat(reader.failure()).isEmpty();
+    }
+  }
+
+  private static Map<String, Optional<Entity>> garbage(int count) {
+    Map<String, Optional<Entity>> many = new HashMap<>();
+    for (int i = 0; i < count; i++) {
+      Garbage garbage = new Garbage(REGIONS.get(0), new SnapshotId("s-many" + i), false);
+      many.put(garbage.key(), Optional.of(garbage));
+    }
+    return many;
   }
 
   private JournalMark mark() {
