@@ -1,5 +1,6 @@
 package io.sealift.coordinator.problem;
 
+import static io.sealift.api.Problem.Severity.WARNING;
 import static java.util.stream.Collectors.joining;
 
 import io.sealift.api.Problem;
@@ -85,12 +86,18 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
         + (more > 0 ? "\nSealift: %d more events. See sealift status.".formatted(more) : "");
   }
 
+  private static String kind(Event event) {
+    return event.problem().orElseThrow().severity().is(WARNING) ? "warns" : "has a problem";
+  }
+
   private static String line(Event event) {
     String problem = event.problem().map(Problem::message).orElse("");
     return switch (event.type()) {
-      case PROBLEM_BEGAN -> "Sealift has a problem: " + problem;
+      case PROBLEM_BEGAN -> "Sealift %s: %s See sealift status.".formatted(kind(event), problem);
       case PROBLEM_ENDED -> "Sealift: this problem has ended: " + problem;
       case VERSION_RELEASED -> "Sealift has released %s.".formatted(event.version().orElseThrow());
+      case VERSION_WITHDRAWN ->
+          "Sealift has withdrawn %s.".formatted(event.version().orElseThrow());
       case TEST -> "Sealift: this is a test message.";
     };
   }

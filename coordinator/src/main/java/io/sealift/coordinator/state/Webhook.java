@@ -38,6 +38,7 @@ public record Webhook(
     PROBLEM_BEGAN,
     PROBLEM_ENDED,
     VERSION_RELEASED,
+    VERSION_WITHDRAWN,
     TEST
   }
 

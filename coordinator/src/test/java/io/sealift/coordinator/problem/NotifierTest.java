@@ -108,7 +108,7 @@ final class NotifierTest {
     assertThat(receiver.events()).isEmpty();
     pass(10, SOUTH);
     assertThat(receiver.messages.get(0).path("text").asText())
-        .isEqualTo("Sealift has a problem: south is down.");
+        .isEqualTo("Sealift has a problem: south is down. See sealift status.");
     pass(3600, SOUTH);
     pass(80);
     assertThat(receiver.events()).containsExactly(BEGAN, ENDED);

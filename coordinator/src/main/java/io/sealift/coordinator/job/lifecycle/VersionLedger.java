@@ -1,5 +1,8 @@
 package io.sealift.coordinator.job.lifecycle;
 
+import static io.sealift.coordinator.state.Webhook.EventType.VERSION_RELEASED;
+import static io.sealift.coordinator.state.Webhook.EventType.VERSION_WITHDRAWN;
+
 import io.sealift.api.ImportedFrom;
 import io.sealift.coordinator.job.batch.DecisionContext;
 import io.sealift.coordinator.state.Family;
@@ -153,10 +156,10 @@ public record VersionLedger(DecisionContext context) implements Decider {
   }
 
   private void tell(String change, Version version, Optional<Image> lastImage) {
-    if (change.equals("released")) {
+    if (change.equals("released") || change.equals("withdrawn")) {
+      var type = change.equals("released") ? VERSION_RELEASED : VERSION_WITHDRAWN;
       var name = Optional.of(version.id().family() + ":" + version.number());
-      var event =
-          new Webhook.Event(Webhook.EventType.VERSION_RELEASED, now(), Optional.empty(), name);
+      var event = new Webhook.Event(type, now(), Optional.empty(), name);
       Webhook.all(state()).forEach(hook -> changes().put(hook.queue(List.of(event), List.of())));
     }
     changes()
