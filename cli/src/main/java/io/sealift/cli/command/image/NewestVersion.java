@@ -45,6 +45,9 @@ record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> n
   /** An import without progress for this time has lost its client. */
   private static final Duration ABANDONED = Duration.ofSeconds(10);
 
+  private static final String BIOS_AFTER_UEFI =
+      "warning: %s boots with UEFI, but the new version with BIOS; for UEFI, add --boot-mode uefi";
+
   /** The result of the comparison. */
   sealed interface Verdict {
     /** The existing version that the disks equal. */
@@ -118,7 +121,23 @@ record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> n
       return fill(check.fills().get(), versions, joins);
     }
     Optional<IsSame> same = same(client, request, check, notes);
-    return same.isPresent() ? same.get() : isNew;
+    if (same.isPresent()) {
+      return same.get();
+    }
+    warnIfBootModeIsLost(versions);
+    return isNew;
+  }
+
+  /** A version inherits no options, and no VM starts from a UEFI disk that claims to be BIOS. */
+  private void warnIfBootModeIsLost(List<VersionJson> versions)
+      throws IOException, InterruptedException {
+    Optional<VersionJson> last = versions.stream().filter(NewestVersion::isImported).findFirst();
+    if (last.isPresent() && request.bootMode().isEmpty()) {
+      image(client, last.get(), request)
+          .filter(image -> image.bootMode().equals(Optional.of("UEFI")))
+          .map(ImageNames::version)
+          .ifPresent(name -> notes.accept(BIOS_AFTER_UEFI.formatted(name)));
+    }
   }
 
   /** Joins an earlier import that fills the version, as {@link #compare} does for a new version. */
