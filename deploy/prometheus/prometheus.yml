@@ -1,5 +1,5 @@
 # Scrapes every coordinator and every agent of a cluster. The files in targets/ contain their
-# addresses. Prometheus reads them again when they change.
+# addresses. Prometheus reads them again when they change. Copy the cluster's ca.pem next to this file.
 global:
   scrape_interval: 15s
   scrape_timeout: 10s
@@ -12,10 +12,15 @@ rule_files:
 scrape_configs:
   # The metrics port of each coordinator.
   - job_name: sealift-coordinator
+    scheme: https
+    tls_config: { ca_file: ca.pem }
     file_sd_configs:
       - files: [targets/coordinators*.yml]
 
   # The management port of each agent. The metrics of agents contain their region.
   - job_name: sealift-region-agent
+    scheme: https
+    # An agent's address can change, so its certificate contains this name.
+    tls_config: { ca_file: ca.pem, server_name: agent.sealift.invalid }
     file_sd_configs:
       - files: [targets/region-agents*.yml]

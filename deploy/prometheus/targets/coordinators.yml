@@ -1,2 +1,2 @@
-# host:port of every coordinator's metrics (coordinator.metrics-port, which is 0 until it is set).
+# host:port of every coordinator's metrics (coordinator.metrics-port).
 - targets: [localhost:9104]

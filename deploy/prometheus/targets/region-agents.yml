@@ -1,2 +1,2 @@
-# host:port of every agent's management port (agent.management-port, which is 0 until it is set).
+# host:port of every agent's metrics (agent.management-port).
 - targets: [localhost:9101]

@@ -57,8 +57,8 @@ class InstallIT {
               // As in the build of a container image, where no systemd runs.
               "unshare --mount sh -c 'mount -t tmpfs none /run && apt install ./sealift_*.deb'",
               "systemd-analyze verify --man=no /usr/lib/systemd/system/sealift-*",
-              "grep SealiftTargetDown /usr/share/sealift/prometheus/alerts.yml",
-              "test -e /usr/share/sealift/prometheus/recording.yml",
+              "grep SealiftTargetDown /usr/share/sealift/prometheus/rules/alerts.yml",
+              "test -e /usr/share/sealift/grafana/dashboards/job.json",
               "settings=/etc/sealift/coordinator.properties",
               "echo '# changed' >>$settings",
               "touch /var/lib/sealift/store/image",
