@@ -132,7 +132,7 @@
     rollbackObstacles: copies.filter(({ state }) => state === 'KEY_DISABLED').map((each) => each.region), ...more });
   const single = (first) => ({ name: first.name, owner: first.owner, latest: 1, versionCount: 1, shares: [],
     versions: [version(1, 0, [...images, shared].filter(({ name }) => name === first.name).map(held), { latest: true, createdAt: first.createdAt, digest: first.digest, sizeBytes: sum(first.disks, 'sizeBytes') })] });
-  const missing = (name) => ({ region: name, state: 'MISSING', progress: 0, reason: 'the region has no running agent' });
+  const missing = (name) => ({ region: name, state: 'MISSING', progress: 0, reason: 'the region is offline' });
   function replicated() {
     const further = isThirty() ? shops.map((each) => each.region) : [];
     const complete = [OSAKA, SINGAPORE, DUBLIN, FRANKFURT, VIRGINIA, ...further];
@@ -201,7 +201,7 @@
       { source: VIRGINIA, target: FRANKFURT, state: 'CLOSED', address: 'virginia.example:7420', problem: 'no answer' }] }),
     '/v1/certificates': () => ({ hasAuthority: true, certificates: [] }),
     '/v1/operations': () => list('operations', [{ operationId: 'j-1', kind: 'VERIFICATION', subject: 'web-frontend:9', cancellable: true }, { operationId: 'j-2', kind: 'KEY_ROTATE', subject: 'prod', cancellable: false }]
-      .map((each) => ({ ...each, state: 'RUNNING', region: ZURICH, createdAt: ago(HOUR), waitingReason: `region ${ZURICH} has no running agent` }))),
+      .map((each) => ({ ...each, state: 'RUNNING', region: ZURICH, createdAt: ago(HOUR), waitingReason: `region ${ZURICH} is offline` }))),
     '/v1/agents': () => ({ agents }),
     '/v1/webhooks': () => list('webhooks', [{ webhookId: 'wh-1', origin: 'https://hooks.slack.com', pendingEvents: 0 }, { webhookId: 'wh-2', origin: 'https://chat.example.com:8065', pendingEvents: 3, failure: 'HTTP status 404' }]),
     '/v1/accounts': () => ({ accounts }),

@@ -170,8 +170,8 @@ class CommandLineTest extends WithCoordinator {
     assertThat(run.exitCode()).isEqualTo(1);
     assertThat(run.out().strip())
         .isEqualTo("{\"imageId\":\"%s\",\"verified\":false,\"failure\":\"%s\"}", id, failure);
-    assertThat(failure).contains("block 1 does not open");
-    assertThat(run.err()).isEqualTo("sealift: %s%n", failure);
+    assertThat(failure).contains("is damaged (block 1 does not open)", "Sealift repairs");
+    assertThat(run.err()).isEqualTo("sealift: web:1 in north: %s%n", failure);
   }
 
   @Test

@@ -76,9 +76,9 @@ class VersionCommandsTest extends WithCoordinator {
                 ::untilStarted)
         .isInstanceOf(InterruptedException.class);
 
-    assertThat(notes).containsExactly("waiting for west: region west has no running agent");
+    assertThat(notes).containsExactly("waiting for west: region west is offline");
     assertThat(waits.timedOut(Duration.ofSeconds(5)))
-        .hasMessage("timed out after 5 s; waiting for west: region west has no running agent");
+        .hasMessage("timed out after 5 s; waiting for west: region west is offline");
   }
 
   @Test
@@ -88,7 +88,7 @@ class VersionCommandsTest extends WithCoordinator {
 
     CliRun run = run("image import %s --region west --json --timeout 10s".formatted(file));
 
-    assertThat(run.err().lines()).contains("waiting for west: region west has no running agent");
+    assertThat(run.err().lines()).contains("waiting for west: region west is offline");
   }
 
   @Test

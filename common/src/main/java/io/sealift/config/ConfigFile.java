@@ -1,5 +1,6 @@
 package io.sealift.config;
 
+import io.sealift.file.Directories;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.CharacterCodingException;
@@ -54,7 +55,7 @@ final class ConfigFile {
 
   private static String text(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
-      throw new IOException(Files.exists(file) ? "is not a regular file" : "there is no such file");
+      throw new IOException(Directories.whyNoFile(file));
     }
     if (Files.size(file) > MAX_BYTES) {
       throw new IOException("is larger than 256 KiB");

@@ -28,6 +28,11 @@ public final class Directories {
 
   private Directories() {}
 
+  /** Says why a path is no regular file. A closed directory hides whether the file exists. */
+  public static String whyNoFile(Path path) {
+    return Files.notExists(path) ? "there is no such file" : "is not a file that you may read";
+  }
+
   /**
    * Makes the directory's entries durable: names that were added, replaced or removed. Also call
    * this before you rely on an existing entry: its writer may have died before its own sync. Does

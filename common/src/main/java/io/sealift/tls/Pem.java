@@ -1,5 +1,6 @@
 package io.sealift.tls;
 
+import io.sealift.file.Directories;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -142,8 +143,7 @@ public final class Pem {
 
   private static byte[] read(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
-      throw new IOException(
-          "%s: %s".formatted(file, Files.exists(file) ? "is not a file" : "there is no such file"));
+      throw new IOException(file + ": " + Directories.whyNoFile(file));
     }
     if (Files.size(file) > MAX_BYTES) {
       throw new IOException("%s: is larger than 256 KiB".formatted(file));

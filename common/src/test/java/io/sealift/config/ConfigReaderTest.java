@@ -188,7 +188,7 @@ class ConfigReaderTest {
 
     assertThat(refused.problems())
         .containsExactly(
-            directory + ": is not a regular file",
+            directory + ": is not a file that you may read",
             "agent.region: is required (or set SEALIFT_AGENT_REGION)",
             "agent.slots: must be a whole number, 1 to 64");
   }

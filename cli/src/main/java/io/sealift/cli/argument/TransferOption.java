@@ -14,8 +14,8 @@ public final class TransferOption {
       names = "--transfer",
       paramLabel = "MODE",
       description =
-          "How blocks are sent; by default, an import follows its rule, and otherwise the cluster's"
-              + " settings decide. compact: finds moved data and compresses; plain: skips only"
+          "How blocks are sent; by default as the cluster's settings say, or for an import its"
+              + " rule. compact: finds moved data and compresses; plain: skips only"
               + " equal blocks; auto: compact below 32 MB/s, else plain; full: all blocks, also"
               + " those that the region has.")
   private @Nullable Transfer transfer;

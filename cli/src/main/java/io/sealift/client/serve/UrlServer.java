@@ -95,7 +95,7 @@ public final class UrlServer implements AutoCloseable {
           .get(START_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       throw new IOException(
-          "cannot listen on %s:%d: %s; choose another address with --listen"
+          "cannot listen on %s:%d: %s; choose another with --listen (ports below 1024 need root)"
               .formatted(host, port, Objects.requireNonNullElse(e.getCause(), e).getMessage()),
           e);
     }

@@ -214,7 +214,7 @@ public final class AgentClient {
         throw e;
       }
       throw new IOException(
-          "cannot reach the agent at %s: %s"
+          "cannot reach the agent at %s: %s (open that port, or run this command at its site)"
               .formatted(
                   endpoint, e instanceof UnknownHostException ? "unknown host" : e.getMessage()),
           e);

@@ -35,7 +35,12 @@ import java.util.Set;
 final class ClusterChecks {
   private static final String CLUSTER = "cluster";
   private static final Remedy BACKUP =
-      Remedy.of("run on the region's machine", "backup", "BACKUPS", "--passphrase-file", "FILE");
+      Remedy.of(
+          "on the region's machine, start the service sealift-backup, or run",
+          "backup",
+          "BACKUPS",
+          "--passphrase-file",
+          "FILE");
 
   private static final InstantSource STEADY = new SteadyClock();
   private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);

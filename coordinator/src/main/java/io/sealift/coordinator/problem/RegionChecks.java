@@ -65,8 +65,8 @@ record RegionChecks(ClusterState state, RegionJson region, List<Finding> found) 
   private void behind(KnownViews.Behind behind) {
     add(
             ProblemCode.SITE_BEHIND,
-            "Site %s is behind%s. Withdrawn rights and versions may still work there, and its hosts"
-                + " get no new releases.",
+            "Region %s is behind%s. Until it catches up, releases, rollbacks and disabled keys do"
+                + " not reach its hosts.",
             // NO_AGENT gives the reason.
             region.agents() == 0 ? "" : ", because " + behind.reason())
         .since(behind.since())
@@ -131,7 +131,7 @@ record RegionChecks(ClusterState state, RegionJson region, List<Finding> found) 
     if (region.storeUnknown()) {
       add(
               ProblemCode.STORE_UNKNOWN,
-              "The store of region %s has images that the catalogue does not know. If the journal"
+              "The store of region %s has images that the head office does not know. If the journal"
                   + " was lost, stop the coordinators and restore a backup with --replace-journal.")
           .remedy(
               Remedy.of(

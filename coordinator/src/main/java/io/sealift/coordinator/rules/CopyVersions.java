@@ -115,7 +115,7 @@ record CopyVersions(
             .map(Unusable::reason)
             .or(
                 () ->
-                    Optional.of("it is not compared with its storage yet")
+                    Optional.of(Restore.WAITS)
                         .filter(text -> Restore.holds(state, image.region())));
     if (problem.isPresent()) {
       throw RefusedException.conflict(

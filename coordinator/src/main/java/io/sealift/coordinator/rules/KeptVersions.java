@@ -137,7 +137,7 @@ public record KeptVersions(
   /** Returns why retention must not delete an image of an expired version now. */
   public static Optional<String> protection(FamilyVersions family, Image image) {
     if (Restore.holds(family.state(), image.region())) {
-      return Optional.of("the region is not compared with its storage yet");
+      return Optional.of(Restore.WAITS);
     }
     if (isNewestOfRegion(family, image)) {
       return Optional.of("this region has no newer released version");

@@ -86,7 +86,7 @@ public final class OperationRules {
         return Optional.of("the region's recovery needs this rebuild");
       }
       if (rebuild.effect() == Operation.Effect.ADD && !rebuild.tally().equals(RebuildTally.NONE)) {
-        return Optional.of("a part of the catalogue is already rebuilt");
+        return Optional.of("it has already added some images or keys");
       }
     }
     return Optional.empty();

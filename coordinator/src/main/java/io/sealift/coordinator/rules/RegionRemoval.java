@@ -121,7 +121,7 @@ public record RegionRemoval(ClusterState state, RegionId region) {
     if (Restore.holds(state, region) || UnknownStore.isIn(state, region)) {
       throw RefusedException.conflict(
           "region",
-          "the store of %s may have images that the catalogue does not know; wait for its comparison, or add --force"
+          "%s may have images that the head office does not know; wait until it has reported them, or add --force"
               .formatted(region));
     }
   }
@@ -132,7 +132,6 @@ public record RegionRemoval(ClusterState state, RegionId region) {
   }
 
   private void requireNone(List<String> onlyHere) {
-
     if (!onlyHere.isEmpty()) {
       throw RefusedException.conflict(
           "region",

@@ -67,7 +67,7 @@ public record RuleCopies(
   /** The region has a usable image. */
   public record Present() implements Step {}
 
-  /** A job makes the image. A view may not have that job yet, because it reads record by record. */
+  /** A job makes the image. */
   public record Running() implements Step {}
 
   /** A copy can start, unless the region has no agent or is busy with another version. */
@@ -114,12 +114,12 @@ public record RuleCopies(
   private String words(RegionAbsence absence, RegionId region) {
     String who = absence.region().equals(region) ? "the region" : "its hub " + absence.region();
     if (rule.leavesOut(state(), region)) {
-      return who + " has no running agent; releases leave it out";
+      return who + " is offline; releases leave it out";
     }
     Instant since =
         ClockReading.timeOfDay(state(), absence.since()).truncatedTo(ChronoUnit.SECONDS);
     return who
-        + " has no running agent; releases wait for it"
+        + " is offline; releases wait for it"
         + rule.maxWaitSeconds().map(wait -> " until " + since.plusSeconds(wait)).orElse("");
   }
 
@@ -144,7 +144,7 @@ public record RuleCopies(
 
   public Step step(VersionId version, RegionId region) {
     if (Restore.holds(state(), region)) {
-      return new Blocked("the region is not compared with its storage yet", false);
+      return new Blocked(Restore.WAITS, false);
     }
     Optional<Image> there =
         family.in(version, region).filter(image -> !FamilyVersions.isVacant(image));
@@ -169,7 +169,7 @@ public record RuleCopies(
     }
     if (UnknownStore.isIn(state(), region)) {
       return new Blocked(
-          "the region's storage may have it already",
+          "the region's store may have it already",
           Remedy.of("an administrator must run", "rebuild", "--region", region));
     }
     return nextTry(Version.of(state(), version), region);

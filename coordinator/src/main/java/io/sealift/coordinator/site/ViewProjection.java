@@ -76,7 +76,7 @@ final class ViewProjection {
       return Optional.of("the restore is not confirmed");
     }
     if (Restore.holds(state, region)) {
-      return Optional.of("its store is not yet compared with the restored journal");
+      return Optional.of(Restore.WAITS);
     }
     return UnknownStore.isIn(state, region)
         ? Optional.of("its store waits for a rebuild")

@@ -24,6 +24,9 @@ public record Restore(Instant at, List<RegionId> compared, boolean confirmed, in
     implements Entity, RestoreBuilder.With {
   public static final String KEY = "engine/restore";
 
+  /** Tells users why work waits in a region that a restore {@link #holds}. */
+  public static final String WAITS = "the region has not reported its images since the restore";
+
   public Restore {
     compared = List.copyOf(compared);
   }

@@ -65,7 +65,7 @@ public record Unusable(ImageStatus status, String reason) {
     if (RegionStore.isMissing(state, region)) {
       return Optional.of(
           new Unusable(
-              ImageStatus.UNREACHABLE, "the storage of region %s is missing".formatted(region)));
+              ImageStatus.UNREACHABLE, "the store of region %s is missing".formatted(region)));
     }
     return KeyRingRecord.of(state, region).condition() == KeyRingCondition.MISSING
         ? Optional.of(

@@ -318,7 +318,7 @@ public record FamilyReader(CatalogReader catalog, JobReader jobs, CatalogPolicy 
             copies.hasAgent().test(region)
                 ? behindPaused(copies.family(), region)
                     .orElse(new Blocked("waits for its turn", false))
-                : new Blocked("the region has no running agent", false))
+                : new Blocked("the region is offline", false))
         : Optional.empty();
   }
 

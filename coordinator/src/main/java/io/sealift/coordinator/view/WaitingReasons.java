@@ -39,7 +39,7 @@ record WaitingReasons(
   }
 
   static String noAgent(RegionId region) {
-    return "region %s has no running agent".formatted(region);
+    return "region %s is offline".formatted(region);
   }
 
   private static FailureJson reason(FailureCode code, String message) {
@@ -68,8 +68,7 @@ record WaitingReasons(
         : Optional.of(
             new FailureJson(
                 Open.of(FailureCode.REGION_RESTORED),
-                "region %s is not compared with its store yet, after a restore"
-                    .formatted(target.region()),
+                Restore.WAITS,
                 FailureAdvice.of(FailureCode.REGION_RESTORED)));
   }
 

@@ -164,7 +164,7 @@ final class ProblemsTest extends ProblemsFixture {
     JsonNode own = problem(ALICE_KEY, ProblemCode.RELEASE_BLOCKED);
 
     assertThat(own.path("message").asText())
-        .startsWith("The release of m-web:1 waits for west: the region has no running agent")
+        .startsWith("The release of m-web:1 waits for west: the region is offline")
         .endsWith("until 2026-03-02T12:00:00Z.");
     assertThat(own.at("/remedy/arguments")).hasToString("[\"m-web\",\"--optional\",\"west\"]");
     api.cluster.put(new RegionAbsence(WEST, NOW, empty(), 86_400));

@@ -105,7 +105,7 @@ final class RebuildRouteTest {
     api.cluster.put(running);
 
     assertThat(api.send(ApiFixture.ADMIN_KEY, "GET", "/v1/operations?limit=1", "").text())
-        .contains("j-rebuild", "\"cancellable\":true", "has no running agent");
+        .contains("j-rebuild", "\"cancellable\":true", "is offline");
     assertThat(api.get("/v1/operations").json().path("operations")).isEmpty();
     assertThat(api.send(ApiFixture.ADMIN_KEY, "GET", "/v1/jobs/j-rebuild", "").message())
         .contains("is an operation, not a job");

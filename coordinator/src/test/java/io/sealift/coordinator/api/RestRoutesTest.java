@@ -276,7 +276,7 @@ final class RestRoutesTest extends WithApi {
             """
             {"operationId":"j-op","account":"alice","kind":"KEY_CREATE","state":"RUNNING","region":"east",\
             "createdAt":"2026-03-01T12:00:00Z","cancellable":false,"subject":"key-new","keyId":"key-new",\
-            "waitingReason":"region east has no running agent"}\
+            "waitingReason":"region east is offline"}\
             """);
     assertThat(api.post("/v1/keys/key-one/schedule-deletion", "{\"days\":7}").status())
         .isEqualTo(202);

@@ -226,7 +226,7 @@ class NeededKeysTest {
     new Changes(cluster.state, cluster.now).put(new Restore(cluster.now, List.of(), false, 0));
 
     assertThat(agentsMayRotate()).isFalse();
-    assertThat(refusedRotation()).contains("is being compared with its store");
+    assertThat(refusedRotation()).contains("has not reported its images");
   }
 
   @Test

@@ -55,7 +55,7 @@ class WaitingOperationTest {
   @Test
   void aRebuildSaysThatItWaitsUntilAnAgentIsHeard() {
     CopyJobId id = rebuild().head().jobId();
-    assertThat(waitingReason(id)).contains("region north-1 has no running agent");
+    assertThat(waitingReason(id)).contains("region north-1 is offline");
 
     agents.heard(TestAgents.withVault("one", NORTH, Optional.empty(), NOW), NOW);
 
@@ -88,7 +88,7 @@ class WaitingOperationTest {
         operation.key(),
         operation.withKind(
             Rebuilding.begun(Operation.Effect.ADD).withTally(RebuildTally.NONE.countAdded())));
-    assertThat(cluster.refusal(ACME, cancel)).contains("already rebuilt");
+    assertThat(cluster.refusal(ACME, cancel)).contains("already added");
 
     cluster.state.apply(
         operation.key(),

@@ -67,7 +67,7 @@ public final class RegionLimit {
 
   private void requireOn() throws FailureException {
     if (isOff) {
-      throw new FailureException(FailureCode.PAUSED, "the region's bandwidth calendar is off");
+      throw new FailureException(FailureCode.PAUSED, "the region's bandwidth limit is off");
     }
   }
 }

@@ -53,7 +53,7 @@ public final class AccessKeyRotate extends AccessKeyAction {
     AccessKeyJson old = listed(client);
     if (!old.enabled()) {
       note(
-          "warning: %s was already disabled; if you replaced it before, delete that key"
+          "%s was already disabled; if you have rotated it before, delete the key from that time"
               .formatted(key()));
     }
     if (expiry.seconds().isEmpty() && old.expiresAt().isPresent()) {

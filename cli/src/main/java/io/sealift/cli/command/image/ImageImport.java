@@ -248,7 +248,7 @@ public final class ImageImport extends FollowingCommand {
   private VersionJson awaitRelease(ApiClient client, ImportResult result)
       throws IOException, InterruptedException, CommandFailure {
     String name = result.family();
-    onEarlyEnd("the rule goes on; see: " + program().command("image list", name));
+    onEarlyEnd("the copies go on; see: " + program().command("image list", name));
     ReleaseWatcher.Released released;
     try (ProgressDisplay display = progress()) {
       released =

@@ -36,12 +36,14 @@ public final class ImageVerify extends ClientCommand {
         new Operations(this, client).ended(client.call(ImageApi.VERIFY_IMAGE.of(found.imageId())));
     boolean verified = Operations.succeeded(operation);
     printout.result(new Result(found.imageId(), verified, operation.result(), operation.failure()));
+    String name = ImageNames.version(found) + " in " + found.region();
     if (!verified) {
-      throw Operations.failure(operation);
+      throw operation
+          .failure()
+          .map(reason -> CommandFailure.failed(name + ": " + reason))
+          .orElse(Operations.failure(operation));
     }
-    printout.line(
-        "OK: all blocks of %s verified (%s in %s)"
-            .formatted(found.imageId(), ImageNames.version(found), found.region()));
+    printout.line("OK: all blocks of %s verified (%s)".formatted(found.imageId(), name));
   }
 
   private record Result(

@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "accept-store",
     description = {
-      "Give a region new storage after its disk was lost, and list the lost images.",
-      "Mount the empty storage and start the region's agents first. Restart them afterwards.",
+      "Give a region a new store after its disk was lost, and list the lost images.",
+      "Mount the empty disk and start the region's agents first. Restart them afterwards.",
       "Administrators only."
     })
 public final class AcceptStoreCommand extends ClientCommand {
@@ -32,7 +32,8 @@ public final class AcceptStoreCommand extends ClientCommand {
         client.call(RecoveryApi.ACCEPT_STORE.of(PathSteps.require("REGION", region)));
     print(new Operations(this, client).ended(begun), printout);
     printout.line(
-        "Start the region's agents again (in a trial, restart 'up'). Then: "
+        "Start the region's agents again (in a trial, restart 'up'). Your rules then copy their"
+            + " versions back. For other images: "
             + program().command("image repair", "NAME", "--region", region));
   }
 

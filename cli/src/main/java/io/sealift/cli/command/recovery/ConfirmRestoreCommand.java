@@ -133,13 +133,13 @@ public final class ConfirmRestoreCommand extends ClientCommand {
         .forEach(line -> printout.line(name + line));
     String unfinished =
         operation.isEmpty()
-            ? "not compared with its storage yet: start its agent, and confirm if the region is"
-                + " suspended"
-            : "is being compared with its storage: run this command again later";
+            ? "has not reported its images yet; it does so when its agent runs, and you have"
+                + " confirmed"
+            : "is reporting its images; run this command again later";
     printout.line(
         name
             + (region.compared()
-                ? operation.flatMap(OperationJson::result).orElse("compared with its storage")
+                ? operation.flatMap(OperationJson::result).orElse("has reported its images")
                 : operation.flatMap(OperationJson::failure).orElse(unfinished)));
   }
 

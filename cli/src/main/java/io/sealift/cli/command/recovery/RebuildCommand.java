@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "rebuild",
     description = {
-      "Rebuild the catalogue from the regions' storage.",
+      "Rebuild the list of images from the regions' stores.",
       "Adds missing images, keys and accounts, and marks lost images. Deletes nothing.",
       "Administrators only."
     })

@@ -33,7 +33,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "set",
     description = {
-      "Change the hub, bandwidth calendar, scrub or offline limit of regions.",
+      "Change the hub, bandwidth, checks for damage or offline limit of regions.",
       "Administrators only. Without options, it shows the settings."
     })
 public final class RegionSet extends ClientCommand {
@@ -56,29 +56,29 @@ public final class RegionSet extends ClientCommand {
       names = "--max-rate",
       paramLabel = "RATE",
       description =
-          "Bytes per second from other regions, outside the windows: as 20MiB, off, or none for no"
-              + " limit.")
+          "Bytes per second from other regions, outside the periods of --during: as 20MiB, off, or"
+              + " none for no limit.")
   private @Nullable String maxRate;
 
   @Option(
       names = "--during",
       paramLabel = "HOURS=RATE",
       description =
-          "A window, as 'mon-fri 08:00-18:00=2MiB' or sun=off. Can be repeated. Replaces all"
-              + " earlier windows; none removes them.")
+          "A period, as 'mon-fri 08:00-18:00=2MiB' or sun=off. Can be repeated. Replaces all"
+              + " earlier periods; none removes them.")
   private List<String> windows = List.of();
 
   @Option(
       names = "--zone",
       paramLabel = "ZONE",
-      description = "Time zone of the windows, as Europe/Berlin. At first UTC.")
+      description = "Time zone of the periods, as Europe/Berlin. At first UTC.")
   private @Nullable String zone;
 
   @Option(
       names = "--scrub-every",
       paramLabel = "TIME",
       converter = Interval.class,
-      description = "Time between checks, as 12h or 7d; off stops them. At first 30d.")
+      description = "Time between checks for damage, as 12h or 7d; off stops them. At first 30d.")
   private @Nullable Long everySeconds;
 
   @Option(
@@ -93,8 +93,8 @@ public final class RegionSet extends ClientCommand {
       paramLabel = "TIME",
       converter = OfflineLimit.class,
       description =
-          "Refuse reads and disk keys after this time without a coordinator, as 1h or 7d. At first"
-              + " none.")
+          "Refuse reads and disk keys after this time without the head office, as 1h or 7d. At"
+              + " first none.")
   private @Nullable Long maxOfflineSeconds;
 
   /** Reads a time as seconds. {@code none} is 0 for the API. */
@@ -142,7 +142,7 @@ public final class RegionSet extends ClientCommand {
     changed.forEach(region -> print(region, onlyShows));
     if (via != null && !via.equals(NONE)) {
       note(
-          "Replication rules that name these regions must also name %s, or their releases wait."
+          "These regions now copy only from %s, so put it into the --to of their rules too."
               .formatted(via));
     }
     if (maxOfflineSeconds != null && maxOfflineSeconds > 0) {

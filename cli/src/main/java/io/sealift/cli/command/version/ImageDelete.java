@@ -74,7 +74,7 @@ public final class ImageDelete extends ClientCommand {
             .formatted(
                 shown,
                 image.region().map(region -> " in " + region).orElse(""),
-                Counted.of(deleted.deletedImages(), "image")));
+                Counted.of(deleted.deletedImages(), "copy", "copies")));
   }
 
   private Map<String, Object> sitesBehind() throws InterruptedException {

@@ -257,7 +257,7 @@ public final class ImageReplicate extends ClientCommand {
     String family = plan.family().name();
     FamilyTable.rule(plan.family()).ifPresent(printout::line);
     String will = dryRun ? "would" : "will";
-    print(plan.copies(), will + " copy " + family, "to");
+    print(plan.copies(), will + " copy " + family, "to", "");
     for (int number : plan.releases()) {
       printout.line("%s %s:%s".formatted(dryRun ? "would release" : "released", family, number));
     }
@@ -269,10 +269,10 @@ public final class ImageReplicate extends ClientCommand {
       }
     }
     deleted.forEach(number -> printout.line("deleted %s:%s".formatted(family, number)));
-    print(plan.regionDeletions(), will + " delete " + family, "in");
+    print(plan.regionDeletions(), will + " delete " + family, "in", " after the grace period");
   }
 
-  private void print(List<PlannedCopy> copies, String start, String preposition) {
+  private void print(List<PlannedCopy> copies, String start, String preposition, String end) {
     Map<Integer, List<RegionId>> regions = new LinkedHashMap<>();
     for (PlannedCopy copy : copies) {
       regions.computeIfAbsent(copy.version(), version -> new ArrayList<>()).add(copy.region());
@@ -280,7 +280,7 @@ public final class ImageReplicate extends ClientCommand {
     regions.forEach(
         (version, where) ->
             printout.line(
-                "%s:%s %s %s".formatted(start, version, preposition, Wording.list(where))));
+                "%s:%s %s %s".formatted(start, version, preposition, Wording.list(where) + end)));
   }
 
   /** When an expired version is deleted, and why some of its images stay. */

@@ -176,7 +176,7 @@ public final class DiskCreate extends ClientCommand {
     secret.ifPresent(
         answer ->
             note(
-                "%s opens only with %s and key %s of region %s"
+                "%s opens only with %s and the key '%s' of region %s"
                     .formatted(
                         file(number),
                         VmDiskFile.keyFileOf(file(number)),

@@ -48,7 +48,7 @@ final class NewDisks implements AutoCloseable {
     }
     for (Path file : List.of(disk, VmDiskFile.keyFileOf(disk))) {
       if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-        throw taken(file);
+        throw taken(file, disk);
       }
     }
     try {
@@ -63,13 +63,13 @@ final class NewDisks implements AutoCloseable {
     }
   }
 
-  private static CommandFailure taken(Path file) {
+  private static CommandFailure taken(Path file, Path disk) {
     return CommandFailure.refused("--output: %s exists; choose another name".formatted(file))
         .with(
             Remedy.of(
-                "to discard the old disk, detach it before you delete it and its key file",
+                "or delete the old disk and its key file; if it was linked, first run",
                 "disk detach",
-                file,
+                disk,
                 "--force"));
   }
 
@@ -85,7 +85,7 @@ final class NewDisks implements AutoCloseable {
       }
       Path keyFile = VmDiskFile.keyFileOf(disk.path());
       if (!disk.createKeyFile()) {
-        throw taken(keyFile);
+        throw taken(keyFile, disk.path());
       }
       temporary.add(keyFile);
       if (needHolds) {
@@ -98,7 +98,7 @@ final class NewDisks implements AutoCloseable {
       try {
         temporary.add(Files.createLink(disk.path(), unfinished(disk.path())));
       } catch (FileAlreadyExistsException e) {
-        throw taken(disk.path());
+        throw taken(disk.path(), disk.path());
       }
       Directories.sync(Directories.of(disk.path()));
     }

@@ -79,10 +79,7 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
       requireRing(key.region());
       requireRoom(key);
       if (Restore.holds(state, key.region())) {
-        throw RefusedException.conflict(
-            "region",
-            "region %s is being compared with its store after a restore; try again when this is done"
-                .formatted(key.region()));
+        throw RefusedException.conflict("region", Restore.WAITS + "; try again later");
       }
     }
     return new Wanted(

@@ -32,9 +32,7 @@ public record Rebuilding(DecisionContext context) implements Decider {
     RegionId region = FieldRules.region("region", wanted.region(), state.regions());
     if (Restore.holds(state, region)) {
       throw RefusedException.conflict(
-          "region",
-          "region %s is being compared with its store after a restore, which includes a rebuild"
-              .formatted(region));
+          "region", "%s: %s, and that includes a rebuild".formatted(region, Restore.WAITS));
     }
     Optional<Operation> other = state.work().rebuild(region);
     if (other.isPresent()) {

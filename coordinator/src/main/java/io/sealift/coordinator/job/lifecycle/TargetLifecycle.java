@@ -190,9 +190,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
       // The comparison has already counted some of the disks. If they were deleted now, it could
       // not find the whole image.
       throw RefusedException.conflict(
-          "region",
-          "region %s is being compared with its store after a restore; try again when this is done"
-              .formatted(target.region()));
+          "region", "%s: %s; try again later".formatted(target.region(), Restore.WAITS));
     }
     end(target, new TargetState.Cancelled(now(), bytesDone(target)));
     target.image(state()).ifPresent(new HoldDecider(context)::cancelled);

@@ -33,6 +33,9 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
   /** Further suspicions are dropped, because another region could invent any number. */
   private static final int SUSPICIONS_PER_REGION = 32;
 
+  private static final String DAMAGED =
+      "the image is damaged (%s); Sealift repairs it if another region has a healthy copy";
+
   /** Whether checks and repairs may use the region's store. */
   public static boolean mayRun(ClusterState state, RegionId region) {
     return !Restore.holds(state, region) && Unusable.ofRegion(state, region).isEmpty();
@@ -127,14 +130,14 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
             .anyMatch(id -> finished(id).flatMap(Snapshot::damage).isPresent())) {
       return operation.failed("other work found damage during the check; verify it again", now());
     }
-    return report.problems().isEmpty()
-        ? operation.succeeded(
-            "%d blocks verified, %d bytes".formatted(report.blocks(), report.plainBytes()), now())
-        : operation.failed(
-            report.problems().stream()
-                .map(SnapshotProblem::reason)
-                .collect(Collectors.joining("; ")),
-            now());
+    if (report.problems().isEmpty()) {
+      return operation.succeeded(
+          "%d blocks verified, %d bytes".formatted(report.blocks(), report.plainBytes()), now());
+    }
+    String reasons =
+        report.problems().stream().map(SnapshotProblem::reason).collect(Collectors.joining("; "));
+    boolean isDamaged = report.problems().stream().anyMatch(SnapshotProblem::damage);
+    return operation.failed(isDamaged ? DAMAGED.formatted(reasons) : reasons, now());
   }
 
   private boolean isWhole(SnapshotCheck part) {

@@ -170,14 +170,15 @@ final class Branch {
             () ->
                 assertThat(office.run("sealift status || true"))
                     .contains("REGION")
-                    .doesNotContain("is behind", "no running agent"));
+                    .doesNotContain("is behind", "no running agent", "is offline"));
     awaitReady(shop, AGENT, SERVE);
   }
 
   private void awaitWarning() {
     await()
         .untilAsserted(
-            () -> assertThat(office.run("sealift status || true")).contains("Site shop is behind"));
+            () ->
+                assertThat(office.run("sealift status || true")).contains("Region shop is behind"));
   }
 
   /** Returns when each unit has told systemd its state. */
