@@ -165,7 +165,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- S3 servers and Vault, for the system tests. -->
+            <!-- S3 servers, Vault and key rings, for the system tests. -->
             <goals>
               <goal>test-jar</goal>
             </goals>

@@ -32,6 +32,7 @@ import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SegmentTransfer;
 import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.Transfer;
+import io.sealift.schedule.SteadyClock;
 import io.sealift.signature.Hashes;
 import io.sealift.ticket.TicketRefusedException;
 import io.sealift.ticket.TicketVerifier;
@@ -168,7 +169,7 @@ final class FakeAgent implements AutoCloseable {
   }
 
   private Optional<TransferTicket.OfUser> ticket(HttpExchange exchange) {
-    TicketVerifier verifier = new TicketVerifier();
+    TicketVerifier verifier = new TicketVerifier(new SteadyClock());
     verifier.trust(coordinator.ticketKey(), Duration.ZERO);
     String text = exchange.getRequestHeaders().getFirst("Authorization");
     try {

@@ -4,7 +4,6 @@ import io.sealift.copy.Right;
 import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.MessageFormatException;
-import io.sealift.schedule.SteadyClock;
 import java.nio.charset.StandardCharsets;
 import java.security.PublicKey;
 import java.time.Duration;
@@ -40,11 +39,7 @@ public final class TicketVerifier {
   private final InstantSource clock;
   private volatile Runnable observer = () -> {};
 
-  public TicketVerifier() {
-    this(new SteadyClock());
-  }
-
-  /** Starts without trusted signers, and with another clock, which must not jump. */
+  /** Starts without trusted signers. The clock must not jump. */
   public TicketVerifier(InstantSource clock) {
     this.clock = clock;
   }

@@ -9,7 +9,7 @@ import io.sealift.api.JobApi.TargetProblem;
 import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
 import io.sealift.api.RefusedException;
-import io.sealift.coordinator.job.batch.Policy;
+import io.sealift.coordinator.job.TestPolicies;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
@@ -59,7 +59,7 @@ class AdmissionDryRunTest {
   private final ClusterState state = TestRegions.state(EAST, WEST, SOUTH);
   private final LiveAgents agents = new LiveAgents();
   private final AdmissionDryRun dryRun =
-      new AdmissionDryRun(Policy.defaults(Set.of(EAST, WEST, SOUTH)), agents, () -> NOW);
+      new AdmissionDryRun(TestPolicies.defaults(Set.of(EAST, WEST, SOUTH)), agents, () -> NOW);
 
   @BeforeEach
   void aSnapshotIsInTheEast() {

@@ -69,11 +69,6 @@ public record RegionAgentSettings(
         : new DirectoryLocation(storeDirectory);
   }
 
-  /** Counts no requests. For benchmarks and tests. */
-  public StoreLocation storeLocation() throws StoreException {
-    return storeLocation(new SimpleMeterRegistry());
-  }
-
   /**
    * Where metrics and health are served.
    *

@@ -16,6 +16,7 @@ import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.StoreStatus;
+import io.sealift.schedule.SteadyClock;
 import io.sealift.ticket.TicketVerifier;
 import io.sealift.tls.CertificateTrust;
 import io.sealift.tls.TlsCertificate;
@@ -46,7 +47,7 @@ class GrantCertificateTest {
   private static final AgentId CALLER = new AgentId("agent-caller");
 
   @TempDir Path directory;
-  private final AgentSigner signer = new AgentSigner(CALLER, new TicketVerifier());
+  private final AgentSigner signer = new AgentSigner(CALLER, new TicketVerifier(new SteadyClock()));
   private final TlsCertificate registered = ClientCertificates.create(CALLER, Clock.systemUTC());
   private TestCluster cluster;
   private String ticket = "";

@@ -1,14 +1,15 @@
 package io.sealift.agent;
 
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.kms.Kms;
-import io.sealift.agent.kms.LoneKms;
 import io.sealift.agent.kms.MonitoredKms;
 import io.sealift.agent.kms.local.KeyRingPlace;
 import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.agent.server.HostHandler;
 import io.sealift.agent.site.HostAccess;
+import io.sealift.agent.testing.LoneKms;
 import io.sealift.agent.transfer.SentBytes;
 import io.sealift.audit.AuditSettings;
 import io.sealift.audit.AuditTrail;
@@ -84,7 +85,7 @@ final class TestRegion implements AutoCloseable {
             RegionAgentSettings.Limits.DEFAULT,
             new RegionAgentSettings.Management("127.0.0.1", Optional.empty()),
             AuditSettings.IN_LOG);
-    OpenedStore store = OpenedStore.at(settings.storeLocation(), settings);
+    OpenedStore store = OpenedStore.at(settings.storeLocation(new SimpleMeterRegistry()), settings);
     this.access =
         new HostAccess(
             region, new CoordinatorTime(Clock.systemUTC(), new SteadyClock()), new SteadyClock());

@@ -91,11 +91,17 @@ public final class FollowPass {
    */
   private static boolean isAhead(int number, SiteImage latest, SiteCatalog site) {
     return latest.releasedLater().contains(number)
-        || site.images().stream()
-            .map(SiteImage::image)
-            .filter(it -> it.owner().equals(latest.image().owner()))
-            .filter(it -> it.version() > latest.image().version())
-            .anyMatch(it -> it.version() == number && !it.withdrawn().orElse(false));
+        || (number > latest.image().version() && versions(site, latest, false).contains(number));
+  }
+
+  /** The site's versions of the followed name: the withdrawn ones, or all others. */
+  private static Set<Integer> versions(SiteCatalog site, SiteImage latest, boolean withdrawn) {
+    return site.images().stream()
+        .map(SiteImage::image)
+        .filter(it -> it.owner().equals(latest.image().owner()))
+        .filter(it -> it.withdrawn().orElse(false) == withdrawn)
+        .map(ImageJson::version)
+        .collect(Collectors.toSet());
   }
 
   /** Removes what a killed pass has left, and returns the other templates. */
@@ -139,12 +145,7 @@ public final class FollowPass {
 
   private void removeUnwanted(List<Template> others, SiteImage latest, SiteCatalog site)
       throws InterruptedException {
-    Set<Integer> withdrawn =
-        site.images().stream()
-            .map(SiteImage::image)
-            .filter(it -> it.owner().equals(latest.image().owner()) && it.withdrawn().orElse(false))
-            .map(ImageJson::version)
-            .collect(Collectors.toSet());
+    Set<Integer> withdrawn = versions(site, latest, true);
     int kept = 1;
     Comparator<Template> byVersion = Comparator.comparing(it -> it.mark().version());
     for (Template template : others.stream().sorted(byVersion.reversed()).toList()) {

@@ -21,11 +21,7 @@ public sealed interface AccountCommand extends Command {
       Optional<AccessScope> scope,
       Optional<Instant> expiresAt,
       Optional<String> description)
-      implements AccountCommand {
-    public AddAccessKey(String accountId, NewKey key) {
-      this(accountId, key, Optional.empty(), Optional.empty(), Optional.empty());
-    }
-  }
+      implements AccountCommand {}
 
   /** Records when access keys were last used, by their ids. A coordinator sends it by itself. */
   record RecordKeyUses(Map<String, Instant> lastUses) implements AccountCommand {}

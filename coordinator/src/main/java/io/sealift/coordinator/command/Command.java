@@ -70,11 +70,7 @@ public sealed interface Command
   }
 
   /** Creates an image from uploaded disks. Outcome: the job's id. */
-  record SubmitImport(ImportRequest request, Optional<String> accessKeyId) implements Command {
-    public SubmitImport(ImportRequest request) {
-      this(request, Optional.empty());
-    }
-  }
+  record SubmitImport(ImportRequest request, Optional<String> accessKeyId) implements Command {}
 
   /** Reports that every block of an import was uploaded. Outcome: the job's id. */
   record CompleteImport(CopyJobId jobId, List<UploadedDisk> disks) implements Command {

@@ -19,6 +19,7 @@ import io.sealift.coordinator.api.rest.DryRun;
 import io.sealift.coordinator.audit.RecordedAudits;
 import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.coordinator.certificate.ClusterCertificates;
+import io.sealift.coordinator.job.TestPolicies;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.problem.CoordinatorHealth;
 import io.sealift.coordinator.progress.LiveAgents;
@@ -141,7 +142,10 @@ final class ApiFixture implements AutoCloseable {
   ApiFixture(Path directory, ApiSettings settings, RefusalLimit refusals)
       throws IOException, InterruptedException {
     this(
-        directory, settings, refusals, Policy.defaults(Set.of(TestCluster.EAST, TestCluster.WEST)));
+        directory,
+        settings,
+        refusals,
+        TestPolicies.defaults(Set.of(TestCluster.EAST, TestCluster.WEST)));
   }
 
   ApiFixture(Path directory, Policy policy) throws IOException, InterruptedException {

@@ -3,8 +3,8 @@ package io.sealift.coordinator.api;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.job.JobDecider;
+import io.sealift.coordinator.job.TestPolicies;
 import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.Entity;
@@ -32,7 +32,7 @@ final class DecidingEngine implements FakeEngine.Decision {
   private final ClusterView view;
   private final JobDecider decider =
       new JobDecider(
-          Policy.defaults(Set.of(TestCluster.EAST, TestCluster.WEST)),
+          TestPolicies.defaults(Set.of(TestCluster.EAST, TestCluster.WEST)),
           new RandomIdSource(),
           TestSigner.SIGNER.verifier());
   private final AtomicInteger commands = new AtomicInteger();

@@ -77,6 +77,20 @@ final class HostProblemsTest extends ProblemsFixture {
   }
 
   @Test
+  void aHostThatIsAheadOfItsRegionIsNotLate() throws Exception {
+    Image lagging = api.cluster.image("west1", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
+    api.cluster.put(lagging.withRegion(WEST).withVersion(WEB.version(1)));
+    Image third = api.cluster.image("w3", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
+    api.cluster.put(third.withVersion(WEB.version(3)));
+    report("ahead", WEST, 2, true, "");
+
+    engineHasRun(61);
+
+    assertThat(hosts(ALICE_KEY)).containsExactly("ahead WAITING");
+    assertThat(listed(ALICE_KEY)).isEmpty();
+  }
+
+  @Test
   void aFailedPassIsAProblemAtOnceButOnlyAWarningAtTheLatestVersion() throws Exception {
     report("pve1", EAST, 2, true, "no space");
     assertThat(problem(ALICE_KEY, ProblemCode.HOST_LATE).path("severity").asText())

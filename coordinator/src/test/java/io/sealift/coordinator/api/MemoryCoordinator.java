@@ -44,7 +44,7 @@ public final class MemoryCoordinator implements AutoCloseable {
   public MemoryCoordinator(Path directory, List<String> regions, Transfer transfer) {
     this.directory = directory;
     this.regions = regions.stream().map(RegionId::new).collect(Collectors.toSet());
-    Policy policy = TestPolicies.withTransfer(Policy.defaults(this.regions), transfer);
+    Policy policy = TestPolicies.withTransfer(TestPolicies.defaults(this.regions), transfer);
     engine = new MemoryEngine(policy);
     api = start(directory, engine, policy);
     api.view
@@ -75,7 +75,9 @@ public final class MemoryCoordinator implements AutoCloseable {
   /** Restarts on another port, with this value of the setting {@code copy.transfer}. */
   public void restartWith(Transfer transfer) {
     api.close();
-    api = start(directory, engine, TestPolicies.withTransfer(Policy.defaults(regions), transfer));
+    api =
+        start(
+            directory, engine, TestPolicies.withTransfer(TestPolicies.defaults(regions), transfer));
   }
 
   public int port() {

@@ -22,6 +22,7 @@ import io.sealift.copy.KeyId;
 import io.sealift.copy.KeyReference;
 import io.sealift.copy.Right;
 import io.sealift.copy.SnapshotId;
+import io.sealift.schedule.SteadyClock;
 import io.sealift.ticket.TicketVerifier;
 import io.sealift.ticket.TransferTicket;
 import java.time.Duration;
@@ -169,7 +170,7 @@ final class TransferRoutesTest extends WithApi {
   }
 
   private TransferTicket verified(String text) throws Exception {
-    TicketVerifier verifier = new TicketVerifier();
+    TicketVerifier verifier = new TicketVerifier(new SteadyClock());
     verifier.trust(api.tickets.announcement(), Duration.ZERO);
     return verifier.verify(text);
   }

@@ -6,8 +6,8 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.audit.RecordedAudits;
 import io.sealift.coordinator.job.JobDecider;
+import io.sealift.coordinator.job.TestPolicies;
 import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.TestSigner;
 import io.sealift.copy.AccountId;
@@ -36,7 +36,7 @@ class AgentClockTest {
 
   private final JobDecider decider =
       new JobDecider(
-          Policy.defaults(Set.of(SOUTH)), new RandomIdSource(), TestSigner.SIGNER.verifier());
+          TestPolicies.defaults(Set.of(SOUTH)), new RandomIdSource(), TestSigner.SIGNER.verifier());
   private final EngineInputs inputs =
       new EngineInputs(
           decider,

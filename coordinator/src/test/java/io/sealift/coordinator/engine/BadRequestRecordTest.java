@@ -10,8 +10,8 @@ import io.sealift.coordinator.account.RecordAuthenticator;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.audit.RecordedAudits;
 import io.sealift.coordinator.job.JobDecider;
+import io.sealift.coordinator.job.TestPolicies;
 import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.ClusterState;
@@ -61,7 +61,7 @@ final class BadRequestRecordTest {
     inputs =
         new EngineInputs(
             new JobDecider(
-                Policy.defaults(Set.of(new RegionId("south"), new RegionId("north"))),
+                TestPolicies.defaults(Set.of(new RegionId("south"), new RegionId("north"))),
                 new RandomIdSource(),
                 TestSigner.SIGNER.verifier()),
             new RecordAuthenticator(sealer, Topics.COPY_REQUESTS, new LastUses()),

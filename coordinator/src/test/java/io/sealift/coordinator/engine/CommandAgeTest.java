@@ -7,8 +7,8 @@ import io.sealift.coordinator.audit.RecordedAudits;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.job.JobDecider;
+import io.sealift.coordinator.job.TestPolicies;
 import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.TestSigner;
 import io.sealift.copy.AccountId;
@@ -36,7 +36,7 @@ class CommandAgeTest {
 
   private final JobDecider decider =
       new JobDecider(
-          Policy.defaults(Set.of(new RegionId("south"))),
+          TestPolicies.defaults(Set.of(new RegionId("south"))),
           new RandomIdSource(),
           TestSigner.SIGNER.verifier());
   private final EngineInputs inputs =

@@ -14,7 +14,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.engine.JobJournal.Claimed;
 import io.sealift.coordinator.job.JobDecider;
-import io.sealift.coordinator.job.batch.Policy;
+import io.sealift.coordinator.job.TestPolicies;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
@@ -104,7 +104,9 @@ class EngineOwnershipTest {
   private EngineOwnership ownership() {
     JobDecider decider =
         new JobDecider(
-            Policy.defaults(Set.of(SOUTH)), new RandomIdSource(), TestSigner.SIGNER.verifier());
+            TestPolicies.defaults(Set.of(SOUTH)),
+            new RandomIdSource(),
+            TestSigner.SIGNER.verifier());
     EngineMetrics metrics = new EngineMetrics(meters);
     RequestAuthenticator defective =
         (known, headers, value, now) -> {

@@ -10,8 +10,8 @@ import io.sealift.coordinator.audit.RecordedAudits;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.job.JobDecider;
+import io.sealift.coordinator.job.TestPolicies;
 import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
@@ -81,7 +81,7 @@ class EngineTracesTest {
 
   private static JobDecider decider() {
     return new JobDecider(
-        Policy.defaults(Set.of(new RegionId("south"))),
+        TestPolicies.defaults(Set.of(new RegionId("south"))),
         new RandomIdSource(),
         TestSigner.SIGNER.verifier());
   }

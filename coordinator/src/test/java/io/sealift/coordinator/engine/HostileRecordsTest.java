@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.coordinator.audit.RecordedAudits;
 import io.sealift.coordinator.job.JobDecider;
+import io.sealift.coordinator.job.TestPolicies;
 import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.TestSigner;
 import io.sealift.copy.AccountId;
@@ -40,7 +40,7 @@ class HostileRecordsTest {
   private final EngineInputs inputs =
       new EngineInputs(
           new JobDecider(
-              Policy.defaults(Set.of(SHOP, NORTH)),
+              TestPolicies.defaults(Set.of(SHOP, NORTH)),
               new RandomIdSource(),
               TestSigner.SIGNER.verifier()),
           (known, headers, value, now) -> new AccountId("alice"),

@@ -21,7 +21,6 @@ import io.sealift.coordinator.command.AccountCommand.DeleteGroup;
 import io.sealift.coordinator.command.AccountCommand.KeyChange;
 import io.sealift.coordinator.command.AccountCommand.NewKey;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
 import io.sealift.coordinator.state.AccessKeyUse;
@@ -62,10 +61,22 @@ class AccountRulesTest {
   @Test
   void anAccountHasAtMost250Keys() {
     for (int i = 2; i <= 250; i++) {
-      cluster.done(ACME, new AddAccessKey(ACME.value(), new NewKey("ak-" + i, "sealed")));
+      cluster.done(
+          ACME,
+          new AddAccessKey(
+              ACME.value(),
+              new NewKey("ak-" + i, "sealed"),
+              Optional.empty(),
+              Optional.empty(),
+              Optional.empty()));
     }
     refused(
-        new AddAccessKey(ACME.value(), new NewKey("ak-251", "sealed")),
+        new AddAccessKey(
+            ACME.value(),
+            new NewKey("ak-251", "sealed"),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()),
         Code.CONFLICT,
         "accountId: has 250 access keys already; delete one first");
   }
@@ -114,7 +125,12 @@ class AccountRulesTest {
   @Test
   void whatIsNotThereIsNotChanged() {
     refused(
-        new AddAccessKey(BOLD.value(), new NewKey("ak-bold", "sealed")),
+        new AddAccessKey(
+            BOLD.value(),
+            new NewKey("ak-bold", "sealed"),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()),
         Code.NOT_FOUND,
         "accountId: there is no such account; to see all: sealift account list");
     refused(
@@ -157,7 +173,7 @@ class AccountRulesTest {
     TestCluster small =
         new TestCluster(
             TestPolicies.withCatalog(
-                Policy.defaults(regions),
+                TestPolicies.defaults(regions),
                 new CatalogPolicy(TagInheritance.INHERITED, 1L << 40, 1, 50, Set.of(), List.of())));
     Image image = small.image(0);
     Image theirs = small.image(BOLD, "theirs", Optional.empty(), 0);
@@ -174,7 +190,8 @@ class AccountRulesTest {
             small.refusal(
                 ACME,
                 new Command.SubmitImport(
-                    small.importRequest("t", Optional.empty(), Optional.empty()))))
+                    small.importRequest("t", Optional.empty(), Optional.empty()),
+                    Optional.empty())))
         .isEqualTo("FORBIDDEN region: the account has 1 images in north-1, which is its limit");
     small.accepted(BOLD, new Command.SubmitCopy(copy("t1", theirs, to(SOUTH))));
   }

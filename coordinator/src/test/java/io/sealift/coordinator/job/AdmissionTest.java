@@ -366,7 +366,8 @@ class AdmissionTest {
             cluster.refusal(
                 ACME,
                 new Command.SubmitImport(
-                    cluster.importRequest("t", Optional.empty(), Optional.of("key-1")))))
+                    cluster.importRequest("t", Optional.empty(), Optional.of("key-1")),
+                    Optional.empty())))
         .isEqualTo("INVALID keyId: needs encrypt to be true");
   }
 
@@ -391,6 +392,7 @@ class AdmissionTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty())));
+                Optional.empty()),
+            Optional.empty()));
   }
 }

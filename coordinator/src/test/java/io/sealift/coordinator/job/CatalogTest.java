@@ -344,13 +344,37 @@ class CatalogTest {
     accepted(ACME, creation);
 
     refused(ACME, creation, 409, "OperationConflict");
-    refused(BOLD, new AddAccessKey(BOLD.value(), new NewKey("ak-more", "x")), 403, "Forbidden.RAM");
     refused(
-        ACME, new AddAccessKey(BOLD.value(), new NewKey("ak-acme", "x")), 409, "OperationConflict");
+        BOLD,
+        new AddAccessKey(
+            BOLD.value(),
+            new NewKey("ak-more", "x"),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()),
+        403,
+        "Forbidden.RAM");
+    refused(
+        ACME,
+        new AddAccessKey(
+            BOLD.value(),
+            new NewKey("ak-acme", "x"),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()),
+        409,
+        "OperationConflict");
     for (KeyChange change : List.of(KeyChange.DISABLE, KeyChange.DELETE)) {
       refused(ACME, new ChangeAccessKey(ACME.value(), "ak-acme", change), 409, "OperationConflict");
     }
-    accepted(ACME, new AddAccessKey(ACME.value(), new NewKey("ak-next", "sealed")));
+    accepted(
+        ACME,
+        new AddAccessKey(
+            ACME.value(),
+            new NewKey("ak-next", "sealed"),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()));
     accepted(ACME, new ChangeAccessKey(ACME.value(), "ak-acme", KeyChange.DELETE));
     assertThat(cluster.state.accessKeys().ownerOf("ak-acme")).isEmpty();
   }

@@ -283,7 +283,7 @@ class CopyImageErrorsTest {
   private static Policy policy(TagInheritance inheritance, long maxImageBytes, int maxImages) {
     Set<RegionId> regions = Set.of(NORTH, SOUTH, WEST);
     return TestPolicies.withCatalog(
-        Policy.defaults(regions),
+        TestPolicies.defaults(regions),
         new CatalogPolicy(inheritance, maxImageBytes, maxImages, 50, Set.of(), List.of()));
   }
 

@@ -15,7 +15,6 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.StackCommand.CreateStack;
 import io.sealift.coordinator.command.StackCommand.OnFailure;
 import io.sealift.coordinator.command.StackCommand.StackRequest;
-import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Quota;
@@ -89,7 +88,7 @@ class DecisionCostTest {
         busyRegions.add(new RegionId("busy-" + i));
       }
       regions.addAll(busyRegions);
-      this.cluster = new TestCluster(Policy.defaults(regions));
+      this.cluster = new TestCluster(TestPolicies.defaults(regions));
       this.source = cluster.image(0, 1, 2, 3);
       this.waiting = waiting;
       this.agents = agents;

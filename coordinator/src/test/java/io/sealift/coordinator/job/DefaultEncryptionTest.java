@@ -41,7 +41,7 @@ class DefaultEncryptionTest {
   private static Policy policy() {
     Set<RegionId> regions = Set.of(NORTH, SOUTH, WEST);
     return TestPolicies.withCatalog(
-        Policy.defaults(regions),
+        TestPolicies.defaults(regions),
         new CatalogPolicy(
             TagInheritance.INHERITED, 2L << 40, 100_000, 50, Set.of(SOUTH), List.of()));
   }

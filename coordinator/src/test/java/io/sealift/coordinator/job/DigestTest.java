@@ -78,7 +78,9 @@ class DigestTest {
     assertThatThrownBy(() -> find(ACME, "web@" + digest("c")))
         .hasMessageContaining("no such version");
     assertThatThrownBy(() -> find(ACME, "web@sl1-abc")).hasMessageContaining("64 lower-case");
-    assertThat(web.refusal(new Command.SubmitImport(request("web@" + digest("a"), "a"))))
+    assertThat(
+            web.refusal(
+                new Command.SubmitImport(request("web@" + digest("a"), "a"), Optional.empty())))
         .startsWith("INVALID name");
   }
 
@@ -183,7 +185,7 @@ class DigestTest {
     imported("bad");
     web.run(VersionAction.ROLLBACK, "web");
 
-    assertWithdrawnAs("web:2", new Command.SubmitImport(request("web", "bad")));
+    assertWithdrawnAs("web:2", new Command.SubmitImport(request("web", "bad"), Optional.empty()));
     assertThatThrownBy(() -> upToDate(request("web", "bad"))).hasMessageContaining("withdrawn");
 
     web.run(VersionAction.RELEASE, "web:2");
@@ -197,7 +199,7 @@ class DigestTest {
     web.run(VersionAction.WITHDRAW, "web:1");
     web.run(TestFamily.delete("web:1", empty(), false));
 
-    assertWithdrawnAs("web:1", new Command.SubmitImport(request("web", "bad")));
+    assertWithdrawnAs("web:1", new Command.SubmitImport(request("web", "bad"), Optional.empty()));
     assertThat(web.refusal(TestFamily.change(VersionAction.PIN, "web:1"))).startsWith("NOT_FOUND");
 
     web.run(VersionAction.RELEASE, "web:1");
@@ -209,7 +211,7 @@ class DigestTest {
     web.imported(ACME, request("web", "bad").withBootMode(Optional.of("BIOS")));
     web.run(VersionAction.WITHDRAW, "web:1");
 
-    assertWithdrawnAs("web:1", new Command.SubmitImport(request("web", "bad")));
+    assertWithdrawnAs("web:1", new Command.SubmitImport(request("web", "bad"), Optional.empty()));
     assertThat(web.imported(ACME, request("other", "bad")).isFinished()).isTrue();
     assertThat(
             web.imported(ACME, request("web", "bad").withBootMode(Optional.of("UEFI"))).version())
@@ -316,7 +318,8 @@ class DigestTest {
             bad.withBootMode(Optional.of("BIOS")),
             bad.withArchitecture(Optional.of("x86_64")),
             bad.withPlatform(Optional.of("debian")))) {
-      assertWithdrawnAs("web:1", new Command.SubmitImport(same.withRequestToken("again")));
+      assertWithdrawnAs(
+          "web:1", new Command.SubmitImport(same.withRequestToken("again"), Optional.empty()));
     }
     assertThat(upToDate(bad.withArchitecture(Optional.of("arm64")))).isEmpty();
     assertThat(upToDate(bad.withPlatform(Optional.of("Ubuntu")))).isEmpty();
@@ -343,7 +346,7 @@ class DigestTest {
     web.run(withdraw);
 
     ImportRequest again = request("web", "bad").withBootMode(Optional.of("UEFI"));
-    assertWithdrawnAs("web:2", new Command.SubmitImport(again));
+    assertWithdrawnAs("web:2", new Command.SubmitImport(again, Optional.empty()));
     web.run(VersionAction.RELEASE, "web:2");
     assertThat(web.imported(ACME, again).version().number()).isEqualTo(3);
   }

@@ -36,7 +36,7 @@ class DispatchTest {
 
   private TestCluster oneAtATime() {
     return new TestCluster(
-        TestPolicies.withRunning(Policy.defaults(Set.of(NORTH, SOUTH, WEST)), 1));
+        TestPolicies.withRunning(TestPolicies.defaults(Set.of(NORTH, SOUTH, WEST)), 1));
   }
 
   private static CopyJobId submit(

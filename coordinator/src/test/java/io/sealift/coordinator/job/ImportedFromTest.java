@@ -98,19 +98,20 @@ class ImportedFromTest {
   void anAddressWithASecretIsRefusedAndNotRepeated(String address) {
     ImportedFrom file = new ImportedFrom(Optional.of(address), Optional.of(CHECKSUM), empty());
 
-    assertThat(web.refusal(new Command.SubmitImport(request("x86_64", file))))
+    assertThat(web.refusal(new Command.SubmitImport(request("x86_64", file), Optional.empty())))
         .contains("importedFrom.address")
         .doesNotContain("secret");
   }
 
   @Test
   void anUnknownArchitectureOrChecksumIsRefused() {
-    assertThat(web.refusal(new Command.SubmitImport(request("sparc", FILE))))
+    assertThat(web.refusal(new Command.SubmitImport(request("sparc", FILE), Optional.empty())))
         .contains("must be one of i386, x86_64, arm64");
     assertThat(
             web.refusal(
                 new Command.SubmitImport(
-                    request("i386", new ImportedFrom(empty(), Optional.of("md5:0"), empty())))))
+                    request("i386", new ImportedFrom(empty(), Optional.of("md5:0"), empty())),
+                    Optional.empty())))
         .contains("importedFrom.checksum");
   }
 }

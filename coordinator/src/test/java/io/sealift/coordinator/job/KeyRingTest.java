@@ -85,7 +85,8 @@ class KeyRingTest {
         cluster.accepted(
             ACME,
             new Command.SubmitImport(
-                cluster.importRequest("v" + version, Optional.of(true), Optional.of(key.value()))));
+                cluster.importRequest("v" + version, Optional.of(true), Optional.of(key.value())),
+                Optional.empty()));
     TaskMessage.PrepareTarget task = cluster.take(TaskMessage.PrepareTarget.class);
     PreparedSnapshot prepared =
         new PreparedSnapshot(

@@ -185,7 +185,8 @@ class LargeStateTest {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    Optional.empty())));
+                    Optional.empty()),
+                Optional.empty()));
     cluster.perform(cluster.take(TaskMessage.PrepareTarget.class));
     TargetCopy target = cluster.target(job, NORTH);
     for (SnapshotId snapshot : target.snapshots()) {

@@ -318,7 +318,7 @@ class LifecycleTest {
         cluster.accepted(
             ACME,
             new Command.SubmitImport(
-                cluster.importRequest("t", Optional.empty(), Optional.empty())));
+                cluster.importRequest("t", Optional.empty(), Optional.empty()), Optional.empty()));
     cluster.fail(cluster.take(TaskMessage.PrepareTarget.class), FailureCode.NO_SPACE);
 
     assertThat(cluster.refusal(ACME, new Command.ControlJob(job, Optional.empty(), Action.RETRY)))

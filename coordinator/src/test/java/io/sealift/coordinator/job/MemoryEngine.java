@@ -137,7 +137,9 @@ public final class MemoryEngine {
         """
             .formatted(cluster.next(), region, name, TestDigests.of(cluster.next()));
     CommandOutcome outcome =
-        decide(account, new Command.SubmitImport(read(request, ImportRequest.class)));
+        decide(
+            account,
+            new Command.SubmitImport(read(request, ImportRequest.class), Optional.empty()));
     CopyJobId job = new CopyJobId(outcome.subject().orElseThrow(() -> new AssertionError(outcome)));
     TargetCopy target = cluster.target(job, new RegionId(region));
     List.of(0, 1, 2, 3)

@@ -199,7 +199,7 @@ final class OlderVersionsTest {
     assertThat(new OlderVersions(cluster.state).ofImport(target, 0, disk, image -> true))
         .isEqualTo(Optional.of(named.snapshots().get(0)));
     ImportRequest unknown = importOnto("m-nowhere");
-    assertThat(cluster.refusal(ACME, new Command.SubmitImport(unknown)))
+    assertThat(cluster.refusal(ACME, new Command.SubmitImport(unknown, Optional.empty())))
         .isEqualTo("NOT_FOUND baseId: there is no image m-nowhere in region " + NORTH);
   }
 
@@ -223,7 +223,7 @@ final class OlderVersionsTest {
   }
 
   private CopyJobId submitted(ImportRequest request) {
-    return cluster.accepted(ACME, new Command.SubmitImport(request));
+    return cluster.accepted(ACME, new Command.SubmitImport(request, Optional.empty()));
   }
 
   private ImportRequest importOnto(String older) {
@@ -273,7 +273,7 @@ final class OlderVersionsTest {
     String older = cluster.image(0).imageId().value();
     ImportRequest request = importOnto(importOnto(older), older, Optional.of("full"));
 
-    assertThat(cluster.refusal(ACME, new Command.SubmitImport(request)))
+    assertThat(cluster.refusal(ACME, new Command.SubmitImport(request, Optional.empty())))
         .isEqualTo("INVALID baseId: a full transfer uses no older version");
   }
 

@@ -161,7 +161,7 @@ class OutageTest {
         cluster.accepted(
             ACME,
             new Command.SubmitImport(
-                cluster.importRequest("t", Optional.empty(), Optional.empty())));
+                cluster.importRequest("t", Optional.empty(), Optional.empty()), Optional.empty()));
 
     outage(FailureCode.KEY_SERVICE_UNAVAILABLE, Duration.ofMinutes(10));
     assertThat(cluster.target(job, NORTH).state().isEnd()).isFalse();
@@ -193,7 +193,7 @@ class OutageTest {
         cluster.accepted(
             ACME,
             new Command.SubmitImport(
-                cluster.importRequest("t", Optional.empty(), Optional.empty())));
+                cluster.importRequest("t", Optional.empty(), Optional.empty()), Optional.empty()));
 
     cluster.fail(cluster.take(TaskMessage.PrepareTarget.class), FailureCode.STALLED);
     assertThat(cluster.state.work().tasksOf(cluster.target(job, NORTH).id()))

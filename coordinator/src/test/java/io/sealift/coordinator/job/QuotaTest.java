@@ -89,7 +89,8 @@ class QuotaTest {
         List.of(
             new Command.SubmitCopy(copy("copy", image, to(SOUTH))),
             new Command.SubmitImport(
-                cluster.importRequest("import", Optional.empty(), Optional.empty())),
+                cluster.importRequest("import", Optional.empty(), Optional.empty()),
+                Optional.empty()),
             TestImages.snapshotOf(cluster, image.snapshots().get(0), "taken"))) {
       assertThat(cluster.refusal(ACME, command))
           .startsWith("QUOTA_EXCEEDED")

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.job.batch.Changes;
-import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.job.batch.RegionVisits;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Image;
@@ -46,7 +45,7 @@ class RegionVisitsTest {
             .toList();
     Set<RegionId> all = new HashSet<>(regions);
     all.add(NORTH);
-    TestCluster cluster = new TestCluster(Policy.defaults(all));
+    TestCluster cluster = new TestCluster(TestPolicies.defaults(all));
     Image image = cluster.image(0);
     regions.forEach(region -> cluster.creating(copy(region.value(), image, to(region)), ACME));
     cluster.pass(Duration.ZERO);

@@ -97,7 +97,9 @@ class RetentionTest {
   void failedSkippedAndWithdrawnVersionsDoNotCount() {
     web.run(VersionAction.ROLLBACK, "web:3");
     web.slow.add(NORTH);
-    cluster.done(ACME, new Command.SubmitImport(web.request("web", empty(), empty(), empty())));
+    cluster.done(
+        ACME,
+        new Command.SubmitImport(web.request("web", empty(), empty(), empty()), Optional.empty()));
     cluster.fail(cluster.take(TaskMessage.PrepareTarget.class), FailureCode.KEY_NOT_FOUND);
     web.recover(NORTH);
     web.slow.add(SOUTH);

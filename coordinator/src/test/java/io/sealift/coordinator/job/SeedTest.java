@@ -47,7 +47,7 @@ final class SeedTest {
 
   private TargetCopy started(ImportRequest request) {
     cluster.now = cluster.now.plusSeconds(1);
-    CopyJobId job = cluster.accepted(ACME, new Command.SubmitImport(request));
+    CopyJobId job = cluster.accepted(ACME, new Command.SubmitImport(request, Optional.empty()));
     web.slow.clear();
     web.work();
     return cluster.target(job, new RegionId(request.region()));
@@ -135,7 +135,8 @@ final class SeedTest {
 
     assertThat(
             web.refusal(
-                new Command.SubmitImport(request("a", SOUTH).withEncrypt(Optional.of(false)))))
+                new Command.SubmitImport(
+                    request("a", SOUTH).withEncrypt(Optional.of(false)), Optional.empty())))
         .contains("prod");
     assertThat(imported(request("a", SOUTH)).keyReference()).isEqualTo(KeyReference.of(key));
   }
@@ -172,7 +173,7 @@ final class SeedTest {
     imported(request("a", NORTH));
     TargetCopy first = started(request("a", SOUTH));
 
-    assertThat(web.refusal(new Command.SubmitImport(request("a", SOUTH))))
+    assertThat(web.refusal(new Command.SubmitImport(request("a", SOUTH), Optional.empty())))
         .contains(first.jobId().value());
   }
 

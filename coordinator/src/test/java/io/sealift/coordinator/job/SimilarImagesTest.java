@@ -262,7 +262,9 @@ final class SimilarImagesTest {
     TaskMessage.CopySegment running = copying("web", disk(1, 2, 4));
     CopyJobId job =
         cluster.accepted(
-            ACME, new Command.SubmitImport(request("web", disk(1, 1, 4)).withRegion(SHOP.value())));
+            ACME,
+            new Command.SubmitImport(
+                request("web", disk(1, 1, 4)).withRegion(SHOP.value()), Optional.empty()));
     family.work();
     TargetCopy seed = cluster.target(job, SHOP);
     cluster.upload(seed, seed.snapshots().get(0), 0);

@@ -45,7 +45,8 @@ class StaleNamesTest {
         StrictJson.mapper()
             .convertValue(json.put("name", "m-kyu2u2xhirioqud7leon"), ImportRequest.class);
 
-    assertThat(cluster.refusal(TestCluster.ACME, new Command.SubmitImport(request)))
+    assertThat(
+            cluster.refusal(TestCluster.ACME, new Command.SubmitImport(request, Optional.empty())))
         .contains("looks like the id");
   }
 }

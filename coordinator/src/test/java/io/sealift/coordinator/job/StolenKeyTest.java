@@ -53,7 +53,14 @@ class StolenKeyTest {
     Account root = TestAccounts.account(ROOT, AccountRole.ADMINISTRATOR);
     cluster.state.apply(root.key(), root);
     for (String key : List.of(CI, NEXT, OTHER)) {
-      cluster.done(ROOT, new AddAccessKey(ACME.value(), new NewKey(key, "sealed")));
+      cluster.done(
+          ROOT,
+          new AddAccessKey(
+              ACME.value(),
+              new NewKey(key, "sealed"),
+              Optional.empty(),
+              Optional.empty(),
+              Optional.empty()));
     }
     imports(CI, 3);
     web.set(TestRule.to(SOUTH).keep(3));
@@ -225,7 +232,14 @@ class StolenKeyTest {
 
   @Test
   void aSuccessorIsAnotherKeyOfTheAccount() {
-    cluster.done(ROOT, new AddAccessKey(BOLD.value(), new NewKey("ak-foreign", "sealed")));
+    cluster.done(
+        ROOT,
+        new AddAccessKey(
+            BOLD.value(),
+            new NewKey("ak-foreign", "sealed"),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()));
 
     for (String wrong : List.of(CI, "ak-foreign", "ak-unknown")) {
       assertThat(cluster.refusal(ROOT, replace(CI, wrong)).toString())

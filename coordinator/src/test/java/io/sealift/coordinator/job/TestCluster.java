@@ -85,7 +85,7 @@ final class TestCluster {
   IdSource ids = () -> Long.toString(1_000_000 + ++drawn);
 
   TestCluster() {
-    this(Policy.defaults(Set.of(NORTH, SOUTH, WEST)));
+    this(TestPolicies.defaults(Set.of(NORTH, SOUTH, WEST)));
   }
 
   TestCluster(Policy policy) {
@@ -301,7 +301,7 @@ final class TestCluster {
   }
 
   TargetCopy creatingImport(AccountId account, ImportRequest request) {
-    CopyJobId job = accepted(account, new Command.SubmitImport(request));
+    CopyJobId job = accepted(account, new Command.SubmitImport(request, Optional.empty()));
     perform(take(TaskMessage.PrepareTarget.class));
     return target(job, NORTH);
   }

@@ -151,7 +151,7 @@ final class TestFamily {
   }
 
   TargetCopy uploaded(AccountId account, ImportRequest request) {
-    CopyJobId job = cluster.accepted(account, new Command.SubmitImport(request));
+    CopyJobId job = cluster.accepted(account, new Command.SubmitImport(request, Optional.empty()));
     work();
     TargetCopy target = cluster.target(job, NORTH);
     assertThat(target.state()).isInstanceOf(TargetState.Creating.class);

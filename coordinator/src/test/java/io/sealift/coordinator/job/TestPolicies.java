@@ -3,9 +3,13 @@ package io.sealift.coordinator.job;
 import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.TransferRule;
+import io.sealift.coordinator.state.Region;
+import io.sealift.copy.RegionId;
 import io.sealift.protocol.Transfer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Variants of a policy. */
 public final class TestPolicies {
@@ -41,5 +45,14 @@ public final class TestPolicies {
             old.maxShares(),
             old.encryptedRegions(),
             List.of(new TransferRule(Optional.empty(), Optional.empty(), transfer))));
+  }
+
+  public static Policy defaults(Set<RegionId> regions) {
+    return new Policy(
+        5,
+        5,
+        Duration.ofDays(30),
+        CatalogPolicy.DEFAULTS,
+        regions.stream().sorted().map(Region::configured).toList());
   }
 }

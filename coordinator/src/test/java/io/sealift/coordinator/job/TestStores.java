@@ -171,7 +171,8 @@ final class TestStores {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    Optional.empty())));
+                    Optional.empty()),
+                Optional.empty()));
     work();
     TargetCopy target = cluster.target(job, TestCluster.NORTH);
     target.snapshots().forEach(id -> cluster.upload(target, id, 0));

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** How the settings send the blocks of copies and imports. */
 class TransferRuleTest {
   private static TestCluster cluster(String... rules) {
-    Policy policy = Policy.defaults(Set.of(NORTH, SOUTH));
+    Policy policy = TestPolicies.defaults(Set.of(NORTH, SOUTH));
     CatalogPolicy old = policy.catalog();
     List<TransferRule> transfers = Stream.of(rules).map(TransferRule.TYPE.parser()).toList();
     return new TestCluster(

@@ -99,14 +99,17 @@ class VersionsTest {
 
     assertThat(
             web.refusal(
-                new Command.SubmitImport(web.request("web", empty(), empty(), Optional.of(1)))))
+                new Command.SubmitImport(
+                    web.request("web", empty(), empty(), Optional.of(1)), Optional.empty())))
         .isEqualTo("CONFLICT afterVersion: web:2 is newer");
   }
 
   @Test
   void aNameMustNotLookLikeAVersion() {
     assertThat(
-            web.refusal(new Command.SubmitImport(web.request("web:7", empty(), empty(), empty()))))
+            web.refusal(
+                new Command.SubmitImport(
+                    web.request("web:7", empty(), empty(), empty()), Optional.empty())))
         .contains("must not end in \":7\"");
   }
 

@@ -160,7 +160,7 @@ class WithdrawnRightsTest {
 
   @Test
   void aWaitingCopyDoesNotStartWhereTheRegionTakesEncryptedCopiesOnlyByNow() {
-    Policy policy = TestPolicies.withRunning(Policy.defaults(Set.of(NORTH, SOUTH)), 1);
+    Policy policy = TestPolicies.withRunning(TestPolicies.defaults(Set.of(NORTH, SOUTH)), 1);
     begin(new TestCluster(policy));
     TargetCopy first = cluster.creating(copy("one", image, to(SOUTH)), ACME);
     CopyJobId second =

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.job.batch.Policy;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
@@ -68,7 +67,7 @@ class YearSimulationTest {
           .toList();
   private final TestCluster cluster =
       new TestCluster(
-          Policy.defaults(
+          TestPolicies.defaults(
               Stream.concat(Stream.of(NORTH), sites.stream().map(site -> site.region))
                   .collect(Collectors.toSet())));
   private final TestFamily web = new TestFamily(cluster);
@@ -145,7 +144,9 @@ class YearSimulationTest {
   private void build() {
     CopyJobId job =
         cluster.accepted(
-            ACME, new Command.SubmitImport(web.request("web", empty(), empty(), empty())));
+            ACME,
+            new Command.SubmitImport(
+                web.request("web", empty(), empty(), empty()), Optional.empty()));
     work();
     TargetCopy target = cluster.target(job, NORTH);
     IntStream.range(0, SEGMENTS)

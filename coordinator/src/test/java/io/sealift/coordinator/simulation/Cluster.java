@@ -93,7 +93,8 @@ final class Cluster {
 
   Cluster(long seed, Size size) {
     this.size = size;
-    policy = TestPolicies.withRunning(Policy.defaults(Set.copyOf(size.regions())), size.running());
+    policy =
+        TestPolicies.withRunning(TestPolicies.defaults(Set.copyOf(size.regions())), size.running());
     scheduler = new Scheduler(seed);
     losesAllHints = seed % 10 == 9;
     ids = () -> Long.toString(10_000_000_000_000L + ++drawn);

@@ -70,7 +70,8 @@ final class SimulatedCrowd {
                   Optional.empty(),
                   Optional.empty(),
                   Optional.empty(),
-                  Optional.empty())));
+                  Optional.empty()),
+              Optional.empty()));
     }
   }
 

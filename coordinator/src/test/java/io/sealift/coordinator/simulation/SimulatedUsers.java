@@ -195,7 +195,8 @@ final class SimulatedUsers {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty())));
+                Optional.empty()),
+            Optional.empty()));
   }
 
   private String token() {

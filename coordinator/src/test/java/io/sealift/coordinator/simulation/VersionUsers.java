@@ -120,7 +120,8 @@ final class VersionUsers {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty())));
+                Optional.empty()),
+            Optional.empty()));
   }
 
   private <T> Optional<T> maybe(int percent, T value) {

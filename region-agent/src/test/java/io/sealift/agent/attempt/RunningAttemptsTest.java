@@ -15,6 +15,7 @@ import io.sealift.copy.StopSignal;
 import io.sealift.copy.TaskId;
 import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.TaskHead;
+import io.sealift.schedule.SteadyClock;
 import io.sealift.telemetry.Traces;
 import io.sealift.ticket.TicketVerifier;
 import java.time.Duration;
@@ -55,7 +56,11 @@ class RunningAttemptsTest {
         };
     return new AttemptContext(
         new AttemptContext.Dependencies(
-            AGENT, new TargetDirectives(SOUTH), new TicketVerifier(), reporter, () -> false),
+            AGENT,
+            new TargetDirectives(SOUTH),
+            new TicketVerifier(new SteadyClock()),
+            reporter,
+            () -> false),
         new Traces().begin(),
         new TaskHead(TASK, 1, JOB, SOUTH),
         new AttemptId("a-" + number),

@@ -15,6 +15,7 @@ import io.sealift.kafka.Topics;
 import io.sealift.protocol.AgentRegistry;
 import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.TaskMessage;
+import io.sealift.schedule.SteadyClock;
 import io.sealift.telemetry.MetricNames;
 import io.sealift.ticket.CoordinatorTime;
 import io.sealift.ticket.TicketVerifier;
@@ -47,7 +48,7 @@ class BadRecordTest {
       new AgentListener(new AgentRegistry(), InstantSource.system(), InstantSource.system());
   private final DirectiveListener control =
       new DirectiveListener(
-          new TicketVerifier(),
+          new TicketVerifier(new SteadyClock()),
           new TargetDirectives(SOUTH),
           new StoreAdmission(SOUTH, STORE),
           new KnownKeys(new RegionId("south")),

@@ -19,6 +19,7 @@ import io.sealift.protocol.AgentRegistry;
 import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.StoreIdentity;
+import io.sealift.schedule.SteadyClock;
 import io.sealift.ticket.CoordinatorTime;
 import io.sealift.ticket.TicketRefusedException;
 import io.sealift.ticket.TicketSigner;
@@ -40,7 +41,7 @@ class DirectiveListenerTest {
   private static final Right ACCESS_KEY = Right.accessKey("ak-1");
   private final JsonMessageCodec<DirectiveMessage> codec =
       JsonMessageCodec.of(DirectiveMessage.class);
-  private final TicketVerifier tickets = new TicketVerifier();
+  private final TicketVerifier tickets = new TicketVerifier(new SteadyClock());
   private final TicketSigner signer = new TicketSigner("c1");
   private final String ticket =
       signer.sign(

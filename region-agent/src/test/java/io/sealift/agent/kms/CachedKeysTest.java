@@ -3,6 +3,7 @@ package io.sealift.agent.kms;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.agent.testing.LoneKms;
 import io.sealift.audit.AuditTrail;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;

@@ -1,5 +1,6 @@
 package io.sealift.agent.kms;
 
+import io.sealift.agent.testing.LoneKms;
 import io.sealift.copy.FailureCode;
 import io.sealift.copy.RandomIdSource;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.agent.testing.LoneKms;
 import io.sealift.audit.AuditTrail;
 import io.sealift.copy.AccountId;
 import io.sealift.copy.CopyJobId;

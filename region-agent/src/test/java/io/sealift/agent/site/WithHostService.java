@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.sealift.agent.kms.local.KeyRingPlace;
 import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.kms.local.RegionKeyRing;
+import io.sealift.agent.testing.LoneKms;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.copy.AgentId;
@@ -110,7 +111,7 @@ abstract class WithHostService {
 
   void join() throws Exception {
     time.heard(NOON, NOON);
-    known.heard(ring.createAlone(new RandomIdSource()));
+    LoneKms.create(ring, NORTH, known, new RandomIdSource());
     service.joined();
     service.listener(answer -> {}).caughtUp();
   }

@@ -31,6 +31,7 @@ import io.sealift.protocol.ReportMessage;
 import io.sealift.protocol.ReportMessage.ManifestPage;
 import io.sealift.protocol.TaskHead;
 import io.sealift.protocol.WrappedKey;
+import io.sealift.schedule.SteadyClock;
 import io.sealift.telemetry.Traces;
 import io.sealift.ticket.TicketVerifier;
 import java.time.Instant;
@@ -52,7 +53,7 @@ class ManifestPagesTest {
               new AttemptContext.Dependencies(
                   new AgentId("south-1"),
                   new TargetDirectives(SOUTH),
-                  new TicketVerifier(),
+                  new TicketVerifier(new SteadyClock()),
                   new Reporter() {
                     @Override
                     public void hint(ReportMessage message) {}

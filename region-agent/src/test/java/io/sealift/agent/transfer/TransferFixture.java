@@ -22,6 +22,7 @@ import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.StoreStatus;
+import io.sealift.schedule.SteadyClock;
 import io.sealift.telemetry.MetricNames;
 import io.sealift.ticket.TicketSigner;
 import io.sealift.ticket.TicketVerifier;
@@ -62,7 +63,7 @@ final class TransferFixture implements AutoCloseable {
   final Vertx vertx = HttpPort.newVertx();
   final SimpleMeterRegistry meters = new SimpleMeterRegistry();
   final TicketSigner signer = new TicketSigner("k1");
-  final TicketVerifier verifier = new TicketVerifier();
+  final TicketVerifier verifier = new TicketVerifier(new SteadyClock());
   final AgentRegistry agents = new AgentRegistry();
   final AgentSigner puller = new AgentSigner(new AgentId("puller"), verifier);
   final AgentSigner sourceSigner = new AgentSigner(new AgentId("source"), verifier);

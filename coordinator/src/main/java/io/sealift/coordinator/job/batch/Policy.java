@@ -2,10 +2,8 @@ package io.sealift.coordinator.job.batch;
 
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.Region;
-import io.sealift.copy.RegionId;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 
 /**
  * The limits for the engine's decisions.
@@ -82,14 +80,5 @@ public record Policy(
     if (runningPerAccountAndRegion < 1) {
       throw new IllegalArgumentException("limits must be 1 or more");
     }
-  }
-
-  public static Policy defaults(Set<RegionId> regions) {
-    return new Policy(
-        5,
-        5,
-        Duration.ofDays(30),
-        CatalogPolicy.DEFAULTS,
-        regions.stream().sorted().map(Region::configured).toList());
   }
 }

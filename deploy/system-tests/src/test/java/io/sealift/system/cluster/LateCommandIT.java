@@ -8,7 +8,7 @@ import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.engine.KafkaCommandSender;
 import io.sealift.coordinator.engine.RequestAuthenticator;
 import io.sealift.coordinator.job.JobDecider;
-import io.sealift.coordinator.job.batch.Policy;
+import io.sealift.coordinator.job.TestPolicies;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.TestSigner;
 import io.sealift.coordinator.view.ClusterView;
@@ -55,7 +55,8 @@ class LateCommandIT {
         };
     Supplier<JobDecider> deciders =
         () ->
-            new JobDecider(Policy.defaults(Set.of(REGION)), slowIds, TestSigner.SIGNER.verifier());
+            new JobDecider(
+                TestPolicies.defaults(Set.of(REGION)), slowIds, TestSigner.SIGNER.verifier());
     RequestAuthenticator authenticator = (state, headers, value, now) -> TestEngine.ACCOUNT;
     try (EmbeddedKafka broker = new EmbeddedKafka(directory, 0)) {
       KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());

@@ -11,7 +11,7 @@ import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.engine.JournalMark;
 import io.sealift.coordinator.engine.RequestAuthenticator;
 import io.sealift.coordinator.job.JobDecider;
-import io.sealift.coordinator.job.batch.Policy;
+import io.sealift.coordinator.job.TestPolicies;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.TestSigner;
 import io.sealift.coordinator.view.ClusterView;
@@ -67,7 +67,7 @@ record TestEngine(TopicReader reader, JobEngine engine) implements AutoCloseable
     Supplier<JobDecider> deciders =
         () ->
             new JobDecider(
-                Policy.defaults(regions), new RandomIdSource(), TestSigner.SIGNER.verifier());
+                TestPolicies.defaults(regions), new RandomIdSource(), TestSigner.SIGNER.verifier());
     return start(directory, kafka, id, deciders, health, authenticator);
   }
 

@@ -22,6 +22,7 @@ import io.sealift.kafka.Topics;
 import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.StoreIdentity;
+import io.sealift.schedule.SteadyClock;
 import io.sealift.site.broker.CertificateSecurity;
 import io.sealift.site.broker.EmbeddedKafka;
 import io.sealift.system.installation.PageCommands;
@@ -59,7 +60,7 @@ class TicketKeyIT {
 
   @TempDir Path directory;
   private final KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry());
-  private final TicketVerifier agent = new TicketVerifier();
+  private final TicketVerifier agent = new TicketVerifier(new SteadyClock());
   private EmbeddedKafka kafka;
   private KafkaSettings settings;
   private TopicReader reader;

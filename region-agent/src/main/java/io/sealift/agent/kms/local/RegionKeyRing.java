@@ -10,7 +10,6 @@ import io.sealift.copy.KeyReference;
 import io.sealift.copy.KeyRingId;
 import io.sealift.copy.RegionId;
 import io.sealift.protocol.BackupCoverage;
-import io.sealift.protocol.DirectiveMessage.KeyRingAccepted;
 import io.sealift.protocol.KeyRingFindings;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -228,15 +227,5 @@ public final class RegionKeyRing {
     byte[] material = new byte[DataKey.LENGTH];
     random.nextBytes(material);
     return material;
-  }
-
-  /**
-   * Creates the ring, and returns the directives that accept it without a coordinator. No key is
-   * destroyed.
-   */
-  public KeyRingAccepted createAlone(IdSource ids) throws KmsException {
-    create(ids);
-    Optional<KeyRingId> id = Optional.of(check().ringId());
-    return new KeyRingAccepted(region(), id, Optional.empty(), true, false, true, List.of(), false);
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.kms.LoneKms;
+import io.sealift.agent.testing.LoneKms;
 import io.sealift.copy.KeyRingId;
 import io.sealift.copy.RegionId;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
-package io.sealift.agent.kms;
+package io.sealift.agent.testing;
 
+import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeyRingPlace;
 import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.kms.local.LocalKms;
@@ -7,9 +8,12 @@ import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.copy.IdSource;
 import io.sealift.copy.RandomIdSource;
 import io.sealift.copy.RegionId;
+import io.sealift.protocol.DirectiveMessage.KeyRingAccepted;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
 
 /** A key service without a cluster. It destroys no key. */
 public final class LoneKms {
@@ -21,7 +25,7 @@ public final class LoneKms {
       throws KmsException {
     KnownKeys known = new KnownKeys(region);
     RegionKeyRing ring = new RegionKeyRing(KeyRingPlace.in(directory), known, clock, clock, random);
-    known.heard(ring.createAlone(ids));
+    create(ring, region, known, ids);
     return new LocalKms(ring, clock, random);
   }
 
@@ -31,8 +35,17 @@ public final class LoneKms {
     KnownKeys known = new KnownKeys(region);
     RegionKeyRing ring = new RegionKeyRing(place, known, clock, clock, new SecureRandom());
     ring.moveIn();
-    known.heard(ring.createAlone(new RandomIdSource()));
+    create(ring, region, known, new RandomIdSource());
     ring.check();
     return ring;
+  }
+
+  /** Creates the ring, and accepts it as a coordinator would. */
+  public static void create(RegionKeyRing ring, RegionId region, KnownKeys known, IdSource ids)
+      throws KmsException {
+    ring.create(ids);
+    var id = Optional.of(ring.check().ringId());
+    known.heard(
+        new KeyRingAccepted(region, id, Optional.empty(), true, false, true, List.of(), false));
   }
 }
