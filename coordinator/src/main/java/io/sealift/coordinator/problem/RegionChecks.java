@@ -111,8 +111,8 @@ record RegionChecks(ClusterState state, RegionJson region, List<Finding> found) 
             missing ->
                 add(
                         ProblemCode.STORE_MISSING,
-                        "The store of region %s is missing, so its images cannot be used. Mount it,"
-                            + " and start the region's agents again."
+                        "The store of region %s is missing, so its images cannot be used. Mount it."
+                            + " The agent's service then starts by itself."
                             + IN_A_TRIAL)
                     .since(missing.since())
                     .remedy(

@@ -258,7 +258,10 @@ final class FamilyTable {
     row.copies()
         .forEach(
             (region, copy) -> {
-              if (copy.reason().isPresent()) {
+              if (copy.state().is(ImageStatus.UNREACHABLE)) {
+                // The reason names the region, and is the same for all its versions.
+                copy.reason().filter(reason -> !notes.contains(reason)).ifPresent(notes::add);
+              } else if (copy.reason().isPresent()) {
                 regions
                     .computeIfAbsent(
                         program.after(copy.reason().get(), copy.remedy()),

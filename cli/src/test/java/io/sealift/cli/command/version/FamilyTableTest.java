@@ -2,6 +2,7 @@ package io.sealift.cli.command.version;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.api.FamilyJson;
 import io.sealift.cli.WithCoordinator;
@@ -50,6 +51,28 @@ class FamilyTableTest extends WithCoordinator {
         .print(listing.printout, family.versions().get(0).createdAt());
 
     return out.toString().lines().toList();
+  }
+
+  @Test
+  void anOfflineRegionIsNamedOnceForAllItsVersions() {
+    imported("web");
+    json("image copy web --to south");
+    proxy.alter(
+        "GET /v1/families",
+        list -> {
+          list.findParents("imageId")
+              .forEach(
+                  copy ->
+                      ((ObjectNode) copy)
+                          .put("state", "UNREACHABLE")
+                          .put("reason", "region south is offline"));
+          ArrayNode versions = (ArrayNode) list.at("/families/0/versions");
+          versions.add(versions.get(0).<ObjectNode>deepCopy().put("version", 2));
+        });
+
+    assertThat(run("image list").out().lines())
+        .filteredOn(line -> line.contains("offline"))
+        .containsExactly("region south is offline");
   }
 
   @Test

@@ -133,7 +133,7 @@ public record ServerSetup(
       role.save();
     }
     return List.of(
-        "The server is now %s. If %s no longer points here, users must log in again, and each other site must run:"
+        "The server is now %s. If %s no longer points here, users and CI jobs need the new name, and each other site must run:"
             .formatted(host, old),
         "  %s join %s".formatted(program, ShellWord.quoted(url())),
         "Each hypervisor must log in again, and then repeat its 'image follow' commands.");
