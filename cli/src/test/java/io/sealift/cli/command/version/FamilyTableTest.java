@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.api.FamilyJson;
+import io.sealift.cli.CliRun;
 import io.sealift.cli.WithCoordinator;
 import io.sealift.cli.terminal.Printout;
 import java.io.IOException;
@@ -59,18 +60,23 @@ class FamilyTableTest extends WithCoordinator {
     json("image copy web --to south");
     proxy.alter(
         "GET /v1/families",
-        list -> {
-          list.findParents("imageId")
+        answer -> {
+          answer
+              .findParents("imageId")
               .forEach(
                   copy ->
                       ((ObjectNode) copy)
                           .put("state", "UNREACHABLE")
                           .put("reason", "region south is offline"));
-          ArrayNode versions = (ArrayNode) list.at("/families/0/versions");
-          versions.add(versions.get(0).<ObjectNode>deepCopy().put("version", 2));
+          if (answer.at("/families/0/versions") instanceof ArrayNode versions) {
+            versions.add(versions.get(0).<ObjectNode>deepCopy().put("version", 2));
+          }
         });
 
-    assertThat(run("image list").out().lines())
+    CliRun list = run("image list");
+
+    assertThat(list.exitCode()).as(list.err()).isZero();
+    assertThat(list.out().lines())
         .filteredOn(line -> line.contains("offline"))
         .containsExactly("region south is offline");
   }
