@@ -59,6 +59,9 @@ class InstallIT {
               "systemd-analyze verify --man=no /usr/lib/systemd/system/sealift-*",
               "grep SealiftTargetDown /usr/share/sealift/prometheus/rules/alerts.yml",
               "test -e /usr/share/sealift/grafana/dashboards/job.json",
+              // A closed directory must not look like a missing file.
+              "(runuser -u nobody -- sealift login https://localhost --ca"
+                  + " /etc/sealift/tls/agent/ca.pem 2>&1 </dev/null || true) | grep 'you may read'",
               "settings=/etc/sealift/coordinator.properties",
               "echo '# changed' >>$settings",
               "touch /var/lib/sealift/store/image",

@@ -3,6 +3,7 @@ package io.sealift.system.observability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.sealift.agent.testing.InstalledProgram;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,23 @@ class PromtoolTest {
     String said = promtool("check", "config", "prometheus.yml");
 
     assertThat(said).contains("is valid prometheus config file").doesNotContain("FAILED");
+  }
+
+  /** The containers' configuration is the one with which a test scrapes a real cluster. */
+  @Test
+  void thePackageScrapesWithTlsAsTheContainersDo() throws IOException {
+    assertThat(tlsOfJobs(ObservabilityFiles.PROMETHEUS))
+        .hasSize(2)
+        .isEqualTo(tlsOfJobs(Path.of("../compose")));
+  }
+
+  private static List<String> tlsOfJobs(Path directory) throws IOException {
+    return new YAMLMapper()
+        .readTree(directory.resolve("prometheus.yml").toFile())
+        .path("scrape_configs")
+        .valueStream()
+        .map(job -> job.path("scheme") + " " + job.at("/tls_config/server_name"))
+        .toList();
   }
 
   @Test
