@@ -260,7 +260,7 @@ class VmDisksIT {
     Terminal.Ended created =
         guest.run("disk", "create", image, "-o", disk, "--key", "service", "--linked", socket);
 
-    assertThat(created.err()).contains("key service", "cannot be held");
+    assertThat(created.err()).contains("key 'service'", "cannot be held");
     owner.output("image", "delete", "lent");
     assertThat(guest.output("disk", "key", disk)).hasSize(44);
     assertRefused("another account", host, "disk", "key", disk);
