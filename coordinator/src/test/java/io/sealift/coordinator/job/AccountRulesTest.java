@@ -61,22 +61,10 @@ class AccountRulesTest {
   @Test
   void anAccountHasAtMost250Keys() {
     for (int i = 2; i <= 250; i++) {
-      cluster.done(
-          ACME,
-          new AddAccessKey(
-              ACME.value(),
-              new NewKey("ak-" + i, "sealed"),
-              Optional.empty(),
-              Optional.empty(),
-              Optional.empty()));
+      cluster.done(ACME, TestCluster.addAccessKey(ACME, new NewKey("ak-" + i, "sealed")));
     }
     refused(
-        new AddAccessKey(
-            ACME.value(),
-            new NewKey("ak-251", "sealed"),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty()),
+        TestCluster.addAccessKey(ACME, new NewKey("ak-251", "sealed")),
         Code.CONFLICT,
         "accountId: has 250 access keys already; delete one first");
   }
@@ -125,12 +113,7 @@ class AccountRulesTest {
   @Test
   void whatIsNotThereIsNotChanged() {
     refused(
-        new AddAccessKey(
-            BOLD.value(),
-            new NewKey("ak-bold", "sealed"),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty()),
+        TestCluster.addAccessKey(BOLD, new NewKey("ak-bold", "sealed")),
         Code.NOT_FOUND,
         "accountId: there is no such account; to see all: sealift account list");
     refused(

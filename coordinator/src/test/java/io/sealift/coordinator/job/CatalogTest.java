@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.AccountRole;
 import io.sealift.api.JobKind;
-import io.sealift.coordinator.command.AccountCommand.AddAccessKey;
 import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
 import io.sealift.coordinator.command.AccountCommand.CreateAccount;
 import io.sealift.coordinator.command.AccountCommand.KeyChange;
@@ -344,37 +343,13 @@ class CatalogTest {
     accepted(ACME, creation);
 
     refused(ACME, creation, 409, "OperationConflict");
+    refused(BOLD, TestCluster.addAccessKey(BOLD, new NewKey("ak-more", "x")), 403, "Forbidden.RAM");
     refused(
-        BOLD,
-        new AddAccessKey(
-            BOLD.value(),
-            new NewKey("ak-more", "x"),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty()),
-        403,
-        "Forbidden.RAM");
-    refused(
-        ACME,
-        new AddAccessKey(
-            BOLD.value(),
-            new NewKey("ak-acme", "x"),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty()),
-        409,
-        "OperationConflict");
+        ACME, TestCluster.addAccessKey(BOLD, new NewKey("ak-acme", "x")), 409, "OperationConflict");
     for (KeyChange change : List.of(KeyChange.DISABLE, KeyChange.DELETE)) {
       refused(ACME, new ChangeAccessKey(ACME.value(), "ak-acme", change), 409, "OperationConflict");
     }
-    accepted(
-        ACME,
-        new AddAccessKey(
-            ACME.value(),
-            new NewKey("ak-next", "sealed"),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty()));
+    accepted(ACME, TestCluster.addAccessKey(ACME, new NewKey("ak-next", "sealed")));
     accepted(ACME, new ChangeAccessKey(ACME.value(), "ak-acme", KeyChange.DELETE));
     assertThat(cluster.state.accessKeys().ownerOf("ak-acme")).isEmpty();
   }

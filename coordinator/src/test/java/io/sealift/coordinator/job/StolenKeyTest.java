@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.api.AccountRole;
 import io.sealift.api.ImportRequest;
 import io.sealift.api.ImportedFrom;
-import io.sealift.coordinator.command.AccountCommand.AddAccessKey;
 import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
 import io.sealift.coordinator.command.AccountCommand.KeyChange;
 import io.sealift.coordinator.command.AccountCommand.NewKey;
@@ -53,14 +52,7 @@ class StolenKeyTest {
     Account root = TestAccounts.account(ROOT, AccountRole.ADMINISTRATOR);
     cluster.state.apply(root.key(), root);
     for (String key : List.of(CI, NEXT, OTHER)) {
-      cluster.done(
-          ROOT,
-          new AddAccessKey(
-              ACME.value(),
-              new NewKey(key, "sealed"),
-              Optional.empty(),
-              Optional.empty(),
-              Optional.empty()));
+      cluster.done(ROOT, TestCluster.addAccessKey(ACME, new NewKey(key, "sealed")));
     }
     imports(CI, 3);
     web.set(TestRule.to(SOUTH).keep(3));
@@ -232,14 +224,7 @@ class StolenKeyTest {
 
   @Test
   void aSuccessorIsAnotherKeyOfTheAccount() {
-    cluster.done(
-        ROOT,
-        new AddAccessKey(
-            BOLD.value(),
-            new NewKey("ak-foreign", "sealed"),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty()));
+    cluster.done(ROOT, TestCluster.addAccessKey(BOLD, new NewKey("ak-foreign", "sealed")));
 
     for (String wrong : List.of(CI, "ak-foreign", "ak-unknown")) {
       assertThat(cluster.refusal(ROOT, replace(CI, wrong)).toString())

@@ -7,6 +7,7 @@ import io.sealift.api.ImportRequest;
 import io.sealift.api.Refusal;
 import io.sealift.api.TransferApi.UploadedDisk;
 import io.sealift.coordinator.TestAgents;
+import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.job.batch.Changes;
@@ -396,5 +397,11 @@ final class TestCluster {
         this::next,
         TestSigner.SIGNER.verifier(),
         now);
+  }
+
+  /** The command for an access key with all rights of its account, which does not expire. */
+  static AccountCommand addAccessKey(AccountId account, AccountCommand.NewKey key) {
+    return new AccountCommand.AddAccessKey(
+        account.value(), key, Optional.empty(), Optional.empty(), Optional.empty());
   }
 }
