@@ -1,5 +1,6 @@
 package io.sealift.coordinator.engine;
 
+import static io.sealift.coordinator.TestCommands.submitImport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.ImportRequest;
@@ -7,7 +8,6 @@ import io.sealift.api.Refusal;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.command.Command.SubmitImport;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.TestDigests;
 import io.sealift.copy.AccountId;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class RoomForCommandsTest {
   private static final Command IMPORT =
-      new SubmitImport(
+      submitImport(
           new ImportRequest(
               "t-1",
               "a",
@@ -38,8 +38,7 @@ class RoomForCommandsTest {
               Optional.empty(),
               Optional.empty(),
               Optional.empty(),
-              Optional.empty()),
-          Optional.empty());
+              Optional.empty()));
   private static final Command DELETION =
       new DeleteImage(Optional.empty(), "m-1", Retention.DELETE);
 

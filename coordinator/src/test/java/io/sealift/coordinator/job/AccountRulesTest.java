@@ -1,5 +1,7 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.addAccessKey;
+import static io.sealift.coordinator.TestCommands.submitImport;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.BOLD;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
@@ -61,10 +63,10 @@ class AccountRulesTest {
   @Test
   void anAccountHasAtMost250Keys() {
     for (int i = 2; i <= 250; i++) {
-      cluster.done(ACME, TestCluster.addAccessKey(ACME, new NewKey("ak-" + i, "sealed")));
+      cluster.done(ACME, addAccessKey(ACME, new NewKey("ak-" + i, "sealed")));
     }
     refused(
-        TestCluster.addAccessKey(ACME, new NewKey("ak-251", "sealed")),
+        addAccessKey(ACME, new NewKey("ak-251", "sealed")),
         Code.CONFLICT,
         "accountId: has 250 access keys already; delete one first");
   }
@@ -113,7 +115,7 @@ class AccountRulesTest {
   @Test
   void whatIsNotThereIsNotChanged() {
     refused(
-        TestCluster.addAccessKey(BOLD, new NewKey("ak-bold", "sealed")),
+        addAccessKey(BOLD, new NewKey("ak-bold", "sealed")),
         Code.NOT_FOUND,
         "accountId: there is no such account; to see all: sealift account list");
     refused(
@@ -171,10 +173,7 @@ class AccountRulesTest {
             "FORBIDDEN targets[1].region: the account has 1 images in south-1, which is its limit");
     assertThat(
             small.refusal(
-                ACME,
-                new Command.SubmitImport(
-                    small.importRequest("t", Optional.empty(), Optional.empty()),
-                    Optional.empty())))
+                ACME, submitImport(small.importRequest("t", Optional.empty(), Optional.empty()))))
         .isEqualTo("FORBIDDEN region: the account has 1 images in north-1, which is its limit");
     small.accepted(BOLD, new Command.SubmitCopy(copy("t1", theirs, to(SOUTH))));
   }

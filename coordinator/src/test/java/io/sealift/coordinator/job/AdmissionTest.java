@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.submitImport;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.BOLD;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
@@ -365,16 +366,14 @@ class AdmissionTest {
     assertThat(
             cluster.refusal(
                 ACME,
-                new Command.SubmitImport(
-                    cluster.importRequest("t", Optional.empty(), Optional.of("key-1")),
-                    Optional.empty())))
+                submitImport(cluster.importRequest("t", Optional.empty(), Optional.of("key-1")))))
         .isEqualTo("INVALID keyId: needs encrypt to be true");
   }
 
   private String refusedImport(String name, String region, List<ImportRequest.Disk> disks) {
     return cluster.refusal(
         ACME,
-        new Command.SubmitImport(
+        submitImport(
             new ImportRequest(
                 "t",
                 region,
@@ -392,7 +391,6 @@ class AdmissionTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty()),
-            Optional.empty()));
+                Optional.empty())));
   }
 }

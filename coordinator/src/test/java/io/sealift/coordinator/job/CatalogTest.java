@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.addAccessKey;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.BOLD;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
@@ -343,13 +344,12 @@ class CatalogTest {
     accepted(ACME, creation);
 
     refused(ACME, creation, 409, "OperationConflict");
-    refused(BOLD, TestCluster.addAccessKey(BOLD, new NewKey("ak-more", "x")), 403, "Forbidden.RAM");
-    refused(
-        ACME, TestCluster.addAccessKey(BOLD, new NewKey("ak-acme", "x")), 409, "OperationConflict");
+    refused(BOLD, addAccessKey(BOLD, new NewKey("ak-more", "x")), 403, "Forbidden.RAM");
+    refused(ACME, addAccessKey(BOLD, new NewKey("ak-acme", "x")), 409, "OperationConflict");
     for (KeyChange change : List.of(KeyChange.DISABLE, KeyChange.DELETE)) {
       refused(ACME, new ChangeAccessKey(ACME.value(), "ak-acme", change), 409, "OperationConflict");
     }
-    accepted(ACME, TestCluster.addAccessKey(ACME, new NewKey("ak-next", "sealed")));
+    accepted(ACME, addAccessKey(ACME, new NewKey("ak-next", "sealed")));
     accepted(ACME, new ChangeAccessKey(ACME.value(), "ak-acme", KeyChange.DELETE));
     assertThat(cluster.state.accessKeys().ownerOf("ak-acme")).isEmpty();
   }

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.submitImport;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.BOLD;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
@@ -78,9 +79,7 @@ class DigestTest {
     assertThatThrownBy(() -> find(ACME, "web@" + digest("c")))
         .hasMessageContaining("no such version");
     assertThatThrownBy(() -> find(ACME, "web@sl1-abc")).hasMessageContaining("64 lower-case");
-    assertThat(
-            web.refusal(
-                new Command.SubmitImport(request("web@" + digest("a"), "a"), Optional.empty())))
+    assertThat(web.refusal(submitImport(request("web@" + digest("a"), "a"))))
         .startsWith("INVALID name");
   }
 
@@ -185,7 +184,7 @@ class DigestTest {
     imported("bad");
     web.run(VersionAction.ROLLBACK, "web");
 
-    assertWithdrawnAs("web:2", new Command.SubmitImport(request("web", "bad"), Optional.empty()));
+    assertWithdrawnAs("web:2", submitImport(request("web", "bad")));
     assertThatThrownBy(() -> upToDate(request("web", "bad"))).hasMessageContaining("withdrawn");
 
     web.run(VersionAction.RELEASE, "web:2");
@@ -199,7 +198,7 @@ class DigestTest {
     web.run(VersionAction.WITHDRAW, "web:1");
     web.run(TestFamily.delete("web:1", empty(), false));
 
-    assertWithdrawnAs("web:1", new Command.SubmitImport(request("web", "bad"), Optional.empty()));
+    assertWithdrawnAs("web:1", submitImport(request("web", "bad")));
     assertThat(web.refusal(TestFamily.change(VersionAction.PIN, "web:1"))).startsWith("NOT_FOUND");
 
     web.run(VersionAction.RELEASE, "web:1");
@@ -211,7 +210,7 @@ class DigestTest {
     web.imported(ACME, request("web", "bad").withBootMode(Optional.of("BIOS")));
     web.run(VersionAction.WITHDRAW, "web:1");
 
-    assertWithdrawnAs("web:1", new Command.SubmitImport(request("web", "bad"), Optional.empty()));
+    assertWithdrawnAs("web:1", submitImport(request("web", "bad")));
     assertThat(web.imported(ACME, request("other", "bad")).isFinished()).isTrue();
     assertThat(
             web.imported(ACME, request("web", "bad").withBootMode(Optional.of("UEFI"))).version())
@@ -318,8 +317,7 @@ class DigestTest {
             bad.withBootMode(Optional.of("BIOS")),
             bad.withArchitecture(Optional.of("x86_64")),
             bad.withPlatform(Optional.of("debian")))) {
-      assertWithdrawnAs(
-          "web:1", new Command.SubmitImport(same.withRequestToken("again"), Optional.empty()));
+      assertWithdrawnAs("web:1", submitImport(same.withRequestToken("again")));
     }
     assertThat(upToDate(bad.withArchitecture(Optional.of("arm64")))).isEmpty();
     assertThat(upToDate(bad.withPlatform(Optional.of("Ubuntu")))).isEmpty();
@@ -346,7 +344,7 @@ class DigestTest {
     web.run(withdraw);
 
     ImportRequest again = request("web", "bad").withBootMode(Optional.of("UEFI"));
-    assertWithdrawnAs("web:2", new Command.SubmitImport(again, Optional.empty()));
+    assertWithdrawnAs("web:2", submitImport(again));
     web.run(VersionAction.RELEASE, "web:2");
     assertThat(web.imported(ACME, again).version().number()).isEqualTo(3);
   }

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.complete;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.BOLD;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
@@ -305,7 +306,7 @@ class FaultySourceTest {
   @Test
   void anImportWithOtherBytesFailsAndAccusesNobody() {
     TargetCopy upload = cluster.creatingImport(ACME, "other", Optional.empty());
-    cluster.done(ACME, TestCluster.complete(upload));
+    cluster.done(ACME, complete(upload));
 
     cluster.fail(cluster.take(TaskMessage.CommitTarget.class), FailureCode.DIGEST_MISMATCH);
 

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.submitImport;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.BOLD;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
@@ -98,20 +99,19 @@ class ImportedFromTest {
   void anAddressWithASecretIsRefusedAndNotRepeated(String address) {
     ImportedFrom file = new ImportedFrom(Optional.of(address), Optional.of(CHECKSUM), empty());
 
-    assertThat(web.refusal(new Command.SubmitImport(request("x86_64", file), Optional.empty())))
+    assertThat(web.refusal(submitImport(request("x86_64", file))))
         .contains("importedFrom.address")
         .doesNotContain("secret");
   }
 
   @Test
   void anUnknownArchitectureOrChecksumIsRefused() {
-    assertThat(web.refusal(new Command.SubmitImport(request("sparc", FILE), Optional.empty())))
+    assertThat(web.refusal(submitImport(request("sparc", FILE))))
         .contains("must be one of i386, x86_64, arm64");
     assertThat(
             web.refusal(
-                new Command.SubmitImport(
-                    request("i386", new ImportedFrom(empty(), Optional.of("md5:0"), empty())),
-                    Optional.empty())))
+                submitImport(
+                    request("i386", new ImportedFrom(empty(), Optional.of("md5:0"), empty())))))
         .contains("importedFrom.checksum");
   }
 }

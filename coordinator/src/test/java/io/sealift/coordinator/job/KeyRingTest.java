@@ -1,5 +1,7 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.complete;
+import static io.sealift.coordinator.TestCommands.submitImport;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static io.sealift.coordinator.job.TestCluster.SOUTH;
@@ -84,9 +86,8 @@ class KeyRingTest {
     CopyJobId job =
         cluster.accepted(
             ACME,
-            new Command.SubmitImport(
-                cluster.importRequest("v" + version, Optional.of(true), Optional.of(key.value())),
-                Optional.empty()));
+            submitImport(
+                cluster.importRequest("v" + version, Optional.of(true), Optional.of(key.value()))));
     TaskMessage.PrepareTarget task = cluster.take(TaskMessage.PrepareTarget.class);
     PreparedSnapshot prepared =
         new PreparedSnapshot(
@@ -95,7 +96,7 @@ class KeyRingTest {
             new WrappedKey(key, version, "wrapped"));
     cluster.report(
         new ReportMessage.TargetPrepared(task.head(), cluster.attempt(), AGENT, List.of(prepared)));
-    cluster.done(ACME, TestCluster.complete(cluster.target(job, NORTH)));
+    cluster.done(ACME, complete(cluster.target(job, NORTH)));
     cluster.work();
     return cluster.image(cluster.target(job, NORTH));
   }

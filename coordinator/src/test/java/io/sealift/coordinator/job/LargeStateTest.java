@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.submitImport;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static io.sealift.coordinator.job.TestCluster.SOUTH;
@@ -167,7 +168,7 @@ class LargeStateTest {
     CopyJobId job =
         cluster.accepted(
             ACME,
-            new Command.SubmitImport(
+            submitImport(
                 new ImportRequest(
                     one.requestToken(),
                     one.region(),
@@ -185,8 +186,7 @@ class LargeStateTest {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    Optional.empty()),
-                Optional.empty()));
+                    Optional.empty())));
     cluster.perform(cluster.take(TaskMessage.PrepareTarget.class));
     TargetCopy target = cluster.target(job, NORTH);
     for (SnapshotId snapshot : target.snapshots()) {

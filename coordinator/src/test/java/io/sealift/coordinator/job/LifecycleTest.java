@@ -1,11 +1,12 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.complete;
+import static io.sealift.coordinator.TestCommands.submitImport;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.BOLD;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static io.sealift.coordinator.job.TestCluster.SOUTH;
 import static io.sealift.coordinator.job.TestCluster.WEST;
-import static io.sealift.coordinator.job.TestCluster.complete;
 import static io.sealift.coordinator.job.TestCluster.copy;
 import static io.sealift.coordinator.job.TestCluster.to;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -316,9 +317,7 @@ class LifecycleTest {
   void aFailedImportIsNotRetried() {
     CopyJobId job =
         cluster.accepted(
-            ACME,
-            new Command.SubmitImport(
-                cluster.importRequest("t", Optional.empty(), Optional.empty()), Optional.empty()));
+            ACME, submitImport(cluster.importRequest("t", Optional.empty(), Optional.empty())));
     cluster.fail(cluster.take(TaskMessage.PrepareTarget.class), FailureCode.NO_SPACE);
 
     assertThat(cluster.refusal(ACME, new Command.ControlJob(job, Optional.empty(), Action.RETRY)))

@@ -1,5 +1,8 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.complete;
+import static io.sealift.coordinator.TestCommands.submitImport;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.api.ImportRequest;
 import io.sealift.coordinator.command.Command;
@@ -136,15 +139,12 @@ public final class MemoryEngine {
         "disks":[{"sizeBytes":1048576,"digest":"%s"}]}\
         """
             .formatted(cluster.next(), region, name, TestDigests.of(cluster.next()));
-    CommandOutcome outcome =
-        decide(
-            account,
-            new Command.SubmitImport(read(request, ImportRequest.class), Optional.empty()));
+    CommandOutcome outcome = decide(account, submitImport(read(request, ImportRequest.class)));
     CopyJobId job = new CopyJobId(outcome.subject().orElseThrow(() -> new AssertionError(outcome)));
     TargetCopy target = cluster.target(job, new RegionId(region));
     List.of(0, 1, 2, 3)
         .forEach(segment -> cluster.upload(target, target.snapshots().get(0), segment));
-    decide(account, TestCluster.complete(target, 0, 1, 2, 3));
+    decide(account, complete(target, 0, 1, 2, 3));
     return cluster.image(target);
   }
 

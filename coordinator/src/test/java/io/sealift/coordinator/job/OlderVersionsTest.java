@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.submitImport;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static io.sealift.coordinator.job.TestCluster.SOUTH;
@@ -199,7 +200,7 @@ final class OlderVersionsTest {
     assertThat(new OlderVersions(cluster.state).ofImport(target, 0, disk, image -> true))
         .isEqualTo(Optional.of(named.snapshots().get(0)));
     ImportRequest unknown = importOnto("m-nowhere");
-    assertThat(cluster.refusal(ACME, new Command.SubmitImport(unknown, Optional.empty())))
+    assertThat(cluster.refusal(ACME, submitImport(unknown)))
         .isEqualTo("NOT_FOUND baseId: there is no image m-nowhere in region " + NORTH);
   }
 
@@ -223,7 +224,7 @@ final class OlderVersionsTest {
   }
 
   private CopyJobId submitted(ImportRequest request) {
-    return cluster.accepted(ACME, new Command.SubmitImport(request, Optional.empty()));
+    return cluster.accepted(ACME, submitImport(request));
   }
 
   private ImportRequest importOnto(String older) {
@@ -273,7 +274,7 @@ final class OlderVersionsTest {
     String older = cluster.image(0).imageId().value();
     ImportRequest request = importOnto(importOnto(older), older, Optional.of("full"));
 
-    assertThat(cluster.refusal(ACME, new Command.SubmitImport(request, Optional.empty())))
+    assertThat(cluster.refusal(ACME, submitImport(request)))
         .isEqualTo("INVALID baseId: a full transfer uses no older version");
   }
 

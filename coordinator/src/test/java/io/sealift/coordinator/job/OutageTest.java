@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.submitImport;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static io.sealift.coordinator.job.TestCluster.SOUTH;
@@ -159,9 +160,7 @@ class OutageTest {
   void anImportWaitsOnlyForAService() {
     CopyJobId job =
         cluster.accepted(
-            ACME,
-            new Command.SubmitImport(
-                cluster.importRequest("t", Optional.empty(), Optional.empty()), Optional.empty()));
+            ACME, submitImport(cluster.importRequest("t", Optional.empty(), Optional.empty())));
 
     outage(FailureCode.KEY_SERVICE_UNAVAILABLE, Duration.ofMinutes(10));
     assertThat(cluster.target(job, NORTH).state().isEnd()).isFalse();
@@ -191,9 +190,7 @@ class OutageTest {
   void anImportThatHangsShowsWhyAndFailsAfterFiveAttempts() {
     CopyJobId job =
         cluster.accepted(
-            ACME,
-            new Command.SubmitImport(
-                cluster.importRequest("t", Optional.empty(), Optional.empty()), Optional.empty()));
+            ACME, submitImport(cluster.importRequest("t", Optional.empty(), Optional.empty())));
 
     cluster.fail(cluster.take(TaskMessage.PrepareTarget.class), FailureCode.STALLED);
     assertThat(cluster.state.work().tasksOf(cluster.target(job, NORTH).id()))

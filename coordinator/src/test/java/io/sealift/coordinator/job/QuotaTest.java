@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.submitImport;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static io.sealift.coordinator.job.TestCluster.SOUTH;
@@ -88,9 +89,7 @@ class QuotaTest {
     for (Command command :
         List.of(
             new Command.SubmitCopy(copy("copy", image, to(SOUTH))),
-            new Command.SubmitImport(
-                cluster.importRequest("import", Optional.empty(), Optional.empty()),
-                Optional.empty()),
+            submitImport(cluster.importRequest("import", Optional.empty(), Optional.empty())),
             TestImages.snapshotOf(cluster, image.snapshots().get(0), "taken"))) {
       assertThat(cluster.refusal(ACME, command))
           .startsWith("QUOTA_EXCEEDED")

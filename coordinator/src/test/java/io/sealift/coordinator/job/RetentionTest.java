@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.submitImport;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static io.sealift.coordinator.job.TestCluster.SOUTH;
@@ -97,9 +98,7 @@ class RetentionTest {
   void failedSkippedAndWithdrawnVersionsDoNotCount() {
     web.run(VersionAction.ROLLBACK, "web:3");
     web.slow.add(NORTH);
-    cluster.done(
-        ACME,
-        new Command.SubmitImport(web.request("web", empty(), empty(), empty()), Optional.empty()));
+    cluster.done(ACME, submitImport(web.request("web", empty(), empty(), empty())));
     cluster.fail(cluster.take(TaskMessage.PrepareTarget.class), FailureCode.KEY_NOT_FOUND);
     web.recover(NORTH);
     web.slow.add(SOUTH);

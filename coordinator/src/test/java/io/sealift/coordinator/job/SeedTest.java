@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.submitImport;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static io.sealift.coordinator.job.TestCluster.SOUTH;
@@ -47,7 +48,7 @@ final class SeedTest {
 
   private TargetCopy started(ImportRequest request) {
     cluster.now = cluster.now.plusSeconds(1);
-    CopyJobId job = cluster.accepted(ACME, new Command.SubmitImport(request, Optional.empty()));
+    CopyJobId job = cluster.accepted(ACME, submitImport(request));
     web.slow.clear();
     web.work();
     return cluster.target(job, new RegionId(request.region()));
@@ -133,10 +134,7 @@ final class SeedTest {
     web.slow.add(SOUTH);
     web.copied("web", TestCluster.to(SOUTH, Optional.of(true), Optional.of(key.value())));
 
-    assertThat(
-            web.refusal(
-                new Command.SubmitImport(
-                    request("a", SOUTH).withEncrypt(Optional.of(false)), Optional.empty())))
+    assertThat(web.refusal(submitImport(request("a", SOUTH).withEncrypt(Optional.of(false)))))
         .contains("prod");
     assertThat(imported(request("a", SOUTH)).keyReference()).isEqualTo(KeyReference.of(key));
   }
@@ -173,8 +171,7 @@ final class SeedTest {
     imported(request("a", NORTH));
     TargetCopy first = started(request("a", SOUTH));
 
-    assertThat(web.refusal(new Command.SubmitImport(request("a", SOUTH), Optional.empty())))
-        .contains(first.jobId().value());
+    assertThat(web.refusal(submitImport(request("a", SOUTH)))).contains(first.jobId().value());
   }
 
   @Test

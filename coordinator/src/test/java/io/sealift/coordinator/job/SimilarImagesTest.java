@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.submitImport;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static io.sealift.coordinator.job.TestCluster.SOUTH;
@@ -262,9 +263,7 @@ final class SimilarImagesTest {
     TaskMessage.CopySegment running = copying("web", disk(1, 2, 4));
     CopyJobId job =
         cluster.accepted(
-            ACME,
-            new Command.SubmitImport(
-                request("web", disk(1, 1, 4)).withRegion(SHOP.value()), Optional.empty()));
+            ACME, submitImport(request("web", disk(1, 1, 4)).withRegion(SHOP.value())));
     family.work();
     TargetCopy seed = cluster.target(job, SHOP);
     cluster.upload(seed, seed.snapshots().get(0), 0);

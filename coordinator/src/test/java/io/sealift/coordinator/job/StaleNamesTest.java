@@ -1,10 +1,10 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.submitImport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.api.ImportRequest;
-import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.copy.TaskId;
@@ -45,8 +45,7 @@ class StaleNamesTest {
         StrictJson.mapper()
             .convertValue(json.put("name", "m-kyu2u2xhirioqud7leon"), ImportRequest.class);
 
-    assertThat(
-            cluster.refusal(TestCluster.ACME, new Command.SubmitImport(request, Optional.empty())))
+    assertThat(cluster.refusal(TestCluster.ACME, submitImport(request)))
         .contains("looks like the id");
   }
 }

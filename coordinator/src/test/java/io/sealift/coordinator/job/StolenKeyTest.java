@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.addAccessKey;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.BOLD;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
@@ -52,7 +53,7 @@ class StolenKeyTest {
     Account root = TestAccounts.account(ROOT, AccountRole.ADMINISTRATOR);
     cluster.state.apply(root.key(), root);
     for (String key : List.of(CI, NEXT, OTHER)) {
-      cluster.done(ROOT, TestCluster.addAccessKey(ACME, new NewKey(key, "sealed")));
+      cluster.done(ROOT, addAccessKey(ACME, new NewKey(key, "sealed")));
     }
     imports(CI, 3);
     web.set(TestRule.to(SOUTH).keep(3));
@@ -224,7 +225,7 @@ class StolenKeyTest {
 
   @Test
   void aSuccessorIsAnotherKeyOfTheAccount() {
-    cluster.done(ROOT, TestCluster.addAccessKey(BOLD, new NewKey("ak-foreign", "sealed")));
+    cluster.done(ROOT, addAccessKey(BOLD, new NewKey("ak-foreign", "sealed")));
 
     for (String wrong : List.of(CI, "ak-foreign", "ak-unknown")) {
       assertThat(cluster.refusal(ROOT, replace(CI, wrong)).toString())

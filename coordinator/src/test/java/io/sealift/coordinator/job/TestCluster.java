@@ -1,13 +1,13 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.complete;
+import static io.sealift.coordinator.TestCommands.submitImport;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.ImportRequest;
 import io.sealift.api.Refusal;
-import io.sealift.api.TransferApi.UploadedDisk;
 import io.sealift.coordinator.TestAgents;
-import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.job.batch.Changes;
@@ -302,7 +302,7 @@ final class TestCluster {
   }
 
   TargetCopy creatingImport(AccountId account, ImportRequest request) {
-    CopyJobId job = accepted(account, new Command.SubmitImport(request, Optional.empty()));
+    CopyJobId job = accepted(account, submitImport(request));
     perform(take(TaskMessage.PrepareTarget.class));
     return target(job, NORTH);
   }
@@ -318,11 +318,6 @@ final class TestCluster {
 
   Image image(Integer... segments) {
     return image(ACME, "import-" + next(), empty(), segments);
-  }
-
-  static Command.CompleteImport complete(TargetCopy target, Integer... segments) {
-    return new Command.CompleteImport(
-        target.jobId(), List.of(new UploadedDisk(target.snapshots().get(0), List.of(segments))));
   }
 
   static CopyTargetRequest to(RegionId region) {
@@ -397,11 +392,5 @@ final class TestCluster {
         this::next,
         TestSigner.SIGNER.verifier(),
         now);
-  }
-
-  /** The command for an access key with all rights of its account, which does not expire. */
-  static AccountCommand addAccessKey(AccountId account, AccountCommand.NewKey key) {
-    return new AccountCommand.AddAccessKey(
-        account.value(), key, Optional.empty(), Optional.empty(), Optional.empty());
   }
 }

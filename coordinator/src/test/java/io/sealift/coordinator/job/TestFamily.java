@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.submitImport;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.BOLD;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
@@ -151,7 +152,7 @@ final class TestFamily {
   }
 
   TargetCopy uploaded(AccountId account, ImportRequest request) {
-    CopyJobId job = cluster.accepted(account, new Command.SubmitImport(request, Optional.empty()));
+    CopyJobId job = cluster.accepted(account, submitImport(request));
     work();
     TargetCopy target = cluster.target(job, NORTH);
     assertThat(target.state()).isInstanceOf(TargetState.Creating.class);

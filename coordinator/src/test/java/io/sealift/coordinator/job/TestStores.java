@@ -1,5 +1,7 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.submitImport;
+
 import io.sealift.api.ImportRequest;
 import io.sealift.api.TransferApi.UploadedDisk;
 import io.sealift.coordinator.command.Command;
@@ -151,7 +153,7 @@ final class TestStores {
     CopyJobId job =
         cluster.accepted(
             account,
-            new Command.SubmitImport(
+            submitImport(
                 new ImportRequest(
                     token,
                     TestCluster.NORTH.value(),
@@ -171,8 +173,7 @@ final class TestStores {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    Optional.empty()),
-                Optional.empty()));
+                    Optional.empty())));
     work();
     TargetCopy target = cluster.target(job, TestCluster.NORTH);
     target.snapshots().forEach(id -> cluster.upload(target, id, 0));

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.complete;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.BOLD;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
@@ -83,8 +84,8 @@ class VersionSafetyTest {
     TargetCopy upload = web.uploaded(ACME, web.request("web", empty(), empty(), empty()));
     web.completed(upload);
 
-    cluster.done(ACME, TestCluster.complete(upload, 0));
-    assertThat(web.refusal(TestCluster.complete(upload, 0, 2))).startsWith("CONFLICT");
+    cluster.done(ACME, complete(upload, 0));
+    assertThat(web.refusal(complete(upload, 0, 2))).startsWith("CONFLICT");
   }
 
   @Test

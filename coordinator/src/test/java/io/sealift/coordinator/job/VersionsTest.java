@@ -1,5 +1,6 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.submitImport;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.BOLD;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
@@ -97,19 +98,13 @@ class VersionsTest {
   void anImportIsRefusedIfItsClientHasNotSeenTheNewestVersion() {
     web.imports(2);
 
-    assertThat(
-            web.refusal(
-                new Command.SubmitImport(
-                    web.request("web", empty(), empty(), Optional.of(1)), Optional.empty())))
+    assertThat(web.refusal(submitImport(web.request("web", empty(), empty(), Optional.of(1)))))
         .isEqualTo("CONFLICT afterVersion: web:2 is newer");
   }
 
   @Test
   void aNameMustNotLookLikeAVersion() {
-    assertThat(
-            web.refusal(
-                new Command.SubmitImport(
-                    web.request("web:7", empty(), empty(), empty()), Optional.empty())))
+    assertThat(web.refusal(submitImport(web.request("web:7", empty(), empty(), empty()))))
         .contains("must not end in \":7\"");
   }
 

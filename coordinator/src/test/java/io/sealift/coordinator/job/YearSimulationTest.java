@@ -1,12 +1,13 @@
 package io.sealift.coordinator.job;
 
+import static io.sealift.coordinator.TestCommands.complete;
+import static io.sealift.coordinator.TestCommands.submitImport;
 import static io.sealift.coordinator.job.TestCluster.ACME;
 import static io.sealift.coordinator.job.TestCluster.NORTH;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
-import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.copy.CopyJobId;
 import io.sealift.copy.RegionId;
@@ -143,17 +144,13 @@ class YearSimulationTest {
 
   private void build() {
     CopyJobId job =
-        cluster.accepted(
-            ACME,
-            new Command.SubmitImport(
-                web.request("web", empty(), empty(), empty()), Optional.empty()));
+        cluster.accepted(ACME, submitImport(web.request("web", empty(), empty(), empty())));
     work();
     TargetCopy target = cluster.target(job, NORTH);
     IntStream.range(0, SEGMENTS)
         .forEach(segment -> cluster.upload(target, target.snapshots().get(0), segment));
     cluster.done(
-        ACME,
-        TestCluster.complete(target, IntStream.range(0, SEGMENTS).boxed().toArray(Integer[]::new)));
+        ACME, complete(target, IntStream.range(0, SEGMENTS).boxed().toArray(Integer[]::new)));
     work();
   }
 

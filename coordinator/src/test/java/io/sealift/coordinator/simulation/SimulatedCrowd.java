@@ -1,5 +1,7 @@
 package io.sealift.coordinator.simulation;
 
+import static io.sealift.coordinator.TestCommands.submitImport;
+
 import io.sealift.api.ImageStatus;
 import io.sealift.api.ImportRequest;
 import io.sealift.api.JobState;
@@ -52,7 +54,7 @@ final class SimulatedCrowd {
     this.jobs = cluster.size.waiting() / TARGETS_PER_JOB;
     if (jobs > 0) {
       command(
-          new Command.SubmitImport(
+          submitImport(
               new ImportRequest(
                   "import",
                   source().value(),
@@ -70,8 +72,7 @@ final class SimulatedCrowd {
                   Optional.empty(),
                   Optional.empty(),
                   Optional.empty(),
-                  Optional.empty()),
-              Optional.empty()));
+                  Optional.empty())));
     }
   }
 

@@ -1,5 +1,7 @@
 package io.sealift.coordinator.simulation;
 
+import static io.sealift.coordinator.TestCommands.submitImport;
+
 import io.sealift.api.ImageStatus;
 import io.sealift.api.ImportRequest;
 import io.sealift.api.TransferApi.UploadedDisk;
@@ -177,7 +179,7 @@ final class SimulatedUsers {
     RegionId region = scheduler.pick(cluster.size.regions());
     command(
         account,
-        new Command.SubmitImport(
+        submitImport(
             new ImportRequest(
                 token(),
                 region.value(),
@@ -195,8 +197,7 @@ final class SimulatedUsers {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty()),
-            Optional.empty()));
+                Optional.empty())));
   }
 
   private String token() {

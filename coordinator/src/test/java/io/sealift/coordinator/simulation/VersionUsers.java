@@ -1,5 +1,7 @@
 package io.sealift.coordinator.simulation;
 
+import static io.sealift.coordinator.TestCommands.submitImport;
+
 import io.sealift.api.ImportRequest;
 import io.sealift.api.JobState;
 import io.sealift.api.VersionApi.RuleChange;
@@ -97,7 +99,7 @@ final class VersionUsers {
   private void importVersion(FamilyId id) {
     cluster.command(
         id.account(),
-        new Command.SubmitImport(
+        submitImport(
             new ImportRequest(
                 "version-" + cluster.ids.next(),
                 (scheduler.chance(80)
@@ -120,8 +122,7 @@ final class VersionUsers {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty()),
-            Optional.empty()));
+                Optional.empty())));
   }
 
   private <T> Optional<T> maybe(int percent, T value) {
