@@ -106,12 +106,8 @@ record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> n
       }
     }
     ImportCheck check = client.call(TransferApi.CHECK_IMPORT, request);
-    int newest =
-        versions.stream()
-            .filter(NewestVersion::isImported)
-            .findFirst()
-            .map(VersionJson::version)
-            .orElse(0);
+    Optional<VersionJson> last = versions.stream().filter(NewestVersion::isImported).findFirst();
+    int newest = last.map(VersionJson::version).orElse(0);
     if (check.upToDate().filter(equal -> equal < newest).isPresent()) {
       notes.accept(
           "this build equals an older version, %1$s:%2$d; to make it the newest one, import it where %1$s:%3$d was imported"
@@ -124,14 +120,13 @@ record NewestVersion(ApiClient client, ImportRequest request, Consumer<String> n
     if (same.isPresent()) {
       return same.get();
     }
-    warnIfBootModeIsLost(versions);
+    warnIfBootModeIsLost(last);
     return isNew;
   }
 
   /** A version inherits no options, and no VM starts from a UEFI disk that claims to be BIOS. */
-  private void warnIfBootModeIsLost(List<VersionJson> versions)
+  private void warnIfBootModeIsLost(Optional<VersionJson> last)
       throws IOException, InterruptedException {
-    Optional<VersionJson> last = versions.stream().filter(NewestVersion::isImported).findFirst();
     if (last.isPresent() && request.bootMode().isEmpty()) {
       image(client, last.get(), request)
           .filter(image -> image.bootMode().equals(Optional.of("UEFI")))

@@ -73,7 +73,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
     if (version.has(Status.WITHDRAWN)) {
       noteWithdrawal(id);
     } else if (version.has(Status.RELEASED)) {
-      tell("released", version, Optional.empty());
+      announce(version);
     }
   }
 
@@ -129,14 +129,14 @@ public record VersionLedger(DecisionContext context) implements Decider {
     if (version.has(to)) {
       return;
     }
-    changes().put(version.withStatus(to));
+    Version moved = version.withStatus(to);
+    changes().put(moved);
     if (to == Status.WITHDRAWN || version.has(Status.WITHDRAWN)) {
       noteWithdrawal(version.id());
     }
-    boolean isReleased =
-        new FamilyVersions(state(), version.id().family()).isReleased(version.withStatus(to));
+    boolean isReleased = new FamilyVersions(state(), version.id().family()).isReleased(moved);
     if (to == Status.READY || isReleased || to == Status.WITHDRAWN) {
-      tell(to.name().toLowerCase(Locale.ROOT), version, Optional.empty());
+      announce(moved);
     }
   }
 
@@ -155,20 +155,19 @@ public record VersionLedger(DecisionContext context) implements Decider {
     }
   }
 
-  private void tell(String change, Version version, Optional<Image> lastImage) {
-    if (change.equals("released") || change.equals("withdrawn")) {
-      var type = change.equals("released") ? VERSION_RELEASED : VERSION_WITHDRAWN;
+  /** Publishes the version's status as an event. Webhooks get releases and withdrawals. */
+  private void announce(Version version) {
+    if (version.has(Status.RELEASED) || version.has(Status.WITHDRAWN)) {
+      var type = version.has(Status.RELEASED) ? VERSION_RELEASED : VERSION_WITHDRAWN;
       var name = Optional.of(version.id().family() + ":" + version.number());
       var event = new Webhook.Event(type, now(), Optional.empty(), name);
       Webhook.all(state()).forEach(hook -> changes().put(hook.queue(List.of(event), List.of())));
     }
-    changes()
-        .tell(
-            events()
-                .version(
-                    change,
-                    new FamilyVersions(state(), version.id().family()),
-                    version,
-                    lastImage));
+    tell(version.status().name().toLowerCase(Locale.ROOT), version, Optional.empty());
+  }
+
+  private void tell(String change, Version version, Optional<Image> lastImage) {
+    FamilyVersions family = new FamilyVersions(state(), version.id().family());
+    changes().tell(events().version(change, family, version, lastImage));
   }
 }
