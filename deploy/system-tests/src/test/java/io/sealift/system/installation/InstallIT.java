@@ -59,15 +59,21 @@ class InstallIT {
               "systemd-analyze verify --man=no /usr/lib/systemd/system/sealift-*",
               "grep SealiftTargetDown /usr/share/sealift/prometheus/rules/alerts.yml",
               "test -e /usr/share/sealift/grafana/dashboards/job.json",
+              "test -e /usr/share/doc/sealift/CHANGELOG.md",
+              "test -e /usr/share/doc/sealift/docs/guides/install.md",
               // A closed directory must not look like a missing file.
               "(runuser -u nobody -- sealift login https://localhost --ca"
                   + " /etc/sealift/tls/agent/ca.pem 2>&1 </dev/null || true) | grep 'you may read'",
               "settings=/etc/sealift/coordinator.properties",
               "echo '# changed' >>$settings",
               "touch /var/lib/sealift/store/image",
+              "systemctl enable sealift-serve",
               "apt remove sealift",
               "test ! -e /usr/lib/sealift -a ! -e /usr/bin/sealift",
               "apt install ./sealift_*.deb",
+              // It has no access key here, so only the attempt to start it can be seen.
+              "timeout 60 sh -c 'until journalctl -u sealift-serve | grep Starting; do sleep 1;"
+                  + " done'",
               "sealift --version",
               "grep '# changed' $settings",
               "apt purge sealift",
