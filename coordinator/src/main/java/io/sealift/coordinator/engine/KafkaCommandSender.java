@@ -81,7 +81,7 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
                             ? "no decision arrived within 10 s, so the request may or may not have"
                                 + " been carried out; check it when 'sealift status' shows that"
                                 + " Kafka answers"
-                            : "Kafka did not accept the command")))
+                            : "Kafka did not accept the command; see 'sealift status'")))
         .whenComplete((done, problem) -> waiting.remove(message.commandId()));
   }
 

@@ -168,7 +168,7 @@ public final class JobDecider {
         new CommandOutcome(
             message.commandId(),
             Optional.empty(),
-            Optional.of(Refusal.of(Reason.INTERNAL, "engine", reason)),
+            Optional.of(Refusal.of(Reason.INTERNAL, "server", reason)),
             changes.time()));
   }
 

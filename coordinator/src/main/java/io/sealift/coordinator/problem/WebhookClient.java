@@ -94,7 +94,8 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
     String problem = event.problem().map(Problem::message).orElse("");
     return switch (event.type()) {
       case PROBLEM_BEGAN -> "Sealift %s: %s See sealift status.".formatted(kind(event), problem);
-      case PROBLEM_ENDED -> "Sealift: this problem has ended: " + problem;
+      // Later sentences give advice, which would make the end look like a new alarm.
+      case PROBLEM_ENDED -> "Sealift: this problem has ended: " + problem.split("(?<=\\.) ", 2)[0];
       case VERSION_RELEASED -> "Sealift has released %s.".formatted(event.version().orElseThrow());
       case VERSION_WITHDRAWN ->
           "Sealift has withdrawn %s.".formatted(event.version().orElseThrow());

@@ -77,11 +77,15 @@ final class NotifierTest {
   }
 
   private static Problem problem(String code, String subject) {
+    return problem(code, subject, subject + " is down.");
+  }
+
+  private static Problem problem(String code, String subject, String message) {
     return new Problem(
         code,
         subject,
         Open.of(Problem.Severity.NEEDS_PERSON),
-        subject + " is down.",
+        message,
         START,
         Optional.empty(),
         Optional.empty(),
@@ -115,6 +119,14 @@ final class NotifierTest {
     pass(3600);
     assertThat(receiver.messages).hasSize(2);
     assertThat(saves).isEqualTo(2);
+  }
+
+  @Test
+  void theEndOfAProblemDoesNotRepeatItsAdvice() {
+    pass(310, problem("NO_AGENT", "south", "south.example is down. Start it. See its log."));
+    pass(80);
+    assertThat(receiver.messages.get(1).path("text").asText())
+        .isEqualTo("Sealift: this problem has ended: south.example is down.");
   }
 
   @Test

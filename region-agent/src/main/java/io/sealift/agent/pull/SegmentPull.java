@@ -245,7 +245,7 @@ public final class SegmentPull implements AutoCloseable {
           && !SourceAgents.retryMayHelp(e.code())) {
         throw e;
       }
-      LOGGER.atInfo().setCause(e).log("blocks cannot be compressed, fetching them unchanged");
+      LOGGER.atInfo().addKeyValue("reason", e.getMessage()).log("asking for whole blocks instead");
       return Optional.empty();
     }
   }

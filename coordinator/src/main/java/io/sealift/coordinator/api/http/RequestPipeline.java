@@ -256,7 +256,7 @@ public final class RequestPipeline {
       return refused.refusal();
     }
     if (failure instanceof EngineUnavailableException) {
-      return Refusal.of(Reason.UNAVAILABLE, "engine", String.valueOf(failure.getMessage()));
+      return Refusal.of(Reason.UNAVAILABLE, "server", String.valueOf(failure.getMessage()));
     }
     if (failure instanceof RejectedExecutionException) {
       return Refusal.of(Reason.UNAVAILABLE, "server", "is overloaded, try again later");
