@@ -10,6 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -68,15 +70,20 @@ final class BrokerStorage {
 
   /** Kafka cannot read a checkpoint that a power cut has zeroed, but rebuilds a missing one. */
   private void deleteZeroedCheckpoints() throws IOException {
+    List<Path> zeroed = new ArrayList<>();
     try (Stream<Path> files = Files.walk(data)) {
       for (Path file : files.filter(each -> each.toString().matches(CHECKPOINTS)).toList()) {
         String text = Files.readString(file, StandardCharsets.ISO_8859_1);
         // Only the snapshots of Kafka's metadata are binary, and have some zeros when intact.
         if (file.toString().endsWith(".checkpoint") ? text.matches("\0*") : text.contains("\0")) {
-          distrust();
-          Files.deleteIfExists(file);
+          zeroed.add(file);
         }
       }
+    }
+    // Nothing is deleted earlier, because distrust() deletes one of the files that are read.
+    for (Path file : zeroed) {
+      distrust();
+      Files.deleteIfExists(file);
     }
   }
 
