@@ -18,10 +18,11 @@ public final class TestCommands {
     return new Command.SubmitImport(request, Optional.empty());
   }
 
-  /** Ends the import of one disk, of which these segments were uploaded. */
+  /** Ends the import of a target. These segments of each of its disks were uploaded. */
   public static Command.CompleteImport complete(TargetCopy target, Integer... segments) {
     return new Command.CompleteImport(
-        target.jobId(), List.of(new UploadedDisk(target.snapshots().get(0), List.of(segments))));
+        target.jobId(),
+        target.snapshots().stream().map(id -> new UploadedDisk(id, List.of(segments))).toList());
   }
 
   /** An access key with all rights of its account, which does not expire. */

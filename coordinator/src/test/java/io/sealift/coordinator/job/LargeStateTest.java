@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.sealift.api.ImportRequest;
-import io.sealift.api.TransferApi.UploadedDisk;
+import io.sealift.coordinator.TestCommands;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.job.lifecycle.CommitBatch;
 import io.sealift.coordinator.state.ClusterState;
@@ -204,10 +204,8 @@ class LargeStateTest {
   }
 
   private static Command.CompleteImport complete(TargetCopy target) {
-    List<Integer> segments = IntStream.range(0, SEGMENTS).boxed().toList();
-    return new Command.CompleteImport(
-        target.jobId(),
-        target.snapshots().stream().map(id -> new UploadedDisk(id, segments)).toList());
+    return TestCommands.complete(
+        target, IntStream.range(0, SEGMENTS).boxed().toArray(Integer[]::new));
   }
 
   @Test

@@ -3,8 +3,7 @@ package io.sealift.coordinator.job;
 import static io.sealift.coordinator.TestCommands.submitImport;
 
 import io.sealift.api.ImportRequest;
-import io.sealift.api.TransferApi.UploadedDisk;
-import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.TestCommands;
 import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.coordinator.job.batch.Changes;
 import io.sealift.coordinator.job.lifecycle.SnapshotHealth;
@@ -181,11 +180,7 @@ final class TestStores {
   }
 
   void complete(TargetCopy upload) {
-    cluster.done(
-        upload.account(),
-        new Command.CompleteImport(
-            upload.jobId(),
-            upload.snapshots().stream().map(id -> new UploadedDisk(id, List.of(0))).toList()));
+    cluster.done(upload.account(), TestCommands.complete(upload, 0));
   }
 
   Image imported(AccountId account) {
