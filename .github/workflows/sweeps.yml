@@ -34,11 +34,17 @@ jobs:
           - LongLinkIT
           - SiteTrafficIT
           - IdleSiteIT
+          - StoreSetupIT
+          - UpIT
+          - ComposeGuideIT
           - ComposeReplaceIT
           - ComposeRotationIT
           - BucketSpeedIT -Dtests.jvm=-Xmx1g
           - RepeatedBuildIT -Pdist
           - FollowIT -Pdist
+          - TutorialIT -Pdist
+          - LostStateIT -Pdist
+          - InstallIT -Pdist
           - TemplateBootIT
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
@@ -48,7 +54,7 @@ jobs:
       - run: sudo apt-get update && sudo apt-get install -y qemu-utils acl socat vde2 mmdebstrap debian-archive-keyring systemd-container nftables
       - if: matrix.test == 'TemplateBootIT'
         run: sudo apt-get install -y qemu-system-x86 ovmf genisoimage
-      - if: matrix.test == 'FaultSweepIT' || matrix.test == 'CloneIT' || startsWith(matrix.test, 'BucketSpeedIT')
+      - if: matrix.test == 'FaultSweepIT' || matrix.test == 'CloneIT' || matrix.test == 'StoreSetupIT' || startsWith(matrix.test, 'BucketSpeedIT')
         run: |
           "$CONDA/bin/conda" create -y -p "$RUNNER_TEMP/servers" --override-channels -c conda-forge seaweedfs=4.18 vault=2.0.1
           echo "$RUNNER_TEMP/servers/bin" >>"$GITHUB_PATH"

@@ -31,8 +31,10 @@ import org.junit.jupiter.api.io.TempDirFactory;
 class ComposeGuideIT {
   private static final Path GUIDE = Path.of("../../docs/guides/containers.md");
 
-  /** Two thirds of it are data. */
-  private static final int MEBIBYTES = 780;
+  private static final boolean IS_LONG = Boolean.getBoolean("sealift.long");
+
+  /** Two thirds of it are data. In a long run, that is more than the container's memory. */
+  private static final int MEBIBYTES = IS_LONG ? 780 : 6;
 
   private static final String OVF =
       """
@@ -71,13 +73,14 @@ class ComposeGuideIT {
   }
 
   @Test
-  void thePrintedCommandsWorkWithAFileLargerThanTheContainersMemory(ComposeCluster cluster)
-      throws IOException {
+  void thePrintedCommandsWork(ComposeCluster cluster) throws IOException {
     Path disk = DiskImages.write(directory.resolve("disk.raw"), MEBIBYTES, 42);
     cluster.shell(directory, "qemu-img convert -f raw -O qcow2 disk.raw web.qcow2");
-    String config = cluster.compose("--profile", "command-line", "config", "--format", "json");
-    assertThat(StrictJson.mapper().readTree(config).at("/services/sealift/mem_limit").asLong())
-        .isBetween(1L, Files.size(directory.resolve("web.qcow2")));
+    if (IS_LONG) {
+      String config = cluster.compose("--profile", "command-line", "config", "--format", "json");
+      assertThat(StrictJson.mapper().readTree(config).at("/services/sealift/mem_limit").asLong())
+          .isBetween(1L, Files.size(directory.resolve("web.qcow2")));
+    }
 
     Docker.Ended ended = cluster.shell(directory, printedCommands());
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Dsealift.sweep.seeds=N} runs N seeds, {@code -Dsealift.sweep.seed=S} runs one seed, {@code
  * -Dsealift.sweep.faults=A,B} uses only these kinds of faults.
  */
+@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class FaultSweepIT {
   private static final List<String> SUMMARY = new ArrayList<>();
   private static final Path KEPT = Path.of("target", "faults").toAbsolutePath();
@@ -48,7 +49,7 @@ class FaultSweepIT {
   }
 
   static LongStream bucketSeeds() {
-    return firstSeeds(Boolean.getBoolean("sealift.long") ? 10 : 1);
+    return firstSeeds(10);
   }
 
   private static LongStream firstSeeds(int usual) {
@@ -73,14 +74,12 @@ class FaultSweepIT {
 
   @ParameterizedTest(name = "{0}")
   @EnumSource
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void thisMachineCanHave(Fault fault) {
     Assumptions.assumeTrue(isPossible(fault), fault + " is left out: it needs " + fault.need());
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void nothingAcceptedIsLost(long seed) throws Exception {
     sweep("seed-" + seed, seed, fault -> fault.need() != Fault.Need.SERVERS, Optional.empty());
   }
@@ -100,9 +99,7 @@ class FaultSweepIT {
 
   /** Leaves out the faults that need the directory of each region. */
   private static boolean suitsBucket(Fault fault) {
-    return Boolean.getBoolean("sealift.long")
-        ? !fault.failsStores() && fault.need() != Fault.Need.WORKING_CLUSTER
-        : fault.need() == Fault.Need.SERVERS || fault == Fault.KILLED_PROCESS;
+    return !fault.failsStores() && fault.need() != Fault.Need.WORKING_CLUSTER;
   }
 
   private static void sweep(

@@ -5,9 +5,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the commands of docs/guides/install.md on a system without Java. */
 class InstallIT {
@@ -16,9 +15,19 @@ class InstallIT {
 
   @TempDir private Path directory;
 
-  @ParameterizedTest(name = "{0}")
-  @CsvSource({"Archive, sealift-*.tar.gz", "Debian package, " + PACKAGE})
-  void aNewUserCopiesAnImage(String section, String archive) throws IOException {
+  @Test
+  void aNewUserCopiesAnImageWithTheArchive() throws IOException {
+    copyAnImage("Archive", "sealift-*.tar.gz");
+  }
+
+  /** The tutorial uses the package in every run. */
+  @Test
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
+  void aNewUserCopiesAnImageWithThePackage() throws IOException {
+    copyAnImage("Debian package", PACKAGE);
+  }
+
+  private void copyAnImage(String section, String archive) throws IOException {
     List<String> commands = new ArrayList<>();
     commands.add("cp /mnt/%s .".formatted(archive));
     commands.add("if command -v java; then exit 1; fi");

@@ -14,14 +14,16 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A head office under systemd loses decisions twice, while its branch keeps running. The
- * installation is slow, so the tests share it.
+ * installation is slow, so the tests share it, and run only with {@code -Dsealift.long=true}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class LostStateIT {
   private static final String SERVICES = "sealift-{kafka,coordinator,region-agent}";
   private static final String KEY_FILE = "/var/lib/sealift/coordinator/administrator.env";

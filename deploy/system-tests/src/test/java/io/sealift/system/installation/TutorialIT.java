@@ -18,11 +18,13 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Types the tutorial on three machines with systemd, of which one is behind NAT, and compares the
- * output. The installation takes minutes, so the tests share it, and run in a fixed order.
+ * output. The installation takes minutes, so the tests share it, and run in a fixed order. Each
+ * restore takes minutes too, so these tests run only with {@code -Dsealift.long=true}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -131,6 +133,7 @@ class TutorialIT {
 
   @Test
   @Order(3)
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aDestroyedBranchComesBackAndOpensAnEncryptedDiskThatHasSurvived() throws IOException {
     logInAtTheShop();
     Machine shop = machine(CLOSED);
@@ -154,6 +157,7 @@ class TutorialIT {
   /** Only the shop has {@code till}, and {@code later} is newer than the backup. */
   @Test
   @Order(4)
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aDestroyedHeadOfficeComesBackFromOneFileOfTheBranchBehindNat() throws IOException {
     Machine office = machine("north.example");
     office.run(
@@ -188,6 +192,7 @@ class TutorialIT {
   /** The join also shows that the restored authority signs again. */
   @Test
   @Order(5)
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aRunningBranchGetsItsLostKeyRingBackAndKeepsItsImages() {
     Machine south = machine("south.example");
     south.run("rm -r /var/lib/sealift/keys/* /etc/sealift/key-ring/password");
@@ -201,6 +206,8 @@ class TutorialIT {
   @Test
   @Order(6)
   void purgingThePackageStopsAndDisablesTheServicesOfARemovedSite() {
+    // An earlier test has disabled the key.
+    logInAtTheShop();
     Branch.serveImages(machine(CLOSED));
     run("north.example", List.of("sealift region remove shop"));
     Machine shop = machine(CLOSED);

@@ -21,6 +21,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code server init}, {@code join} and {@code up} with a bucket and Vault. */
@@ -193,6 +194,7 @@ class StoreSetupIT {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void upRemembersItsServersAlsoAfterARestoreAndWaitsForThem() throws Exception {
     Path root = work.resolve("cluster");
     Terminal user = new Terminal(work, root);

@@ -16,6 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 class UpIT {
@@ -110,6 +111,7 @@ class UpIT {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aClusterIsBackedUpAndComesBackInAnotherDirectory() throws IOException {
     Path first = parent.resolve("first");
     Path second = parent.resolve("second");
