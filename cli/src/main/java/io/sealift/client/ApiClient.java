@@ -1,5 +1,9 @@
 package io.sealift.client;
 
+import io.sealift.network.Proxies;
+import io.sealift.http.WebRequest;
+import io.sealift.network.ProxyException;
+import io.sealift.network.Urls;
 import io.sealift.api.ApiRoute;
 import io.sealift.api.ErrorJson;
 import io.sealift.api.ListFilter;
@@ -137,7 +141,9 @@ public final class ApiClient {
     return new ApiClient(settings, trust, timeout, outage, new Proxies(environment), isStopped);
   }
 
-  public URI endpoint() {
+  public Proxies proxies() { return proxies; }
+
+public URI endpoint() {
     return settings.endpoint();
   }
 
@@ -209,7 +215,7 @@ public final class ApiClient {
     }
   }
 
-  // The JDK sends other requests again when their connection breaks, with the same nonce. That can
+  // WebRequest sends requests again when their connection breaks, with the same nonce. That can
   // cause one refused signature.
   private static boolean passing(RestFailure refusal, int attempt) {
     return refusal.status() == SERVICE_UNAVAILABLE
@@ -230,7 +236,7 @@ public final class ApiClient {
     if (body.length > 0) {
       headers.put("content-type", "application/json");
     }
-    headers.put("host", hostHeader(uri));
+    headers.put("host", Urls.hostHeader(uri));
     String date = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     headers.putAll(
         Acs3Signature.headersFor(
@@ -239,7 +245,9 @@ public final class ApiClient {
             settings.accessKey(),
             date,
             UUID.randomUUID().toString()));
-    HttpCall call = new HttpCall(method, uri, headers, trust, proxies, timeout);
+    WebRequest.Server server = WebRequest.Server.of(uri, trust, proxies);
+// An anonymous client may trust everybody, so it could not tell whether this machine is meant.
+HttpCall call = new HttpCall(method, uri, headers, settings.authorities().isPresent() ? server.orThisMachine() : server, timeout);
     if (!outage.isReached()) {
       Duration limit = outage.connectLimit();
       call.reachingWithin(limit).connectingWithin(limit.multipliedBy(Outage.load()));
@@ -262,7 +270,7 @@ public final class ApiClient {
     RestFailure refusal = refusal(answer.status(), answer.body());
     if (!refusal.isOutage()) {
       outage.reached();
-      // The nonce is new, so the JDK has sent the request twice, and the first answer was lost.
+      // The nonce is new, so WebRequest has sent the request twice, and the first answer was lost.
       if (refusal.is(Reason.NONCE_USED)) {
         throw unreachable(
             "the connection broke; check whether the request was carried out", refusal);
@@ -280,7 +288,8 @@ public final class ApiClient {
   }
 
   private IOException unconnected(IOException cause) throws IOException {
-    if (!proxies.route(settings.endpoint()).isEmpty()) {
+    if (cause instanceof ProxyException) { return new NoCoordinatorException(reason(cause), Optional.empty(), cause); }
+if (!proxies.route(settings.endpoint()).isEmpty()) {
       return unreachable(reason(cause) + "; to connect directly, add the host to NO_PROXY", cause);
     }
     if (outage.isReached()) {
@@ -373,11 +382,5 @@ public final class ApiClient {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
-  /** The host header exactly as the JDK's client sends it, because the signature covers it. */
-  private static String hostHeader(URI uri) {
-    int standard = "https".equals(uri.getScheme()) ? 443 : 80;
-    return uri.getPort() < 0 || uri.getPort() == standard
-        ? uri.getHost()
-        : uri.getHost() + ":" + uri.getPort();
-  }
+  
 }

@@ -1,17 +1,15 @@
 package io.sealift.client;
 
+import io.sealift.http.WebRequest;
+import io.sealift.http.WebResponse;
+import io.sealift.network.Dialed;
 import io.sealift.client.report.Amounts;
-import java.io.ByteArrayOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -19,17 +17,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLSocketFactory;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One HTTP request: a short one with {@link #send}, or a download with {@link #open}. The
  * connection has its own thread, because a blocked connection notices no interrupt. The object is
  * confined to the caller's thread.
- *
- * <p>It uses the JDK's old HTTP client. The new one takes a third of a short command's time, and
- * its thread delays the end of the process by 0.3 s.
+ 
  */
 public final class HttpCall implements AutoCloseable {
   /** How many times its timeout a short answer may take, so that a trickle of bytes ends, too. */
@@ -38,11 +31,7 @@ public final class HttpCall implements AutoCloseable {
   /** A download that gets fewer bytes within its timeout has stalled. */
   private static final int LEAST_BYTES = 1 << 10;
 
-  private static final int PIECE_BYTES = 8 << 10;
-
-  private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
-
-  private final HttpURLConnection connection;
+  private final WebRequest request;
   private final Duration timeout;
   private final ExecutorService worker =
       Executors.newSingleThreadExecutor(
@@ -53,8 +42,8 @@ public final class HttpCall implements AutoCloseable {
           });
   private Optional<Duration> connectLimit = Optional.empty();
   private boolean isConnected;
-  private int status;
-  private int reachMillis = CONNECT_TIMEOUT_MILLIS;
+  private Optional<WebResponse> response = Optional.empty();
+private Duration reach = Duration.ofSeconds(5);
 
   /** The status and the body of a response. */
   @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
@@ -63,35 +52,16 @@ public final class HttpCall implements AutoCloseable {
   /**
    * Prepares a request, and sends nothing yet.
    *
-   * @param trust decides about the server's certificate; without it, the system's authorities do
    * @param timeout until the answer's head has arrived, and then for each read
    */
   public HttpCall(
       String method,
       URI uri,
       Map<String, String> headers,
-      Optional<SSLSocketFactory> trust,
-      Proxies proxies,
-      Duration timeout)
-      throws IOException {
-    // Without a default, the JDK would take 70 ms to load all authorities of the system. No call
-    // uses the default, because each one sets its factory.
-    trust.ifPresent(HttpsURLConnection::setDefaultSSLSocketFactory);
-    this.timeout = timeout;
-    connection = proxies.open(uri);
-    if (connection instanceof HttpsURLConnection secure) {
-      secure.setSSLSocketFactory(trust.orElseGet(() -> SystemTrust.SOCKETS));
-    }
-    connection.setRequestMethod(method);
-    headers.forEach(connection::setRequestProperty);
-    connection.setReadTimeout(Math.toIntExact(timeout.toMillis()));
-    connection.setInstanceFollowRedirects(false);
-  }
-
-  /** Connections are reused only for the same factory. */
-  private static final class SystemTrust {
-    static final SSLSocketFactory SOCKETS = (SSLSocketFactory) SSLSocketFactory.getDefault();
-  }
+      WebRequest.Server server, Duration timeout) {
+this.timeout = timeout;
+request = new WebRequest(server, method, uri, headers, timeout);
+}
 
   /**
    * Limits the time for the name lookup, TCP, a proxy's tunnel and TLS together. Socket timeouts
@@ -104,46 +74,30 @@ public final class HttpCall implements AutoCloseable {
 
   /** Sends the request, and reads the whole answer. Another call can then use the connection. */
   public Answer send(byte[] body, int maxAnswerBytes) throws IOException, InterruptedException {
-    connection.setConnectTimeout(reachMillis);
-    connection.setDoOutput(body.length > 0);
     try {
-      connect();
-
-      status = within(timeout, () -> request(body));
-      byte[] answer = within(timeout.multipliedBy(MAX_ROUNDS), () -> readAll(maxAnswerBytes + 1));
-      if (answer.length > maxAnswerBytes) {
-        throw new IOException("the answer has more than %d bytes".formatted(maxAnswerBytes));
-      }
-      // The JDK does not report an answer that is shorter than its head says.
-      if (answer.length < length()) {
-        throw new EOFException("its answer ended early");
-      }
-      return new Answer(status, answer);
-    } finally {
-      worker.shutdown();
+connect();
+WebResponse head = within(timeout, () -> request.send(body));
+response = Optional.of(head);
+return new Answer(head.status(), within(timeout.multipliedBy(MAX_ROUNDS), () -> request.finish(head, maxAnswerBytes)));
+} finally { close();
     }
   }
 
   /** Limits the time for TCP alone, which a busy machine does not prolong. */
   public HttpCall reachingWithin(Duration limit) {
-    reachMillis = Math.toIntExact(limit.toMillis());
+    reach = limit;
     return this;
   }
 
   /** Sends the request, and waits for the head of the answer. The caller must close the call. */
   public void open() throws IOException, InterruptedException {
-    connection.setConnectTimeout(connection.getReadTimeout());
-    status = within(timeout, connection::getResponseCode);
-    long lengths =
-        connection.getHeaderFields().entrySet().stream()
-            .filter(field -> "Content-Length".equalsIgnoreCase(field.getKey()))
-            .flatMap(field -> field.getValue().stream())
-            .distinct()
-            .count();
-    if (lengths > 1) {
-      throw new IOException("the server announces different lengths");
-    }
-  }
+    reach = timeout;
+connect();
+response = Optional.of(within(timeout, () -> request.send(new byte[0])));
+}
+
+/** Tells how the server was reached, and which certificate it has shown. */
+public Dialed connection() { return request.connection(); }
 
   /** Whether {@link #send} has reached the server, even if it failed afterwards. */
   public boolean isConnected() {
@@ -151,22 +105,22 @@ public final class HttpCall implements AutoCloseable {
   }
 
   public int status() {
-    return status;
+    return response.orElseThrow().status();
   }
 
   /** Returns an empty text for a missing header. */
   public String header(String name) {
-    return Objects.requireNonNullElse(connection.getHeaderField(name), "");
+    return response.orElseThrow().header(name);
   }
 
   /** The announced length of the body, or -1. */
   public long length() {
-    return isChunked() ? -1 : Math.max(-1, connection.getContentLengthLong());
+    return response.orElseThrow().length();
   }
 
   /** Whether the body has an end mark. Without the mark, {@link #read} fails. */
   public boolean isChunked() {
-    return header("Transfer-Encoding").equalsIgnoreCase("chunked");
+    return response.orElseThrow().isChunked();
   }
 
   /**
@@ -182,41 +136,18 @@ public final class HttpCall implements AutoCloseable {
         within(
             connectLimit.orElse(timeout),
             () -> {
-              connection.connect();
+              request.connect(reach);
               return true;
             });
   }
 
-  private int request(byte[] body) throws IOException {
-    if (body.length > 0) {
-      connection.getOutputStream().write(body);
-    }
-    return connection.getResponseCode();
-  }
-
-  private byte[] readAll(int mostBytes) throws IOException {
-    try (@Nullable InputStream content =
-        status < HttpURLConnection.HTTP_BAD_REQUEST
-            ? connection.getInputStream()
-            : connection.getErrorStream()) {
-      ByteArrayOutputStream all = new ByteArrayOutputStream();
-      byte[] piece = new byte[PIECE_BYTES];
-      while (content != null && all.size() < mostBytes) {
-        int count = readOrEnd(content, piece, 0);
-        if (count < 0) {
-          break;
-        }
-        all.write(piece, 0, count);
-      }
-      return all.toByteArray();
-    }
-  }
+  
 
   private int fill(byte[] piece) throws IOException {
-    InputStream body = connection.getInputStream();
+    WebResponse body = response.orElseThrow();
     int filled = 0;
-    while (filled < LEAST_BYTES || (filled < piece.length && body.available() > 0)) {
-      int count = readOrEnd(body, piece, filled);
+    while (filled < LEAST_BYTES || (filled < piece.length && body.hasInput())) {
+      int count = body.read(piece, filled);
       if (count < 0) {
         break;
       }
@@ -225,20 +156,7 @@ public final class HttpCall implements AutoCloseable {
     return filled;
   }
 
-  /**
-   * Returns -1 at an early end of a body with a length, as Java 17 does. Newer Javas throw there.
-   */
-  private int readOrEnd(InputStream body, byte[] piece, int offset) throws IOException {
-    try {
-      return body.read(piece, offset, piece.length - offset);
-    } catch (IOException e) {
-      // The JDK has no type for this.
-      if (!isChunked() && "Premature EOF".equals(e.getMessage())) {
-        return -1;
-      }
-      throw e;
-    }
-  }
+  
 
   /** The socket's timeout limits each pause of an answer, but not a trickle or the sending. */
   private <T> T within(Duration limit, Callable<T> step) throws IOException, InterruptedException {
@@ -255,19 +173,15 @@ public final class HttpCall implements AutoCloseable {
           && String.valueOf(late.getMessage()).startsWith("Read")) {
         throw stalled(e);
       }
-      // The JDK answers some malformed responses with an unchecked exception.
+      
       throw e.getCause() instanceof IOException problem
           ? problem
-          : new IOException("the answer is malformed", e);
+          : new IOException(e.getCause());
     }
   }
 
   private IOException stalled(Exception cause) {
-    // Closing TLS may wait for the server, too. Not in the common pool: it may have a single
-    // thread.
-    Thread closing = new Thread(connection::disconnect, "http-close");
-    closing.setDaemon(true);
-    closing.start();
+    request.close();
     String time =
         timeout.toSeconds() > 0
             ? Amounts.duration(timeout.toSeconds())
@@ -277,7 +191,7 @@ public final class HttpCall implements AutoCloseable {
 
   @Override
   public void close() {
-    worker.execute(connection::disconnect);
+    request.close();
     worker.shutdown();
   }
 }

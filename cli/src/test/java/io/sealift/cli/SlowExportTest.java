@@ -1,5 +1,6 @@
 package io.sealift.cli;
 
+import io.sealift.network.Proxies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -112,7 +113,7 @@ class SlowExportTest extends WithTransfers {
     TransferOffer offer =
         TransferOffer.of(
             ApiJson.decode(
-                ApiJson.encode(Objects.requireNonNull(answer.get())), DownloadJson.class));
+                ApiJson.encode(Objects.requireNonNull(answer.get())), DownloadJson.class), Proxies.NONE);
     Path file = directory.resolve("out.raw.part");
     DiskDownload download =
         new DiskDownload(

@@ -1,5 +1,7 @@
 package io.sealift.client;
 
+import io.sealift.network.Proxies;
+import io.sealift.http.WebRequest;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -39,7 +41,7 @@ class HttpCallTest {
 
   private Future<HttpCall.Answer> call(Duration timeout) throws IOException {
     URI uri = URI.create("http://127.0.0.1:" + server.getLocalPort());
-    HttpCall call = new HttpCall("GET", uri, Map.of(), Optional.empty(), Proxies.NONE, timeout);
+    HttpCall call = new HttpCall("GET", uri, Map.of(), WebRequest.Server.of(uri, Optional.empty(), Proxies.NONE), timeout);
     FutureTask<HttpCall.Answer> answer = new FutureTask<>(() -> call.send(new byte[0], BYTES));
     new Thread(answer).start();
     return answer;

@@ -1,5 +1,6 @@
 package io.sealift.api;
 
+import io.sealift.protocol.OtherAddresses;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.Endpoint;
 import java.util.List;
@@ -29,5 +30,5 @@ public record SitesJson(
    * @param endpoint its control port
    * @param publicKey Ed25519; it signs the agent's certificate, and lasts across restarts
    */
-  public record SiteAgentJson(Endpoint endpoint, String publicKey) {}
+  public record SiteAgentJson(Endpoint endpoint, String publicKey, Optional<OtherAddresses> others) {}
 }

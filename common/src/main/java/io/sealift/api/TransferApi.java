@@ -1,5 +1,6 @@
 package io.sealift.api;
 
+import io.sealift.protocol.OtherAddresses;
 import io.sealift.digest.DiskDigest;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotGeometry;
@@ -45,7 +46,7 @@ public final class TransferApi {
 
   /** Where to upload, as users see it. */
   public record UploadJson(
-      Endpoint endpoint, String certificateSha256, List<UploadDiskJson> disks) {}
+      Endpoint endpoint, String certificateSha256, List<UploadDiskJson> disks, Optional<OtherAddresses> others) {}
 
   public record UploadDiskJson(
       SnapshotId snapshotId,
@@ -68,7 +69,7 @@ public final class TransferApi {
       RegionId region,
       String transfer,
       List<DownloadDiskJson> disks,
-      Optional<String> notice) {}
+      Optional<String> notice, Optional<OtherAddresses> others) {}
 
   /**
    * A disk to download.

@@ -1,5 +1,9 @@
 package io.sealift.http;
 
+import io.sealift.network.Dialed;
+import io.sealift.network.Dialer;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.sealift.model.FailureCode;
@@ -7,8 +11,6 @@ import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
 import io.sealift.protocol.Endpoint;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
@@ -53,7 +55,7 @@ public final class BlockConnection implements AutoCloseable {
   private final Selector selector;
   private final Duration progress;
   private final ByteBuffer arrived = ByteBuffer.allocate(ResponseHead.MAX_BYTES).limit(0);
-  private long roundTripNanos;
+  private final long roundTripNanos;
   private boolean answered;
   private boolean broken;
 
@@ -63,53 +65,26 @@ public final class BlockConnection implements AutoCloseable {
   private boolean chunked;
   private boolean inChunk;
 
-  private BlockConnection(Endpoint endpoint, Duration progress) throws IOException {
-    this.endpoint = endpoint;
-    this.progress = progress;
-    this.selector = Selector.open();
-    try {
-      this.channel = SocketChannel.open();
-    } catch (IOException e) {
-      selector.close();
-      throw e;
-    }
-  }
+  private BlockConnection(Dialed dialed, Duration progress) throws IOException {
+this.endpoint = dialed.way().endpoint();
+this.progress = progress;
+this.channel = dialed.channel();
+this.roundTripNanos = dialed.roundTripNanos();
+try {
+channel.configureBlocking(false);
+this.selector = Selector.open();
+} catch (IOException e) { dialed.close(); throw e; }
+}
 
-  public static BlockConnection open(Endpoint endpoint, Timeouts timeouts, StopSignal stop)
-      throws FailureException {
-    try {
-      BlockConnection connection = new BlockConnection(endpoint, timeouts.progress());
-      boolean connected = false;
-      try {
-        connection.connect(timeouts.connect(), stop);
-        connected = true;
-        return connection;
-      } finally {
-        if (!connected) {
-          connection.close();
-        }
-      }
-    } catch (IOException e) {
-      throw failure(endpoint, e);
-    }
-  }
+public static BlockConnection open(Endpoint endpoint, Timeouts timeouts, StopSignal stop) throws FailureException {
+return open(Dialer.of(endpoint), timeouts, stop);
+}
 
-  private void connect(Duration timeout, StopSignal stop) throws IOException, FailureException {
-    InetSocketAddress address =
-        new InetSocketAddress(endpoint.host().replaceAll("[\\[\\]]", ""), endpoint.port());
-    if (address.isUnresolved()) {
-      throw failure("its name does not resolve");
-    }
-    channel.configureBlocking(false);
-    channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-    long begin = System.nanoTime();
-    if (!channel.connect(address)) {
-      while (!channel.finishConnect()) {
-        await(SelectionKey.OP_CONNECT, begin, timeout, stop);
-      }
-    }
-    roundTripNanos = System.nanoTime() - begin;
-  }
+public static BlockConnection open(Dialer port, Timeouts timeouts, StopSignal stop) throws FailureException {
+try {
+return new BlockConnection(port.open(timeouts.connect(), stop::check), timeouts.progress());
+} catch (IOException e) { throw failure(port.endpoint(), e); }
+}
 
   public Endpoint endpoint() {
     return endpoint;
@@ -333,7 +308,7 @@ public final class BlockConnection implements AutoCloseable {
     if (System.nanoTime() - since > timeout.toNanos()) {
       throw failure(
           switch (operation) {
-            case SelectionKey.OP_CONNECT -> "it does not accept a connection";
+            
             case SelectionKey.OP_WRITE -> "it took no byte for %d s".formatted(timeout.toSeconds());
             default ->
                 answered
@@ -352,8 +327,11 @@ public final class BlockConnection implements AutoCloseable {
     return new FailureException(FailureCode.SOURCE_UNREACHABLE, message(endpoint, reason));
   }
 
-  private static FailureException failure(Endpoint endpoint, IOException cause) {
-    String reason = Objects.toString(cause.getMessage(), cause.getClass().getSimpleName());
+  /** A {@code SOURCE_UNREACHABLE} for a connection to this endpoint. */
+public static FailureException failure(Endpoint endpoint, IOException cause) {
+String reason = Objects.toString(cause.getMessage(), cause.getClass().getSimpleName());
+if (cause instanceof UnknownHostException) { reason = "its name does not resolve"; }
+else if (cause instanceof SocketTimeoutException) { reason = "it does not accept a connection"; }
     return new FailureException(FailureCode.SOURCE_UNREACHABLE, message(endpoint, reason), cause);
   }
 

@@ -1,5 +1,6 @@
 package io.sealift.kafka;
 
+import io.sealift.protocol.Endpoint;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.schedule.Schedule;
 import io.sealift.telemetry.CertificateGauges;
@@ -8,7 +9,6 @@ import io.sealift.tls.Pem;
 import io.sealift.tls.ShownCertificate;
 import io.sealift.tls.TlsCertificate;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -86,8 +86,7 @@ public final class BrokerCertificates implements AutoCloseable {
   }
 
   private static X509Certificate read(KafkaSettings settings, String server) throws IOException {
-    InetSocketAddress address =
-        new InetSocketAddress(Utils.getHost(server.strip()), Utils.getPort(server.strip()));
+    Endpoint address = Endpoint.of(Utils.getHost(server.strip()), Utils.getPort(server.strip()));
     return ShownCertificate.of(address, own(settings), TIMEOUT);
   }
 

@@ -1,16 +1,21 @@
 package io.sealift.kafka;
 
+import io.sealift.network.Dialed;
+import io.sealift.network.Dialer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import io.sealift.protocol.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.stream.Stream;
 
 /** Tests the connection from this machine to Kafka. Thread-safe. */
 public final class KafkaRoute {
-  private static final int TIMEOUT_MILLIS = 10_000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+private static final Set<String> WITH_DEAD_ADDRESS = ConcurrentHashMap.newKeySet();
 
   private KafkaRoute() {}
 
@@ -22,30 +27,16 @@ public final class KafkaRoute {
    * @throws IOException if none accepts a connection
    */
   public static String ownAddress(String servers) throws IOException {
-    String reason = "";
-    for (Endpoint server :
-        Stream.of(servers.split(",", -1)).map(String::strip).map(Endpoint::parse).toList()) {
-      try {
-        return connect(server);
-      } catch (UnknownHostException e) {
-        reason = "the name is unknown here; add it to DNS or /etc/hosts";
-      } catch (IOException e) {
-        reason = "%s; start it, or open its port for this machine".formatted(e.getMessage());
-      }
-    }
-    throw new IOException("cannot reach Kafka at %s: %s".formatted(servers, reason));
-  }
+    List<Endpoint> brokers = Stream.of(servers.split(",", -1)).map(String::strip).map(Endpoint::parse).toList();
+try (Dialed broker = Dialer.of(brokers).open(TIMEOUT)) {
+if (!broker.socket().getInetAddress().equals(InetAddress.getByName(broker.way().endpoint().host()))) { WITH_DEAD_ADDRESS.add(servers); }
+return broker.socket().getLocalAddress().getHostAddress();
+} catch (IOException e) {
+String reason = e instanceof UnknownHostException ? "the name is unknown here; add it to DNS or /etc/hosts" : "%s; start it, or open its port for this machine".formatted(e.getMessage());
+throw new IOException("cannot reach Kafka at %s: %s".formatted(servers, reason), e);
+}
+}
 
-  private static String connect(Endpoint server) throws IOException {
-    IOException failure = new UnknownHostException(server.host());
-    for (InetAddress address : InetAddress.getAllByName(server.host())) {
-      try (Socket socket = new Socket()) {
-        socket.connect(new InetSocketAddress(address, server.port()), TIMEOUT_MILLIS);
-        return socket.getLocalAddress().getHostAddress();
-      } catch (IOException e) {
-        failure = e;
-      }
-    }
-    throw failure;
-  }
+/** Whether a broker has accepted at another address than the first one of its name. */
+static boolean hasDeadAddress(String servers) { return WITH_DEAD_ADDRESS.contains(servers); }
 }

@@ -1,13 +1,14 @@
 package io.sealift.tls;
 
+import io.sealift.network.Dialed;
+import io.sealift.network.Dialer;
+import io.sealift.protocol.Endpoint;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocket;
 
 /**
  * Reads the certificate that a server presents, even if it has expired or is not trusted. Sends no
@@ -24,13 +25,9 @@ public final class ShownCertificate {
    * @throws IOException if the server does not answer, or does not use TLS
    */
   public static X509Certificate of(
-      InetSocketAddress server, Optional<TlsCertificate> own, Duration timeout) throws IOException {
-    int millis = Math.toIntExact(timeout.toMillis());
-    try (SSLSocket socket = (SSLSocket) trustingAll(own).getSocketFactory().createSocket()) {
-      socket.connect(server, millis);
-      socket.setSoTimeout(millis);
-      socket.startHandshake();
-      return (X509Certificate) socket.getSession().getPeerCertificates()[0];
+      Endpoint server, Optional<TlsCertificate> own, Duration timeout) throws IOException {
+    try (Dialed dialed = Dialer.of(server).openTls(trustingAll(own).getSocketFactory(), timeout, timeout)) {
+return dialed.certificate();
     }
   }
 

@@ -1,12 +1,12 @@
 package io.sealift.tls;
 
+import io.sealift.protocol.Endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,7 +38,7 @@ class ShownCertificateTest {
 
       assertThat(
               ShownCertificate.of(
-                  (InetSocketAddress) server.getLocalSocketAddress(), Optional.empty(), TIMEOUT))
+                  new Endpoint("localhost", server.getLocalPort()), Optional.empty(), TIMEOUT))
           .isEqualTo(expired.certificate());
       served.join();
     }
@@ -58,7 +58,7 @@ class ShownCertificateTest {
       assertThatThrownBy(
               () ->
                   ShownCertificate.of(
-                      (InetSocketAddress) silent.getLocalSocketAddress(),
+                      new Endpoint("localhost", silent.getLocalPort()),
                       Optional.empty(),
                       Duration.ofMillis(50)))
           .isInstanceOf(IOException.class);

@@ -1,5 +1,11 @@
 package io.sealift.agent;
 
+import io.sealift.config.Loopback;
+import io.sealift.network.AgentPorts;
+import io.sealift.network.MachineAddresses;
+import io.sealift.protocol.OtherAddresses;
+import java.util.List;
+import java.util.Optional;
 import io.sealift.agent.server.BlockServer;
 import io.sealift.agent.server.ControlServer;
 import io.sealift.agent.server.Futures;
@@ -16,8 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where others reach this agent. Unless the settings name a host, that is the machine's address on
- * the way to Kafka, which DHCP may change at any time. Thread-safe.
+ * Where others reach this agent. Unless the settings name a host, its first address is the machine's on the way to Kafka. The machine's other addresses follow. DHCP or a VPN may change them at any time. Thread-safe.
  */
 final class AgentEndpoints {
   /** The time between two calls of {@link #follow}. */
@@ -28,7 +33,8 @@ final class AgentEndpoints {
 
   private final RegionAgentSettings settings;
   private volatile String ownHost;
-  private volatile int blockPort;
+  private volatile List<String> machine = MachineAddresses.list();
+private volatile int blockPort;
   private volatile int controlPort;
 
   AgentEndpoints(RegionAgentSettings settings) {
@@ -46,12 +52,18 @@ final class AgentEndpoints {
     return Futures.await(listen.apply(settings.bindHost(), port), "open port " + port);
   }
 
-  /**
+  /** Returns whether an address has changed. */
+boolean follow() {
+List<String> before = machine;
+machine = MachineAddresses.list();
+return followFirst() || !before.equals(machine);
+}
+
+/**
    * Looks for the machine's address, and returns whether it has changed. Uses the network only when
    * the machine has lost the last address, so an idle site sends nothing.
    */
-  boolean follow() {
-    if (!ALL_ADDRESSES.contains(settings.bindHost()) || hasAddress()) {
+  private boolean followFirst() { if (!ALL_ADDRESSES.contains(settings.bindHost()) || hasAddress()) {
       return false;
     }
     try {
@@ -85,7 +97,19 @@ final class AgentEndpoints {
     return Endpoint.of(host(), settings.ports().advertisedControl().orElse(controlPort));
   }
 
-  /** The control port at the machine's own address, even if the settings name another. */
+  /** A first address on the loopback device says that the agent is for this machine alone. */
+AgentPorts ports() {
+Endpoint first = control();
+String bound = Endpoint.inUrl(settings.bindHost());
+List<String> hosts = machine.stream()
+.filter(host -> ALL_ADDRESSES.contains(bound) || host.equals(bound))
+.filter(host -> !new Endpoint(host, controlPort).equals(first))
+.limit(OtherAddresses.MAX_HOSTS).toList();
+if (hosts.isEmpty() || Loopback.isLoopback(first.host())) { return new AgentPorts(first, Optional.empty()); }
+return new AgentPorts(first, Optional.of(new OtherAddresses(hosts, Optional.of(controlPort).filter(port -> port != first.port()), Optional.of(blockPort).filter(port -> port != block().port()))));
+}
+
+/** The control port at the machine's own address, even if the settings name another. */
   Endpoint own() {
     return Endpoint.of(ownHost, controlPort);
   }

@@ -358,7 +358,7 @@ final class AgentServices implements AutoCloseable {
         status,
         keyProtection,
         clock.instant(),
-        Optional.empty());
+        Optional.empty(), endpoints.ports().others());
   }
 
   /** Why the store does not work. Never waits. */

@@ -150,7 +150,7 @@ public final class RegionAgent implements AutoCloseable {
         new AgentName(settings.region(), settings.agentId()),
         services.admission().identity().storeId(),
         StoreLock.stateDirectory(settings.storeDirectory(), settings.agentId()),
-        services.endpoints()::control);
+        services.endpoints()::ports);
   }
 
   private Kms keyService(RegionAgentSettings settings, Telemetry telemetry) {

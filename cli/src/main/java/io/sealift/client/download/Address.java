@@ -1,6 +1,6 @@
 package io.sealift.client.download;
 
-import io.sealift.client.Urls;
+import io.sealift.network.Urls;
 import io.sealift.client.nbd.NbdAddress;
 import java.net.URI;
 import java.net.URISyntaxException;

@@ -1,7 +1,9 @@
 package io.sealift.client.download;
 
+import io.sealift.http.WebRequest;
+import io.sealift.network.ProxyException;
 import io.sealift.client.HttpCall;
-import io.sealift.client.Proxies;
+import io.sealift.network.Proxies;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -159,7 +161,7 @@ public final class WebClient {
     String server;
     try {
       server = current.target().getHost() + proxies.route(current.target());
-      response = new HttpCall("GET", current.target(), all, trust(current), proxies, stall);
+      response = new HttpCall("GET", current.target(), all, WebRequest.Server.of(current.target(), trust(current), proxies), stall);
     } catch (IOException e) {
       throw CommandFailure.usage(reason(e), e);
     }
@@ -172,8 +174,8 @@ public final class WebClient {
       throw e;
     } catch (IOException e) {
       response.close();
-      String reason = "cannot reach %s: %s".formatted(server, reason(e));
-      if (isUntrusted(e) || (!wasAnswered && isUnreachable(e))) {
+      String reason = e instanceof ProxyException ? reason(e) : "cannot reach %s: %s".formatted(server, reason(e));
+      if (isUntrusted(e) || (!wasAnswered && (e instanceof ProxyException || isUnreachable(e)))) {
         throw failure(ExitCode.FAILED, address, reason);
       }
       throw new IOException(reason, e);

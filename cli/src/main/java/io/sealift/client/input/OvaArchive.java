@@ -3,7 +3,7 @@ package io.sealift.client.input;
 import static io.sealift.client.format.ImageRefusedException.refuseIf;
 
 import io.sealift.api.BootFindings;
-import io.sealift.client.Urls;
+import io.sealift.network.Urls;
 import io.sealift.client.download.ChecksumLine;
 import io.sealift.client.format.ConversionException;
 import io.sealift.client.format.DiskSource;

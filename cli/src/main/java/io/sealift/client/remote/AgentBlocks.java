@@ -162,7 +162,7 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
   }
 
   private Route connect(DownloadJson answer) throws IOException, InterruptedException {
-    TransferOffer offer = TransferOffer.of(answer);
+    TransferOffer offer = image.offers().offer(answer);
     AgentClient agent = new AgentClient(offer);
     TransferOffer.OfferedDisk offered = offer.disks().get(number);
     try {
@@ -170,7 +170,7 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
           agent, offered, agent.read(offered, TransferOffer.transferOf(answer.transfer())));
     } catch (IOException e) {
       throw new IOException(
-          "cannot use the agent at %s: %s".formatted(offer.endpoint(), e.getMessage()), e);
+          "cannot use the agent at %s: %s".formatted(answer.endpoint(), e.getMessage()), e);
     }
   }
 

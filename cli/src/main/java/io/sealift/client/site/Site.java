@@ -1,5 +1,6 @@
 package io.sealift.client.site;
 
+import io.sealift.network.Proxies;
 import io.sealift.api.ApiRoute;
 import io.sealift.api.ImageJson;
 import io.sealift.api.SitesJson.SiteAgentJson;
@@ -35,13 +36,15 @@ public final class Site {
   private final SavedSite saved;
   private final AccountId account;
   private final AccessKey key;
-  private final Notes notes;
+  private final Proxies proxies;
+private final Notes notes;
   private final AtomicBoolean isAlone = new AtomicBoolean();
   private volatile Optional<SiteConnection> connection = Optional.empty();
 
   private record Reply<A>(SiteConnection from, A answer) {}
 
-  Site(SavedSite saved, AccountId account, AccessKey key, Notes notes) {
+  Site(SavedSite saved, AccountId account, AccessKey key, Proxies proxies, Notes notes) {
+this.proxies = proxies;
     this.saved = saved;
     this.account = account;
     this.key = key;
@@ -61,7 +64,7 @@ public final class Site {
   boolean answers() throws InterruptedException {
     for (SiteAgentJson agent : saved.agents()) {
       try {
-        var unused = SiteConnection.greet(saved.region(), agent, key);
+        var unused = SiteConnection.greet(saved.region(), agent, key, proxies);
         return true;
       } catch (IOException e) {
         // The next agent may answer.
@@ -114,12 +117,12 @@ public final class Site {
               reply.from().proof().text()));
     }
     return new DownloadJson(
-        reply.from().endpoint(),
+        reply.from().agent().endpoint(),
         reply.from().greeting().certificateSha256(),
         saved.region(),
         reply.answer().transfer(),
         disks,
-        Optional.empty());
+        Optional.empty(), reply.from().agent().others());
   }
 
   private static SiteImage granted(SiteImage entry) throws RestFailure {
@@ -163,7 +166,7 @@ public final class Site {
     Collections.shuffle(agents);
     for (SiteAgentJson agent : agents) {
       try {
-        SiteConnection greeted = SiteConnection.greet(saved.region(), agent, key);
+        SiteConnection greeted = SiteConnection.greet(saved.region(), agent, key, proxies);
         note(greeted.greeting().alone());
         connection = Optional.of(greeted);
         return new Reply<>(greeted, greeted.call(route, request));

@@ -1,14 +1,19 @@
 package io.sealift.client.site;
 
+import io.sealift.delta.LinkSpeed.Way;
+import io.sealift.http.WebRequest;
+import io.sealift.network.AgentPorts;
+import io.sealift.network.Dialer;
+import java.util.ArrayList;
+import java.util.List;
 import io.sealift.api.ApiRoute;
 import io.sealift.api.ErrorJson;
 import io.sealift.api.SitesJson.SiteAgentJson;
 import io.sealift.client.ApiJson;
 import io.sealift.client.HttpCall;
-import io.sealift.client.Proxies;
+import io.sealift.network.Proxies;
 import io.sealift.client.RestFailure;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.Endpoint;
 import io.sealift.signature.AccessKey;
 import io.sealift.tls.CertificateTrust;
 import io.sealift.view.HostApi;
@@ -17,19 +22,15 @@ import io.sealift.view.HostProof;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
-import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
-import javax.net.ssl.SSLSocketFactory;
 
 /**
  * One agent that has proved itself, and this host's proof for it. It is useless after a restart of
  * the agent, and after 30 minutes. Safe for use by many threads.
  */
 record SiteConnection(
-    Endpoint endpoint, SSLSocketFactory trust, Greeting greeting, HostProof proof) {
+    SiteAgentJson agent, WebRequest.Server server, Greeting greeting, HostProof proof) {
   /** The agent is nearby. This is enough for one lost packet. */
   private static final Duration REACH = Duration.ofMillis(1500);
 
@@ -40,58 +41,62 @@ record SiteConnection(
   private static final int MAX_LIST_BYTES = 128 << 20;
 
   /** Makes a proof only if the saved key has signed the certificate of the agent. */
-  static SiteConnection greet(RegionId region, SiteAgentJson agent, AccessKey key)
+  static SiteConnection greet(RegionId region, SiteAgentJson agent, AccessKey key, Proxies proxies)
       throws IOException, InterruptedException {
-    // The first certificate becomes the pin, so that the next request can use the same connection.
-    AtomicReference<String> pin = new AtomicReference<>("");
-    SSLSocketFactory trust =
-        CertificateTrust.context(
-                certificate -> {
-                  String shown = CertificateTrust.sha256(certificate);
-                  if (!pin.updateAndGet(old -> old.isEmpty() ? shown : old).equals(shown)) {
-                    throw new CertificateException("the agent's certificate has changed");
-                  }
-                })
-            .getSocketFactory();
-    Greeting greeting;
+    List<Way> left = new ArrayList<>(new AgentPorts(agent.endpoint(), agent.others()).control().orThrough(proxies).ways());
+List<IOException> problems = new ArrayList<>();
+while (true) {
+// Only the greeting tells the agent from a machine with the same address in another network.
+Dialer rest = new Dialer(left);
+var anybody = new WebRequest.Server(rest, CertificateTrust.context(any -> {}).getSocketFactory());
+HttpCall call = prepare(anybody, HostApi.GREET, Map.of());
+try {
+Greeting greeting = greeting(call, region, agent);
+var server = new WebRequest.Server(rest, CertificateTrust.pinned(greeting.certificateSha256()).getSocketFactory());
+// The greeting has proved its own connection, which saves a handshake.
+anybody.handOver(server);
+HostProof proof = HostProof.of(key, region, greeting.challenge());
+if (HostProof.parse(proof.text()).isEmpty()) { throw new IOException("its greeting is malformed"); }
+return new SiteConnection(agent, server, greeting, proof);
+} catch (IOException e) {
+problems.add(e);
+if (!call.isConnected() || !left.remove(call.connection().way().withoutAddress()) || left.isEmpty()) { throw problems.get(0); }
+}
+}
+}
+
+
+
+private static Greeting greeting(HttpCall call, RegionId region, SiteAgentJson agent) throws IOException, InterruptedException {
+Greeting greeting;
     try {
-      greeting = send(agent.endpoint(), trust, HostApi.GREET, Map.of(), new byte[0]);
+      greeting = send(call, HostApi.GREET, new byte[0]);
     } catch (RestFailure e) {
       // Anybody may have sent this refusal.
       throw new IOException("it does not greet: " + e.reason(), e);
     }
-    if (!greeting.certificateSha256().equals(pin.get())
-        || !greeting.challenge().startsWith(pin.get())
+    String shown = CertificateTrust.sha256(call.connection().certificate());
+if (!greeting.certificateSha256().equals(shown) || !greeting.challenge().startsWith(shown)
         || !greeting.isOf(region, agent.publicKey())) {
       throw new IOException(
           "it cannot prove that it belongs to the region; if it is new, log in again when the link"
-              + " is up");
-    }
-    HostProof proof = HostProof.of(key, region, greeting.challenge());
-    if (HostProof.parse(proof.text()).isEmpty()) {
-      throw new IOException("its greeting is malformed");
-    }
-    return new SiteConnection(agent.endpoint(), trust, greeting, proof);
-  }
+              + " is up"); }
+return greeting; }
 
   <Q, A> A call(ApiRoute<Q, A> route, Q request) throws IOException, InterruptedException {
     Map<String, String> headers =
         Map.of(
             "Authorization", "Sealift-Ticket " + proof.text(), "Content-Type", "application/json");
-    return send(endpoint, trust, route, headers, ApiJson.encode(request));
+    return send(prepare(server, route, headers), route, ApiJson.encode(request));
   }
 
-  private static <A> A send(
-      Endpoint agent,
-      SSLSocketFactory trust,
-      ApiRoute<?, A> route,
-      Map<String, String> headers,
-      byte[] body)
-      throws IOException, InterruptedException {
-    URI uri = URI.create("https://" + agent + route.path());
-    HttpCall.Answer answer =
-        new HttpCall(route.method(), uri, headers, Optional.of(trust), Proxies.NONE, TIMEOUT)
-            .reachingWithin(REACH)
+  private static HttpCall prepare(WebRequest.Server agent, ApiRoute<?, ?> route, Map<String, String> headers) {
+URI uri = URI.create("https://" + agent.dialer().endpoint() + route.path());
+return new HttpCall(route.method(), uri, headers, agent, TIMEOUT).reachingWithin(REACH);
+}
+
+private static <A> A send(HttpCall call, ApiRoute<?, A> route, byte[] body) throws IOException, InterruptedException {
+HttpCall.Answer answer = call
             .send(body, route.equals(HostApi.FIND_IMAGES) ? MAX_LIST_BYTES : MAX_ANSWER_BYTES);
     if (answer.status() == HttpURLConnection.HTTP_OK) {
       try {

@@ -1,12 +1,16 @@
 package io.sealift.client.transfer;
 
+import io.sealift.delta.LinkSpeed.Way;
+import io.sealift.http.WebRequest;
+import io.sealift.network.AgentPorts;
+import io.sealift.network.Dialer;
+import io.sealift.network.ProxyException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.api.Open;
 import io.sealift.cipher.TransferCipher;
 import io.sealift.client.ApiJson;
 import io.sealift.client.HttpCall;
-import io.sealift.client.Proxies;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.delta.ReadRequest;
 import io.sealift.delta.RefusedByPeerException;
@@ -33,7 +37,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLSocketFactory;
 
 /**
  * Uploads segments to an agent and downloads them. Each transfer has a new key, which the agent
@@ -60,11 +63,17 @@ public final class AgentClient {
 
   private final SecureRandom random = new SecureRandom();
 
-  private final SSLSocketFactory trust;
+  private final WebRequest.Server server;
+private final AgentPorts ports;
   private final Endpoint endpoint;
   private final Duration stallLimit;
 
-  private record CodedReason(Open<FailureCode> code, String message) {
+  /** A transfer that the agent expects at its block port. */
+record Announced(Dialer port, String transferId) {
+Endpoint endpoint() { return port.endpoint(); }
+}
+
+private record CodedReason(Open<FailureCode> code, String message) {
     /** Returns empty for a refusal that is only a line of text. */
     static Optional<CodedReason> of(String body) {
       try {
@@ -89,9 +98,10 @@ public final class AgentClient {
   }
 
   AgentClient(TransferOffer offer, Duration stallLimit) {
-    endpoint = offer.endpoint();
+    ports = offer.agent();
+endpoint = ports.first();
     this.stallLimit = stallLimit;
-    trust = CertificateTrust.pinned(offer.certificateSha256()).getSocketFactory();
+    server = new WebRequest.Server(ports.control().orThrough(offer.proxies()), CertificateTrust.pinned(offer.certificateSha256()).getSocketFactory());
   }
 
   @FunctionalInterface
@@ -151,13 +161,15 @@ public final class AgentClient {
   }
 
   /** Fills the array with a new key, and gives it to the agent. */
-  private SegmentTransfer.Ready announce(
+  private Announced announce(
       TransferOffer.OfferedDisk disk, String path, Transfer transfer, byte[] key)
       throws IOException, InterruptedException {
     random.nextBytes(key);
     SegmentTransfer.Start start =
         new SegmentTransfer.Start(Base64.getEncoder().encodeToString(key), Optional.of(transfer));
-    return ready(call("POST", path, disk, ApiJson.encode(start), MAX_ANSWER_BYTES));
+    HttpCall call = prepare("POST", path, disk);
+byte[] answer = send(call, ApiJson.encode(start), MAX_ANSWER_BYTES);
+return ready(answer, call.connection().way());
   }
 
   private BlockConnection.Timeouts timeouts() {
@@ -168,10 +180,9 @@ public final class AgentClient {
    * Takes only the port from the agent's answer, so that an agent cannot send the client to another
    * machine.
    */
-  SegmentTransfer.Ready ready(byte[] answer) throws IOException {
+  Announced ready(byte[] answer, Way proved) throws IOException {
     SegmentTransfer.Ready ready = decode(answer, SegmentTransfer.Ready.class);
-    return new SegmentTransfer.Ready(
-        new Endpoint(endpoint.host(), ready.endpoint().port()), ready.transferId());
+    return new Announced(ports.block(proved, ready.endpoint().port()), ready.transferId());
   }
 
   static void requireNoInterrupt() throws FailureException {
@@ -184,7 +195,7 @@ public final class AgentClient {
   public DiskHashes hashes(TransferOffer.OfferedDisk disk)
       throws IOException, InterruptedException {
     byte[] answer =
-        call("GET", path("downloads", disk, "hashes"), disk, new byte[0], MAX_LIST_BYTES);
+        send(prepare("GET", path("downloads", disk, "hashes"), disk), new byte[0], MAX_LIST_BYTES);
     DiskHashes hashes;
     try {
       String encoded = decode(answer, SegmentTransfer.SegmentList.class).hashes();
@@ -202,7 +213,8 @@ public final class AgentClient {
 
   /** Converts a failure of a transfer, so that its type says whether a retry can help. */
   static IOException failure(FailureException e) {
-    return e.code().blamesSource()
+    if (e.getCause() instanceof ProxyException proxy) { return proxy; }
+return e.code().blamesSource()
         ? new WrongDataException(String.valueOf(e.getMessage()), e)
         : LocalFileException.of(e);
   }
@@ -215,25 +227,19 @@ public final class AgentClient {
     }
   }
 
-  private byte[] call(
-      String method, String path, TransferOffer.OfferedDisk disk, byte[] body, int maxBytes)
-      throws IOException, InterruptedException {
+  private HttpCall prepare(String method, String path, TransferOffer.OfferedDisk disk) {
     Map<String, String> headers =
         Map.of(
             "Authorization", "Sealift-Ticket " + disk.ticket(), "Content-Type", "application/json");
-    HttpCall call =
-        new HttpCall(
-            method,
-            URI.create("https://" + endpoint + path),
-            headers,
-            Optional.of(trust),
-            Proxies.NONE,
-            stallLimit);
+    return new HttpCall(method, URI.create("https://" + endpoint + path), headers, server, stallLimit);
+}
+
+private byte[] send(HttpCall call, byte[] body, int maxBytes) throws IOException, InterruptedException {
     HttpCall.Answer answer;
     try {
       answer = call.send(body, maxBytes);
     } catch (IOException e) {
-      if (call.isConnected() || e instanceof SSLException) {
+      if (call.isConnected() || e instanceof SSLException || e instanceof ProxyException) {
         throw e;
       }
       throw new IOException(

@@ -20,9 +20,9 @@ final class AgentWire implements SealedChannel.Wire, AutoCloseable {
   }
 
   /** Starts the request of an announced transfer. */
-  static AgentWire open(SegmentTransfer.Ready ready, String path, BlockConnection.Timeouts timeouts)
+  static AgentWire open(AgentClient.Announced ready, String path, BlockConnection.Timeouts timeouts)
       throws FailureException {
-    BlockConnection connection = BlockConnection.open(ready.endpoint(), timeouts, StopSignal.NONE);
+    BlockConnection connection = BlockConnection.open(ready.port(), timeouts, StopSignal.NONE);
     try {
       connection.send(
           BlockConnection.head(

@@ -112,10 +112,12 @@ public final class DownloadOffers implements TransferOffer.Source {
     return answer;
   }
 
-  @Override
+  public TransferOffer offer(DownloadJson answer) throws IOException { return TransferOffer.of(answer, sites.client().proxies()); }
+
+@Override
   public TransferOffer fetch() throws IOException, InterruptedException {
     try {
-      return TransferOffer.of(ask());
+      return offer(ask());
     } catch (RestFailure e) {
       // A transfer ends at a refusal, and tries again after other failures.
       throw isFinal(e) ? e : new IOException(e.reason(), e);

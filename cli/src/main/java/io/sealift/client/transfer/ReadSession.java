@@ -11,7 +11,6 @@ import io.sealift.http.BlockConnection;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
 import io.sealift.protocol.BlockBitmap;
-import io.sealift.protocol.SegmentTransfer;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -28,7 +27,7 @@ public final class ReadSession implements AutoCloseable {
 
   private record Idle(BlockConnection connection, long sinceNanos) {}
 
-  private final SegmentTransfer.Ready ready;
+  private final AgentClient.Announced ready;
   private final byte[] key;
   private final AtomicLong requests = new AtomicLong();
 
@@ -36,7 +35,7 @@ public final class ReadSession implements AutoCloseable {
   private final Deque<Idle> idle = new ArrayDeque<>();
   private boolean closed;
 
-  ReadSession(SegmentTransfer.Ready ready, byte[] key) {
+  ReadSession(AgentClient.Announced ready, byte[] key) {
     this.ready = ready;
     this.key = key;
   }
@@ -92,8 +91,7 @@ public final class ReadSession implements AutoCloseable {
         return idle.removeFirst().connection();
       }
     }
-    return BlockConnection.open(
-        ready.endpoint(), BlockConnection.Timeouts.DEFAULT, StopSignal.NONE);
+    return BlockConnection.open(ready.port(), BlockConnection.Timeouts.DEFAULT, StopSignal.NONE);
   }
 
   private synchronized void release(BlockConnection connection, boolean isReusable) {

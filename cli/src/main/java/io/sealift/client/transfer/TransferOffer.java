@@ -1,5 +1,7 @@
 package io.sealift.client.transfer;
 
+import io.sealift.network.AgentPorts;
+import io.sealift.network.Proxies;
 import io.sealift.api.TransferApi;
 import io.sealift.api.TransferApi.DownloadJson;
 import io.sealift.api.TransferApi.UploadJson;
@@ -7,7 +9,6 @@ import io.sealift.client.ApiClient;
 import io.sealift.digest.DiskDigest;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
  *
  * @param certificateSha256 SHA-256 of the agent's certificate, 64 hexadecimal digits
  */
-public record TransferOffer(Endpoint endpoint, String certificateSha256, List<OfferedDisk> disks) {
+public record TransferOffer(AgentPorts agent, Proxies proxies, String certificateSha256, List<OfferedDisk> disks) {
 
   private static final int MAX_DISKS = 64;
 
@@ -67,12 +68,12 @@ public record TransferOffer(Endpoint endpoint, String certificateSha256, List<Of
 
   /** Asks a coordinator where to upload the disks of an import. */
   public static Source ofUpload(ApiClient client, String jobId) {
-    return () -> of(client.call(TransferApi.UPLOAD_IMPORT.of(jobId)));
+    return () -> of(client.call(TransferApi.UPLOAD_IMPORT.of(jobId)), client.proxies());
   }
 
-  public static TransferOffer of(DownloadJson answer) throws IOException {
+  public static TransferOffer of(DownloadJson answer, Proxies proxies) throws IOException {
     return of(
-        answer.endpoint(),
+        new AgentPorts(answer.endpoint(), answer.others()), proxies,
         answer.certificateSha256(),
         answer.disks().stream()
             .map(
@@ -85,9 +86,9 @@ public record TransferOffer(Endpoint endpoint, String certificateSha256, List<Of
                         Set.of())));
   }
 
-  private static TransferOffer of(UploadJson answer) throws IOException {
+  private static TransferOffer of(UploadJson answer, Proxies proxies) throws IOException {
     return of(
-        answer.endpoint(),
+        new AgentPorts(answer.endpoint(), answer.others()), proxies,
         answer.certificateSha256(),
         answer.disks().stream()
             .map(
@@ -102,10 +103,10 @@ public record TransferOffer(Endpoint endpoint, String certificateSha256, List<Of
                             .collect(Collectors.toSet()))));
   }
 
-  private static TransferOffer of(Endpoint agent, String certificate, Stream<OfferedDisk> disks)
+  private static TransferOffer of(AgentPorts agent, Proxies proxies, String certificate, Stream<OfferedDisk> disks)
       throws IOException {
     try {
-      return new TransferOffer(agent, certificate, disks.toList());
+      return new TransferOffer(agent, proxies, certificate, disks.toList());
     } catch (IllegalArgumentException e) {
       throw new IOException("cannot read the coordinator's offer: " + e.getMessage(), e);
     }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SavedSitesTest {
   private static final RegionId SOUTH = new RegionId("south");
   private static final List<SiteAgentJson> AGENTS =
-      List.of(new SiteAgentJson(new Endpoint("agent", 8443), "agent-key"));
+      List.of(new SiteAgentJson(new Endpoint("agent", 8443), "agent-key", Optional.empty()));
 
   @TempDir Path home;
 

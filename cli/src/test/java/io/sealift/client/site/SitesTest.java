@@ -107,7 +107,7 @@ class SitesTest {
     return new SiteJson(
         region,
         Stream.of(ports)
-            .map(port -> new SiteAgentJson(new Endpoint("127.0.0.1", port), key))
+            .map(port -> new SiteAgentJson(new Endpoint("127.0.0.1", port), key, Optional.empty()))
             .toList(),
         Optional.empty());
   }

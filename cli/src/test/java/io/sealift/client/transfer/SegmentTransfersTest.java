@@ -1,5 +1,7 @@
 package io.sealift.client.transfer;
 
+import io.sealift.network.AgentPorts;
+import io.sealift.network.Proxies;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SegmentTransfersTest {
   private static final TransferOffer OFFER =
       new TransferOffer(
-          new Endpoint("localhost", 1),
+          new AgentPorts(new Endpoint("localhost", 1), Optional.empty()), Proxies.NONE,
           "0".repeat(64),
           List.of(
               new TransferOffer.OfferedDisk(

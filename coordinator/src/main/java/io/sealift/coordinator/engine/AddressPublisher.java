@@ -167,6 +167,6 @@ final class AddressPublisher implements RecordHandler {
         StoreStatus.directory(""),
         KeyProtection.DEFAULT,
         Instant.EPOCH,
-        Optional.empty());
+        Optional.empty(), agent.others());
   }
 }

@@ -1,5 +1,9 @@
 package io.sealift.coordinator.problem;
 
+import io.sealift.http.WebRequest;
+import io.sealift.network.Proxies;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import static io.sealift.api.Problem.Severity.WARNING;
 import static java.util.stream.Collectors.joining;
 
@@ -13,9 +17,6 @@ import io.sealift.protocol.Quotation;
 import io.sealift.protocol.StrictJson;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,9 +34,7 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
 
   private static final int MOST_LINES = 10;
 
-  /** It follows no redirect, which is the default. */
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private static final int MAX_ANSWER_BYTES = 1 << 20;
 
   /** The JDK would silently drop a user and a password. */
   private static final Pattern URL =
@@ -63,23 +62,21 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
     }
     List<Event> own = events.stream().map(WebhookClient::withoutQuotations).toList();
     String body = StrictJson.text(Map.of("text", text(own), "events", own));
-    HttpRequest request =
-        HttpRequest.newBuilder(url.get())
-            .header("content-type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString(body))
-            .build();
-    var sent = HTTP.sendAsync(request, HttpResponse.BodyHandlers.discarding());
-    // A timeout of the request would not end an endless answer.
-    CompletableFuture.delayedExecutor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-        .execute(() -> sent.cancel(true));
-    return sent.thenApply(HttpResponse::statusCode)
+    return send(url.get(), body).orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).thenApply(WebRequest.Reply::status)
         .thenApply(status -> Optional.of("HTTP status " + status).filter(any -> status / 100 != 2))
         // The exception's own message may repeat the URL.
         .exceptionally(
             e -> Optional.of(e.getCause() instanceof SSLException ? "TLS failed" : "no answer"));
   }
 
-  /**
+  private static CompletableFuture<WebRequest.Reply> send(URI url, String body) {
+try {
+var server = WebRequest.Server.of(url, Optional.empty(), Proxies.NONE);
+return new WebRequest(server, "POST", url, Map.of("content-type", "application/json"), TIMEOUT).fetch(body.getBytes(StandardCharsets.UTF_8), MAX_ANSWER_BYTES);
+} catch (IOException e) { return CompletableFuture.failedFuture(e); }
+}
+
+/**
    * Every chat has its own markup, and receivers pass events on. So no escaping is safe for all,
    * and the words of sites and hosts stay in {@code status}.
    */

@@ -186,7 +186,7 @@ public final class KnownViews {
         region,
         serving(region, now).stream()
             .limit(LISTED_AGENTS)
-            .map(report -> new SiteAgentJson(report.controlEndpoint(), report.publicKey()))
+            .map(report -> new SiteAgentJson(report.controlEndpoint(), report.publicKey(), report.others()))
             .toList(),
         behind(region, now).map(Behind::reason));
   }

@@ -1,5 +1,8 @@
 package io.sealift.agent.grant;
 
+import io.sealift.http.PinnedClients;
+import io.sealift.http.WebRequest;
+import java.util.Map;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.agent.envelope.DataKey;
@@ -7,7 +10,6 @@ import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.agent.transfer.AgentSigner;
 import io.sealift.agent.transfer.SignedCall;
 import io.sealift.agent.transfer.SurveyReply;
-import io.sealift.http.LimitedBody;
 import io.sealift.model.AgentId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
@@ -19,11 +21,7 @@ import io.sealift.patch.Survey;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.StrictJson;
 import io.sealift.schedule.Interrupts;
-import io.sealift.tls.PinnedClients;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -78,13 +76,11 @@ public final class SourceClient {
   public DataKey request(
       AgentRegistered agent, String ticket, SealId expected, TraceParent trace, StopSignal stop)
       throws FailureException {
-    HttpRequest.Builder request =
-        request(agent, new SignedCall("POST", GRANTS, ticket), trace)
-            .POST(HttpRequest.BodyPublishers.noBody());
+    WebRequest request = request(agent, new SignedCall("POST", GRANTS, ticket), trace, ANSWER_TIMEOUT);
     return open(
         grantKeys,
         agent.agentId(),
-        answer(agent, request, MAX_GRANT_BYTES, stop),
+        answer(agent, request.fetch(new byte[0], MAX_GRANT_BYTES), stop),
         ticket,
         expected);
   }
@@ -99,7 +95,7 @@ public final class SourceClient {
       AgentRegistered agent, SnapshotId snapshot, String ticket, TraceParent trace, StopSignal stop)
       throws FailureException {
     SignedCall call = new SignedCall("GET", MANIFESTS + snapshot, ticket);
-    return answer(agent, request(agent, call, trace), ManifestCodec.MAX_LENGTH, stop);
+    return answer(agent, request(agent, call, trace, ANSWER_TIMEOUT).fetch(new byte[0], ManifestCodec.MAX_LENGTH), stop);
   }
 
   /**
@@ -115,11 +111,8 @@ public final class SourceClient {
       TraceParent trace,
       StopSignal stop)
       throws FailureException {
-    HttpRequest.Builder request =
-        request(agent, new SignedCall("POST", SurveyReply.PATH + snapshot, ticket), trace)
-            .timeout(BODY_TIMEOUT)
-            .POST(HttpRequest.BodyPublishers.ofByteArray(reply.encode()));
-    return question(answer(agent, request, 2 * Survey.MAX_OUTLINE_BYTES, stop));
+    WebRequest request = request(agent, new SignedCall("POST", SurveyReply.PATH + snapshot, ticket), trace, BODY_TIMEOUT);
+    return question(answer(agent, request.fetch(reply.encode(), 2 * Survey.MAX_OUTLINE_BYTES), stop));
   }
 
   static Optional<byte[]> question(String answer) throws FailureException {
@@ -139,33 +132,28 @@ public final class SourceClient {
   @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
   public record SurveyQuestion(byte[] question) {}
 
-  private HttpRequest.Builder request(AgentRegistered agent, SignedCall call, TraceParent trace) {
-    return HttpRequest.newBuilder(URI.create("https://" + agent.controlEndpoint() + call.path()))
-        .timeout(ANSWER_TIMEOUT)
-        .header("Authorization", SignedCall.TICKET_SCHEME + call.ticket())
-        .header(SignedCall.HEADER, signer.header(call))
-        .header(TraceParent.HEADER, trace.header());
+  private WebRequest request(AgentRegistered agent, SignedCall call, TraceParent trace, Duration timeout) {
+Map<String, String> headers = Map.of("Authorization", SignedCall.TICKET_SCHEME + call.ticket(), SignedCall.HEADER, signer.header(call), TraceParent.HEADER, trace.header());
+return clients.request(agent, call.method(), call.path(), headers, timeout);
   }
 
-  private String answer(
-      AgentRegistered agent, HttpRequest.Builder request, int maxBytes, StopSignal stop)
+  private static String answer(
+      AgentRegistered agent, CompletableFuture<WebRequest.Reply> sent, StopSignal stop)
       throws FailureException {
-    HttpResponse<String> response =
+    WebRequest.Reply response =
         await(
-            clients
-                .trusting(agent.certificateSha256())
-                .sendAsync(request.build(), LimitedBody.text(maxBytes))
+            sent
                 .orTimeout(BODY_TIMEOUT.toSeconds(), TimeUnit.SECONDS),
             agent,
             stop);
-    if (response.statusCode() != 200) {
-      throw refused(agent.agentId(), response.statusCode(), response.body());
+    if (response.status() != 200) {
+      throw refused(agent.agentId(), response.status(), response.body());
     }
     return response.body();
   }
 
-  private static HttpResponse<String> await(
-      CompletableFuture<HttpResponse<String>> answer, AgentRegistered agent, StopSignal stop)
+  private static WebRequest.Reply await(
+      CompletableFuture<WebRequest.Reply> answer, AgentRegistered agent, StopSignal stop)
       throws FailureException {
     try {
       while (true) {

@@ -1,14 +1,14 @@
 package io.sealift.agent.link;
 
+import io.sealift.agent.transfer.BlockClient;
+import io.sealift.network.Dialed;
+import io.sealift.network.Dialer;
+import java.security.cert.CertificateException;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.LinkProbe;
 import io.sealift.protocol.Quotation;
-import io.sealift.tls.CertificateTrust;
-import io.sealift.tls.ShownCertificate;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -25,22 +25,18 @@ public final class PortProbe {
   /** Waits up to five seconds for each answer. */
   public static LinkProbe of(AgentRegistered agent) {
     Endpoint tried = agent.controlEndpoint();
-    try (Socket socket = new Socket()) {
-      // A private address may lead to another machine here.
-      if (!CertificateTrust.sha256(ShownCertificate.of(address(tried), Optional.empty(), TIMEOUT))
-          .equalsIgnoreCase(agent.certificateSha256())) {
-        throw new IOException("another server answers there");
-      }
-      tried = agent.blockEndpoint();
-      InetSocketAddress address = address(tried);
-      long start = System.nanoTime();
-      socket.connect(address, Math.toIntExact(TIMEOUT.toMillis()));
+    try {
+Dialer blockPort = BlockClient.findBlockPort(agent, TIMEOUT, () -> {});
+// The report names only the first address, by which users and LinkProbes know the agent.
+tried = agent.blockEndpoint();
+Dialed block = blockPort.open(TIMEOUT);
+block.close();
       return new LinkProbe(
           agent.region(),
           agent.certificateSha256(),
           tried,
           Optional.empty(),
-          TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - start),
+          TimeUnit.NANOSECONDS.toMicros(block.roundTripNanos()),
           Optional.empty());
     } catch (IOException e) {
       return new LinkProbe(
@@ -53,12 +49,11 @@ public final class PortProbe {
     }
   }
 
-  private static InetSocketAddress address(Endpoint endpoint) {
-    return new InetSocketAddress(endpoint.host(), endpoint.port());
-  }
+  
 
   private static String reason(IOException problem) {
-    if (problem instanceof UnknownHostException) {
+    if (problem.getCause() instanceof CertificateException) { return "another server answers there"; }
+if (problem instanceof UnknownHostException) {
       return "unknown host";
     }
     // Some versions of Java add the failed call, as "(connect failed)".

@@ -1,5 +1,6 @@
 package io.sealift.agent.site;
 
+import io.sealift.network.AgentPorts;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
@@ -9,7 +10,6 @@ import io.sealift.model.AgentName;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.StoreId;
 import io.sealift.protocol.AgentMessage.ViewApplied;
-import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.SignedPosition;
 import io.sealift.schedule.Backoff;
@@ -44,7 +44,7 @@ public final class HostService implements AutoCloseable {
    * @param directory contains only the state
    */
   public record StateOwner(
-      AgentName name, StoreId store, Path directory, Supplier<Endpoint> controlEndpoint) {}
+      AgentName name, StoreId store, Path directory, Supplier<AgentPorts> ports) {}
 
   private final StateOwner owner;
   private final HostAccess access;
@@ -206,13 +206,14 @@ public final class HostService implements AutoCloseable {
   }
 
   private ViewApplied report(StateFiles state) {
-    return new ViewApplied(
+    AgentPorts ports = owner.ports().get();
+return new ViewApplied(
         owner.name().agentId(),
         owner.name().region(),
-        owner.controlEndpoint().get(),
+        ports.first(),
         state.signer().verifier().encoded().get(0),
         saved.map(view -> view.head().id()),
-        access.takeUsedKeys());
+        access.takeUsedKeys(), ports.others());
   }
 
   private synchronized void warnOnce(String event, Exception problem) {

@@ -1,5 +1,14 @@
 package io.sealift.agent.transfer;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.sealift.network.AgentPorts;
+import io.sealift.network.Dialed;
+import io.sealift.network.Dialer;
+import io.sealift.tls.CertificateTrust;
+import java.io.IOException;
+import java.time.Duration;
+import javax.net.ssl.SSLSocketFactory;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.http.BlockConnection;
@@ -24,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BlockClient implements AutoCloseable {
   private static final int MAX_IDLE_PER_ENDPOINT = 32;
+private static final int MAX_PROVED = 256;
 
   /**
    * The parts of a file to pull.
@@ -54,7 +64,11 @@ public final class BlockClient implements AutoCloseable {
   private final Timeouts timeouts;
   private final Counter userCopyBytes;
   private final Map<Endpoint, Deque<BlockConnection>> idle = new HashMap<>();
-  private boolean closed;
+  
+/** Where agents with several addresses have proved themselves. A failure ends the entry. */
+private final Cache<AgentRegistered, Dialer> proved = Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_PROVED).build();
+
+private boolean closed;
 
   public BlockClient(AgentSigner signer, Timeouts timeouts, MeterRegistry meters) {
     this.signer = signer;
@@ -68,8 +82,7 @@ public final class BlockClient implements AutoCloseable {
     SignedCall request = new SignedCall("GET", pull.path(), pull.ticket());
     SourceCall call = new SourceCall(source, request, signer.header(request));
     List<ByteRange> ranges = pull.ranges();
-    return exchange(
-        source.blockEndpoint(),
+    try { return exchange(blockPort(source, stop),
         ranges.stream().map(range -> call.head(range.toString())).collect(Collectors.joining()),
         stop,
         connection ->
@@ -78,9 +91,34 @@ public final class BlockClient implements AutoCloseable {
                 connection,
                 call,
                 ranges,
-                call.readPart(connection, ranges.get(0), stop),
-                stop));
-  }
+                call.readPart(connection, ranges.get(0), stop), stop));
+} catch (FailureException e) {
+if (SourceAgents.retryMayHelp(e.code())) { proved.invalidate(source); }
+throw e;
+}
+}
+
+private Dialer blockPort(AgentRegistered source, StopSignal stop) throws FailureException {
+Dialer port = source.others().isEmpty() ? Dialer.of(source.blockEndpoint()) : proved.getIfPresent(source);
+if (port == null) {
+try { port = findBlockPort(source, timeouts.progress(), stop::check); } catch (IOException e) { throw BlockConnection.failure(source.controlEndpoint(), e); }
+proved.put(source, port);
+}
+return port;
+}
+
+/**
+ * Finds the address at which the agent shows its certificate. Sends no request.
+ *
+ * @param timeout for each answer in the handshake
+ */
+public static <E extends Exception> Dialer findBlockPort(AgentRegistered agent, Duration timeout, Dialer.Wanted<E> wanted) throws IOException, E {
+AgentPorts ports = AgentPorts.of(agent);
+SSLSocketFactory trust = CertificateTrust.pinned(agent.certificateSha256()).getSocketFactory();
+try (Dialed control = ports.control().openTls(trust, Timeouts.DEFAULT.connect(), timeout, wanted)) {
+return ports.block(control.way(), agent.blockEndpoint().port());
+}
+}
 
   /** Reads the head of the first answer. */
   @FunctionalInterface
@@ -88,9 +126,9 @@ public final class BlockClient implements AutoCloseable {
     SegmentBody on(BlockConnection connection) throws FailureException;
   }
 
-  private SegmentBody exchange(Endpoint endpoint, String heads, StopSignal stop, Answer answer)
+  private SegmentBody exchange(Dialer port, String heads, StopSignal stop, Answer answer)
       throws FailureException {
-    @Nullable BlockConnection kept = takeIdle(endpoint);
+    @Nullable BlockConnection kept = takeIdle(port.endpoint());
     if (kept != null) {
       try {
         return exchange(kept, heads, stop, answer);
@@ -101,7 +139,7 @@ public final class BlockClient implements AutoCloseable {
         }
       }
     }
-    return exchange(BlockConnection.open(endpoint, timeouts, stop), heads, stop, answer);
+    return exchange(BlockConnection.open(port, timeouts, stop), heads, stop, answer);
   }
 
   private static SegmentBody exchange(

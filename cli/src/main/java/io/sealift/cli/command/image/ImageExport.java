@@ -22,7 +22,6 @@ import io.sealift.client.site.Sites;
 import io.sealift.client.transfer.DiskDownload;
 import io.sealift.client.transfer.DownloadOffers;
 import io.sealift.client.transfer.PartialDisk;
-import io.sealift.client.transfer.TransferOffer;
 import io.sealift.client.transfer.TransferRefusedException;
 import io.sealift.digest.ImageDigest;
 import io.sealift.disk.DiskHashes;
@@ -151,7 +150,7 @@ public final class ImageExport extends ClientCommand {
               .formatted(answer.region(), found.region()));
     }
     return new DiskDownload.Route(
-        TransferOffer.of(answer),
+        offers.offer(answer),
         offers,
         connectionCount,
         JobWatcher.TIMEOUT,

@@ -1,8 +1,11 @@
 package io.sealift.coordinator.api.agent;
 
+import io.sealift.http.PinnedClients;
+import io.sealift.http.WebRequest;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sealift.coordinator.progress.LiveAgents;
-import io.sealift.http.LimitedBody;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.model.TraceParent;
@@ -12,10 +15,6 @@ import io.sealift.protocol.StrictJson;
 import io.sealift.signature.Hashes;
 import io.sealift.ticket.TicketSigner;
 import io.sealift.ticket.TransferTicket;
-import io.sealift.tls.PinnedClients;
-import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -30,7 +29,7 @@ public final class AgentCalls {
   // The timeout is short, because a user waits for the plan that needs the answer.
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final Duration TICKET_VALIDITY = Duration.ofMinutes(1);
-  private static final long MAX_ANSWER_BYTES = 1 << 20;
+  private static final int MAX_ANSWER_BYTES = 1 << 20;
 
   private final LiveAgents agents;
   private final TicketSigner tickets;
@@ -58,35 +57,25 @@ public final class AgentCalls {
         tickets.sign(
             new TransferTicket.TryKey(
                 region, Hashes.sha256Hex(body), tickets.now().plus(TICKET_VALIDITY)));
-    HttpRequest request =
-        HttpRequest.newBuilder(
-                URI.create("https://" + agent.get().controlEndpoint() + KeyTrial.PATH))
-            .timeout(TIMEOUT)
-            .header("Authorization", "Sealift-Ticket " + ticket)
-            .header("Content-Type", "application/json")
-            .header(TraceParent.HEADER, trace.header())
-            .POST(HttpRequest.BodyPublishers.ofByteArray(body))
-            .build();
-    return clients
-        .trusting(agent.get().certificateSha256())
-        .sendAsync(request, LimitedBody.text(MAX_ANSWER_BYTES))
+    Map<String, String> headers = Map.of("Authorization", "Sealift-Ticket " + ticket, "Content-Type", "application/json", TraceParent.HEADER, trace.header());
+return clients.request(agent.get(), "POST", KeyTrial.PATH, headers, TIMEOUT).fetch(body, MAX_ANSWER_BYTES).orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .handle(
             (response, problem) ->
                 response == null ? Optional.of(FailureCode.NO_AGENT) : reason(response));
   }
 
-  private static Optional<FailureCode> reason(HttpResponse<String> response) {
-    if (response.statusCode() == 200) {
+  private static Optional<FailureCode> reason(WebRequest.Reply response) {
+    if (response.status() == 200) {
       return Optional.empty();
     }
     try {
-      return Optional.of(response.statusCode() == 403 ? code(response) : FailureCode.NO_AGENT);
+      return Optional.of(response.status() == 403 ? code(response) : FailureCode.NO_AGENT);
     } catch (JsonProcessingException e) {
       return Optional.of(FailureCode.NO_AGENT);
     }
   }
 
-  private static FailureCode code(HttpResponse<String> refusal) throws JsonProcessingException {
+  private static FailureCode code(WebRequest.Reply refusal) throws JsonProcessingException {
     return StrictJson.readLenient(refusal.body(), CodedRefusal.class).code();
   }
 

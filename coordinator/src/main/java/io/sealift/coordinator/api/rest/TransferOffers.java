@@ -112,7 +112,7 @@ public record TransferOffers(
                         disk.base(),
                         disk.sealedSegments()))
             .toList();
-    return new UploadJson(agent.controlEndpoint(), agent.certificateSha256(), offered);
+    return new UploadJson(agent.controlEndpoint(), agent.certificateSha256(), offered, agent.others());
   }
 
   DownloadJson download(Identity caller, Downloads wanted, Instant now) {
@@ -143,7 +143,7 @@ public record TransferOffers(
         region,
         policy.transfer(account, region, wanted.to()).name().toLowerCase(Locale.ROOT),
         offered,
-        wanted.notice());
+        wanted.notice(), agent.others());
   }
 
   private AgentRegistered agentOf(RegionId region, Instant now) {

@@ -64,6 +64,7 @@ class ArchitectureTest {
     "io.sealift.file..",
     "io.sealift.http..",
     "io.sealift.kafka..",
+"io.sealift.network..",
     "io.sealift.patch..",
     "io.sealift.protocol..",
     "io.sealift.publisher..",

@@ -1,5 +1,10 @@
 package io.sealift.agent.kms.vault;
 
+import io.sealift.http.WebRequest;
+import io.sealift.network.Proxies;
+import java.util.HashMap;
+import java.util.Map;
+import javax.net.ssl.SSLSocketFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -7,7 +12,6 @@ import io.micrometer.core.instrument.Timer;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
 import io.sealift.config.Loopback;
-import io.sealift.http.LimitedBody;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.StrictJson;
 import io.sealift.telemetry.MetricNames;
@@ -17,9 +21,6 @@ import io.sealift.tls.TrustedAuthorities;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.security.cert.CertificateException;
@@ -60,7 +61,7 @@ final class VaultClient {
   private final MeterRegistry meters;
   private final InstantSource clock;
   private volatile @Nullable Outage outage;
-  private @Nullable HttpClient client;
+  private Optional<SSLSocketFactory> trust = Optional.empty();
 
   VaultClient(VaultSettings settings, MeterRegistry meters, InstantSource clock) {
     this.settings = settings;
@@ -122,17 +123,17 @@ final class VaultClient {
   }
 
   /** A standby server answers 307 with the address of the active one. */
-  private HttpResponse<String> send(String operation, JsonNode body, String token)
+  private WebRequest.Reply send(String operation, JsonNode body, String token)
       throws IOException, InterruptedException {
     String path = "/v1/" + settings.path(operation);
-    HttpResponse<String> response = send(URI.create(settings.url() + path), body, token);
-    if (response.statusCode() != 307) {
+    WebRequest.Reply response = send(URI.create(settings.url() + path), body, token);
+    if (response.status() != 307) {
       return response;
     }
-    Matcher active = SERVER.matcher(response.headers().firstValue("Location").orElse(""));
+    Matcher active = SERVER.matcher(response.location());
     // The token and the keys must not cross the network in clear text.
     if (!active.lookingAt()
-        || !(active.group(1).equals("https") || isLocal(response.uri(), active.group(2)))) {
+        || !(active.group(1).equals("https") || isLocal(URI.create(settings.url() + path), active.group(2)))) {
       throw new IOException("is a standby, and names no active server with TLS: set its api_addr");
     }
     return send(URI.create(active.group() + path), body, token);
@@ -142,16 +143,12 @@ final class VaultClient {
     return standby.getScheme().equals("http") && Loopback.isLoopback(activeHost);
   }
 
-  private HttpResponse<String> send(URI address, JsonNode body, String token)
+  private WebRequest.Reply send(URI address, JsonNode body, String token)
       throws IOException, InterruptedException {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(address)
-            .header("X-Vault-Token", token)
-            .header("X-Vault-Request", "true")
-            .POST(HttpRequest.BodyPublishers.ofString(body.toString()));
-    settings.namespace().ifPresent(name -> request.header("X-Vault-Namespace", name));
-    CompletableFuture<HttpResponse<String>> response =
-        client().sendAsync(request.build(), LimitedBody.text(MAX_ANSWER_BYTES));
+    Map<String, String> headers = new HashMap<>(Map.of("X-Vault-Token", token, "X-Vault-Request", "true"));
+    settings.namespace().ifPresent(name -> headers.put("X-Vault-Namespace", name));
+    CompletableFuture<WebRequest.Reply> response =
+        new WebRequest(WebRequest.Server.of(address, trust(), Proxies.NONE), "POST", address, headers, TIMEOUT.multipliedBy(2)).fetch(body.toString().getBytes(StandardCharsets.UTF_8), MAX_ANSWER_BYTES);
     try {
       return response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (TimeoutException e) {
@@ -168,30 +165,21 @@ final class VaultClient {
     }
   }
 
-  private synchronized HttpClient client() throws IOException {
-    if (client == null) {
-      HttpClient.Builder builder =
-          HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
-      if (settings.authorities().isPresent()) {
-        try {
-          builder.sslContext(
-              TrustedAuthorities.context(new ReloadingTrust(settings.authorities().get())));
-        } catch (IOException e) {
-          throw new IOException("cannot be checked with keys.vault.ca: " + e.getMessage(), e);
-        }
-      }
-      client = builder.build();
-    }
-    return client;
+  private synchronized Optional<SSLSocketFactory> trust() throws IOException {
+if (trust.isEmpty() && settings.authorities().isPresent()) {
+try { trust = Optional.of(TrustedAuthorities.context(new ReloadingTrust(settings.authorities().get())).getSocketFactory());
+} catch (IOException e) { throw new IOException("cannot be checked with keys.vault.ca: " + e.getMessage(), e); }
+}
+return trust;
   }
 
   /** A proxy may answer too, so a refusal counts only in Vault's own form. */
-  private Answer answer(String operation, HttpResponse<String> response, String field)
+  private Answer answer(String operation, WebRequest.Reply response, String field)
       throws IOException {
     JsonNode json = json(response.body());
     String value = json.path("data").path(field).asText("");
     String error = ForeignText.printable(json.path("errors").path(0).asText("").strip());
-    int status = response.statusCode();
+    int status = response.status();
     if (status == 200 && !value.isEmpty()) {
       return new Answer(value, Optional.empty());
     }

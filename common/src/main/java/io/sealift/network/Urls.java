@@ -1,5 +1,8 @@
-package io.sealift.client;
+package io.sealift.network;
 
+import io.sealift.protocol.Endpoint;
+import java.net.UnknownHostException;
+import java.util.Objects;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -11,11 +14,23 @@ public final class Urls {
 
   /** The URL's port, or the standard one of its scheme. */
   public static int port(URI url) {
-    int standard = "https".equals(url.getScheme()) ? 443 : 80;
-    return url.getPort() < 0 ? standard : url.getPort();
+    return url.getPort() < 0 ? standardPort(url) : url.getPort();
   }
 
-  /**
+  /** The server of a URL. */
+public static Endpoint server(URI url) throws UnknownHostException {
+try { return new Endpoint(Objects.toString(url.getHost(), ""), port(url)); } catch (IllegalArgumentException e) {
+throw (UnknownHostException) new UnknownHostException(e.getMessage()).initCause(e); }
+}
+
+/** The value of the header {@code Host}. */
+public static String hostHeader(URI url) {
+return port(url) == standardPort(url) ? url.getHost() : url.getHost() + ":" + url.getPort();
+}
+
+private static int standardPort(URI url) { return "https".equals(url.getScheme()) ? 443 : 80; }
+
+/**
    * Decodes a path or credentials. A plus sign stays.
    *
    * @throws IllegalArgumentException if an escape is malformed

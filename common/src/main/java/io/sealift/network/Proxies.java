@@ -1,25 +1,18 @@
-package io.sealift.client;
+package io.sealift.network;
 
 import java.io.IOException;
 import java.math.BigInteger;
-import java.net.Authenticator;
-import java.net.HttpURLConnection;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.PasswordAuthentication;
-import java.net.Proxy;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Opens HTTP connections as {@code HTTPS_PROXY}, {@code HTTP_PROXY} and {@code NO_PROXY} say. A
+ * Chooses a proxy as {@code HTTPS_PROXY}, {@code HTTP_PROXY} and {@code NO_PROXY} say. A
  * variable in lower case wins. Connections to this machine never use a proxy. Safe for use by many
  * threads.
  */
@@ -34,56 +27,32 @@ public final class Proxies {
   private static final String IP_ADDRESS =
       "[0-9]{1,3}(\\.[0-9]{1,3}){3}|[0-9a-f]*:[0-9a-f]*:[0-9a-f:.]*";
 
-  static {
-    // Otherwise the JDK sends no password to a proxy for HTTPS. It reads this property only once.
-    System.setProperty("jdk.http.auth.tunneling.disabledSchemes", "");
-  }
+  
 
   private final Map<String, String> environment;
 
-  /** Connections are reused only for the same authenticator. */
-  private final Map<String, Authenticator> logins = new ConcurrentHashMap<>();
+  
 
   /** Takes the variables from this environment. A malformed one fails only when it is needed. */
   public Proxies(Map<String, String> environment) {
     this.environment = Map.copyOf(environment);
   }
 
-  /**
-   * Prepares a connection, and sends nothing yet. Each connection needs a new thread, see {@link
-   * Login}.
-   *
-   * @throws IOException if the variable is malformed; the message does not repeat its value
-   */
-  public HttpURLConnection open(URI target) throws IOException {
-    Optional<URI> proxy = proxyFor(target);
-    if (proxy.isEmpty()) {
-      return (HttpURLConnection) target.toURL().openConnection();
-    }
-    InetSocketAddress address =
-        InetSocketAddress.createUnresolved(proxy.get().getHost(), Urls.port(proxy.get()));
-    HttpURLConnection connection =
-        (HttpURLConnection) target.toURL().openConnection(new Proxy(Proxy.Type.HTTP, address));
-    String user = proxy.get().getRawUserInfo();
-    if (user != null) {
-      String credentials = Urls.credentials(user);
-      if (target.getScheme().equals("https")) {
-        connection.setAuthenticator(logins.computeIfAbsent(credentials, Login::new));
-      } else {
-        connection.setRequestProperty("Proxy-Authorization", Urls.basic(credentials));
-      }
-    }
-    return connection;
-  }
+  
 
   /** For messages: {@code " through the proxy HOST:PORT"}, or nothing for a direct connection. */
   public String route(URI target) throws IOException {
     return proxyFor(target)
-        .map(proxy -> " through the proxy %s:%d".formatted(proxy.getHost(), Urls.port(proxy)))
+        .map(proxy -> " through the proxy " + proxy)
         .orElse("");
   }
 
-  private Optional<URI> proxyFor(URI target) throws IOException {
+  /**
+ * Returns the proxy for this URL, if it needs one.
+ *
+ * @throws IOException if the variable is malformed; the message does not repeat its value
+ */
+public Optional<HttpProxy> proxyFor(URI target) throws IOException {
     String name = target.getScheme().toUpperCase(Locale.ROOT) + "_PROXY";
     String value = variable(name);
     if (value.isEmpty() || isExempt(target)) {
@@ -94,9 +63,9 @@ public final class Proxies {
       if ("http".equalsIgnoreCase(proxy.getScheme())
           && proxy.getHost() != null
           && proxy.getPort() < 1 << 16) {
-        return Optional.of(proxy);
+        return Optional.of(HttpProxy.of(proxy));
       }
-    } catch (URISyntaxException e) {
+    } catch (URISyntaxException | IllegalArgumentException e) {
       // Its message contains the password.
     }
     throw new IOException(
@@ -145,27 +114,5 @@ public final class Proxies {
     }
   }
 
-  /**
-   * Gives the password to the proxy alone, and once for each thread. The JDK would try a wrong
-   * password 20 times, which can lock the account.
-   */
-  private static final class Login extends Authenticator {
-    private static final ThreadLocal<Boolean> WAS_ASKED = ThreadLocal.withInitial(() -> false);
-
-    private final String credentials;
-
-    Login(String credentials) {
-      this.credentials = credentials;
-    }
-
-    @Override
-    protected @Nullable PasswordAuthentication getPasswordAuthentication() {
-      if (getRequestorType() != RequestorType.PROXY || WAS_ASKED.get()) {
-        return null;
-      }
-      WAS_ASKED.set(true);
-      String[] parts = credentials.split(":", 2);
-      return new PasswordAuthentication(parts[0], parts[1].toCharArray());
-    }
-  }
+  
 }
