@@ -218,7 +218,7 @@ class UrlImportTest extends WithTransfers {
     assertThat(run.exitCode()).as(run.err()).isZero();
   }
 
-  /** In a process, because the JDK decides only once whether a proxy may get a password. */
+  
   @ParameterizedTest
   @CsvSource({"se%40cret, Imported as image-a", "wrong, check the user and password"})
   @Tag("slow")

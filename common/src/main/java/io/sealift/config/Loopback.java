@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 /** Recognizes addresses that only processes on this machine can reach. */
 public final class Loopback {
   private static final Pattern FORM =
-      Pattern.compile("localhost|127\\.\\d{1,3}\\.\\d{1,3}\\.\\d{1,3}|::1|\\[::1\\]");
+      Pattern.compile("localhost|127\\.\\d{1,3}\\.\\d{1,3}\\.\\d{1,3}|\\[?(::|(0:){7})1]?");
 
   private Loopback() {}
 

@@ -27,7 +27,10 @@ public final class ShownCertificate {
   public static X509Certificate of(
       Endpoint server, Optional<TlsCertificate> own, Duration timeout) throws IOException {
     try (Dialed dialed = Dialer.of(server).openTls(trustingAll(own).getSocketFactory(), timeout, timeout)) {
-return dialed.certificate();
+X509Certificate shown = dialed.certificate();
+// Ends TLS in order, so that the server logs no failure.
+dialed.socket().close();
+return shown;
     }
   }
 

@@ -1,5 +1,6 @@
 package io.sealift.coordinator;
 
+import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.audit.AuditReader;
 import io.sealift.audit.AuditTrail;
@@ -146,7 +147,8 @@ public final class Coordinator implements AutoCloseable {
                 view,
                 removals,
                 clock));
-    this.certificates = opened(new ClusterCertificates(settings.authority(), servers, view, clock));
+    String forSites = settings.authority().flatMap(AuthoritySettings::joinKafka).orElse(servers);
+this.certificates = opened(new ClusterCertificates(settings.authority(), forSites, view, clock));
     this.backups = settings.backups(machine, view, clock);
   }
 

@@ -175,7 +175,7 @@ public final class WebClient {
     } catch (IOException e) {
       response.close();
       String reason = e instanceof ProxyException ? reason(e) : "cannot reach %s: %s".formatted(server, reason(e));
-      if (isUntrusted(e) || (!wasAnswered && (e instanceof ProxyException || isUnreachable(e)))) {
+      if (isUntrusted(e) || (!wasAnswered && isUnreachable(e))) {
         throw failure(ExitCode.FAILED, address, reason);
       }
       throw new IOException(reason, e);
@@ -202,7 +202,7 @@ public final class WebClient {
     return problem instanceof UnknownHostException
         || problem instanceof SSLException
         || problem instanceof ConnectException
-        || String.valueOf(problem.getMessage()).startsWith("Unable to tunnel");
+        || problem instanceof ProxyException;
   }
 
   private static String reason(IOException problem) {
@@ -216,10 +216,10 @@ public final class WebClient {
           + AUTHORITIES
           + " can name a PEM file with its authority";
     }
-    // Removes the query, because some messages of the JDK end with the whole URL.
+    
     return problem instanceof UnknownHostException
         ? "unknown host " + text
-        : text.replaceAll("(://[^?\\s]*)\\?\\S*", "$1");
+        : text;
   }
 
   /** Fails for any other status. The message has none of the server's text. */

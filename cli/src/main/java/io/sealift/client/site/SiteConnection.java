@@ -1,6 +1,6 @@
 package io.sealift.client.site;
 
-import io.sealift.delta.LinkSpeed.Way;
+import io.sealift.network.Way;
 import io.sealift.http.WebRequest;
 import io.sealift.network.AgentPorts;
 import io.sealift.network.Dialer;

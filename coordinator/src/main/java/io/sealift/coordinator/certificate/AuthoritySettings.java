@@ -19,8 +19,9 @@ import java.util.Optional;
  * @param directory has the authority with its key, and the certificates of this machine's roles
  * @param lifetime of new and renewed certificates
  * @param joinUrl the coordinator's address for new sites
+ * @param joinKafka Kafka's address for new sites
  */
-public record AuthoritySettings(Path directory, Duration lifetime, Optional<String> joinUrl) {
+public record AuthoritySettings(Path directory, Duration lifetime, Optional<String> joinUrl, Optional<String> joinKafka) {
   public static final ConfigKey<Path> DIRECTORY =
       ConfigKey.optional(
           "authority.directory",
@@ -41,7 +42,8 @@ public record AuthoritySettings(Path directory, Duration lifetime, Optional<Stri
           "Address of the API for `sealift join`, without a proxy that ends TLS. Default: the"
               + " address that the administrator uses.");
 
-  public static final List<ConfigKey<?>> KEYS = List.of(DIRECTORY, LIFETIME, JOIN_URL);
+  public static final ConfigKey<String> JOIN_KAFKA = ConfigKey.optional("authority.join-kafka", ConfigType.TEXT, "Address of Kafka for the sites that join. Default: `kafka.bootstrap-servers`.");
+public static final List<ConfigKey<?>> KEYS = List.of(DIRECTORY, LIFETIME, JOIN_URL, JOIN_KAFKA);
 
   /** Empty if the operator keeps the authority elsewhere. */
   public static Optional<AuthoritySettings> of(ConfigValues values) {
@@ -49,7 +51,7 @@ public record AuthoritySettings(Path directory, Duration lifetime, Optional<Stri
         .find(DIRECTORY)
         .map(
             directory ->
-                new AuthoritySettings(directory, values.get(LIFETIME), values.find(JOIN_URL)));
+                new AuthoritySettings(directory, values.get(LIFETIME), values.find(JOIN_URL), values.find(JOIN_KAFKA)));
   }
 
   /** The rights of a Kafka super user, if the directory has the certificate {@code admin}. */

@@ -36,7 +36,7 @@ class ClusterCertificatesTest {
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
   ClusterCertificatesTest(@TempDir Path directory) throws IOException {
-    own = new AuthoritySettings(directory, YEAR, Optional.empty());
+    own = new AuthoritySettings(directory, YEAR, Optional.empty(), Optional.empty());
     own.at(now).createAuthority();
     foreign = new CertificateAuthority(CertificateAuthority.create("other", now, YEAR));
     certificates = new ClusterCertificates(Optional.of(own), "kafka:9092", view, () -> now);

@@ -116,6 +116,8 @@ public static <E extends Exception> Dialer findBlockPort(AgentRegistered agent, 
 AgentPorts ports = AgentPorts.of(agent);
 SSLSocketFactory trust = CertificateTrust.pinned(agent.certificateSha256()).getSocketFactory();
 try (Dialed control = ports.control().openTls(trust, Timeouts.DEFAULT.connect(), timeout, wanted)) {
+// Ends TLS in order, so that the agent logs no failure.
+control.socket().close();
 return ports.block(control.way(), agent.blockEndpoint().port());
 }
 }

@@ -1,5 +1,6 @@
 package io.sealift.agent.site;
 
+import io.sealift.network.AgentPorts;
 import static io.sealift.agent.site.TestViews.HOST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -95,7 +96,7 @@ abstract class WithHostService {
             new AgentName(NORTH, new AgentId(agent)),
             store,
             state(),
-            () -> new Endpoint("north.example", 7102));
+            () -> new AgentPorts(new Endpoint("north.example", 7102), Optional.empty()));
     service = new HostService(owner, access, ring.keyService(), known, reports::add);
     return service.resume();
   }

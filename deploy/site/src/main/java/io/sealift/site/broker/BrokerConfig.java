@@ -1,5 +1,6 @@
 package io.sealift.site.broker;
 
+import java.util.Optional;
 import io.sealift.authority.RoleCertificate;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -19,7 +20,7 @@ import java.util.List;
  *
  * @param certificate the directory of the broker's certificate, which is that of a super user
  */
-public record BrokerConfig(String host, int port, Path data, Path certificate) {
+public record BrokerConfig(String host, int port, Optional<Integer> localPort, Path data, Path certificate) {
   public static final ConfigKey<String> HOST =
       ConfigKey.required(
           "broker.host",
@@ -29,7 +30,8 @@ public record BrokerConfig(String host, int port, Path data, Path certificate) {
   public static final ConfigKey<Integer> PORT =
       ConfigKey.withDefault(
           "broker.port", ConfigType.integer(1, 65_535), "9092", "Port of the broker.");
-  private static final ConfigKey<Path> DATA =
+  public static final ConfigKey<Integer> LOCAL_PORT = ConfigKey.optional("broker.local-port", ConfigType.integer(1, 65_535), "A second port, on `localhost`. With it, the roles of this machine need neither" + " `broker.host` nor the router. `sealift server init` chooses a free one.");
+private static final ConfigKey<Path> DATA =
       ConfigKey.required(
           "broker.data-directory", ConfigType.PATH, "Directory for the broker's data.");
   private static final ConfigKey<Path> CERTIFICATE =
@@ -39,15 +41,15 @@ public record BrokerConfig(String host, int port, Path data, Path certificate) {
           "Directory `broker-1` that `sealift init certificates` created.");
 
   public static final List<ConfigKey<?>> KEYS =
-      List.of(HOST, PORT, DATA, CERTIFICATE, LogFormat.SETTING);
+      List.of(HOST, PORT, LOCAL_PORT, DATA, CERTIFICATE, LogFormat.SETTING);
 
   public static BrokerConfig of(ConfigValues values) {
     return new BrokerConfig(
-        values.get(HOST), values.get(PORT), values.get(DATA), values.get(CERTIFICATE));
+        values.get(HOST), values.get(PORT), values.find(LOCAL_PORT), values.get(DATA), values.get(CERTIFICATE));
   }
 
   public BrokerConfig onPort(int other) {
-    return new BrokerConfig(host, other, data, certificate);
+    return new BrokerConfig(host, other, localPort, data, certificate);
   }
 
   public EmbeddedKafka start() throws IOException, CommandFailure {
@@ -55,7 +57,7 @@ public record BrokerConfig(String host, int port, Path data, Path certificate) {
     Path authorities = readable(certificate.resolve(RoleCertificate.AUTHORITIES));
     OwnCertificate unused = OwnCertificate.open(keyStore, Instant.now());
     return EmbeddedKafka.reachable(
-        data, host, port, new CertificateSecurity(keyStore, authorities));
+        data, host, port, localPort, new CertificateSecurity(keyStore, authorities));
   }
 
   // Without this check, Kafka's log would hide the reason among hundreds of lines.

@@ -59,11 +59,11 @@ public final class EmbeddedKafka implements AutoCloseable {
    * @param port 0 for the last port if it is free, otherwise any free port
    */
   public EmbeddedKafka(Path directory, int port) {
-    this(directory, BrokerSettings.LOOPBACK, port, Optional.empty());
+    this(directory, BrokerSettings.LOOPBACK, port, Optional.empty(), Optional.empty());
   }
 
   private EmbeddedKafka(
-      Path directory, String host, int port, Optional<CertificateSecurity> security) {
+      Path directory, String host, int port, Optional<Integer> localPort, Optional<CertificateSecurity> security) {
     this.host = host;
     try {
       this.storage = BrokerStorage.open(directory);
@@ -76,6 +76,7 @@ public final class EmbeddedKafka implements AutoCloseable {
           "cannot start kafka in %s: %s".formatted(directory, e.getMessage()), e);
     }
     security.ifPresent(secured -> settings.putAll(secured.settings(settings)));
+localPort.ifPresent(local -> BrokerSettings.addLocalListener(settings, local));
     KafkaExit.tell(onFailure);
     start();
     int period = BrokerGuard.PERIOD_SECONDS;
@@ -90,9 +91,9 @@ public final class EmbeddedKafka implements AutoCloseable {
    * @throws IOException with the reason, if the broker does not start
    */
   public static EmbeddedKafka reachable(
-      Path directory, String host, int port, CertificateSecurity security) throws IOException {
+      Path directory, String host, int port, Optional<Integer> localPort, CertificateSecurity security) throws IOException {
     try {
-      return new EmbeddedKafka(directory, host, port, Optional.of(security));
+      return new EmbeddedKafka(directory, host, port, localPort, Optional.of(security));
     } catch (UncheckedIOException e) {
       throw e.getCause();
     } catch (KafkaException e) {

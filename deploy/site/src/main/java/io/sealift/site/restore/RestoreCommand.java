@@ -75,7 +75,7 @@ public final class RestoreCommand extends Subcommand {
   @SuppressWarnings("try") // The stop only has to be open.
   protected void run() throws IOException, InterruptedException, CommandFailure {
 
-    host = host == null ? null : HostOptions.ofServer(host);
+    host = host == null ? null : HostOptions.ofServer(host, printout::line);
     Report report = new Report(printout, err());
     RecoveryKey key = recoveryKey.require(input());
     OpenedBackup backup = OpenedBackup.of(file(), key);

@@ -1,5 +1,6 @@
 package io.sealift.site.setup;
 
+import java.util.function.Consumer;
 import io.sealift.client.report.CommandFailure;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -64,16 +65,13 @@ public final class HostOptions {
     throw notAHost(host, name);
   }
 
-  /** Checks the host of a server, which its own roles also connect to. */
-  public static String ofServer(String text) throws CommandFailure {
+  /** Checks the host of a server. Its own roles work without the name, so DNS may follow later. */
+  public static String ofServer(String text, Consumer<String> notes) throws CommandFailure {
     String host = host(text, "this machine");
     InetSocketAddress found = new InetSocketAddress(host, 0);
     if (found.isUnresolved()) {
-      throw refused(
-          "this machine cannot find %s; add it to DNS or /etc/hosts, or give an address"
-              .formatted(host));
-    }
-    if (found.getAddress().isAnyLocalAddress()) {
+      notes.accept("This machine cannot find %s. Other sites and users need that name in DNS.".formatted(host));
+} else if (found.getAddress().isAnyLocalAddress()) {
       throw refused("give the address that other sites connect to, not " + text);
     }
     return host;

@@ -1,5 +1,6 @@
 package io.sealift.site.setup;
 
+import io.sealift.network.Proxies;
 import io.sealift.api.LinkJson;
 import io.sealift.api.SiteApi;
 import io.sealift.api.SiteApi.JoinStatusJson;
@@ -123,7 +124,7 @@ public final class JoinCommand extends Subcommand {
     List<X509Certificate> trusted = layout.agentCertificate().authorities();
     SiteApi.AuthorityJson cluster = JoinClient.clusterAt(server, trusted, environment());
     agent.set(SettingsFile.KAFKA, cluster.kafka());
-    String address = address(agent);
+    String address = address(agent, server);
     RecoveryPin.of(agent, cluster.recoveryKeys(), force).checked().save(printout);
     agent.save();
     SystemServices services = new SystemServices(layout);
@@ -147,8 +148,12 @@ public final class JoinCommand extends Subcommand {
   }
 
   /** Returns the host for other sites. Fails if this machine cannot reach Kafka. */
-  private static String address(SettingsFile agent) throws IOException {
-    String own = KafkaRoute.ownAddress(agent.get(SettingsFile.KAFKA));
+  private String address(SettingsFile agent, URI server) throws IOException {
+String own;
+try { own = KafkaRoute.ownAddress(agent.get(SettingsFile.KAFKA)); } catch (IOException e) {
+if (new Proxies(environment()).proxyFor(server).isEmpty()) { throw e; }
+throw new IOException(e.getMessage() + ". An agent uses no proxy, so a site that has only a proxy is unsupported;" + " connect it with a VPN", e);
+}
     return agent.get(SettingsFile.HOST).isEmpty() ? own : agent.get(SettingsFile.HOST);
   }
 
@@ -197,7 +202,7 @@ public final class JoinCommand extends Subcommand {
     JoinStatusJson status = client.status();
     requireSameCluster(layout, agent, status.region().value(), client.authorities());
     configure(agent, status, token);
-    String address = address(agent);
+    String address = address(agent, server);
     agent.requireFreePorts();
     RecoveryPin pin = RecoveryPin.of(agent, client.recoveryKeys(), force).checked();
     List<String> lost =

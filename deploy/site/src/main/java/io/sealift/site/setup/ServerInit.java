@@ -80,7 +80,7 @@ public final class ServerInit extends Subcommand {
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
-    host = HostOptions.ofServer(host);
+    host = HostOptions.ofServer(host, printout::line);
     MachineLayout layout = options.layout();
     RegionId own = region(layout);
     region = own.value();

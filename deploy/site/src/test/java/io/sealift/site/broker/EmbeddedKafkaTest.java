@@ -1,5 +1,8 @@
 package io.sealift.site.broker;
 
+import io.sealift.authority.RoleCertificate;
+import io.sealift.kafka.KafkaSettings;
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.testing.RealDisk;
@@ -104,7 +107,7 @@ class EmbeddedKafkaTest {
 
   /** A machine may reach its own public name only through a firewall, or not at all. */
   @Test
-  void aBrokerForOtherMachinesStartsWithoutItsOwnName() throws Exception {
+  void aBrokerForOtherMachinesWorksWithoutItsOwnName() throws Exception {
     int exitCode =
         Sealift.program(Map.of(), InputStream.nullInputStream())
             .setOut(new PrintWriter(Writer.nullWriter()))
@@ -114,18 +117,30 @@ class EmbeddedKafkaTest {
                 "--dir=" + directory,
                 "--brokers=1",
                 "--regions=north",
-                "--host=broker-1=kafka.invalid");
+                "--host=broker-1=kafka.invalid,localhost");
     assertThat(exitCode).isZero();
     Path certificate = directory.resolve("broker-1");
+int local = FreePort.any();
 
     try (EmbeddedKafka kafka =
         EmbeddedKafka.reachable(
             directory.resolve("kafka"),
             "kafka.invalid",
-            FreePort.any(),
+            FreePort.any(), Optional.of(local),
             new CertificateSecurity(
                 certificate.resolve("kafka.pem"), certificate.resolve("ca.pem")))) {
       assertThat(kafka.bootstrapServers()).startsWith("kafka.invalid:");
+var own = new KafkaSettings("localhost:" + local, RoleCertificate.clientProperties(certificate));
+try (Admin admin = Admin.create(own.admin()); var producer = new KafkaProducer<String, byte[]>(own.transactionalProducer("test"))) {
+admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1))).all().get();
+producer.initTransactions();
+// The second transaction waits until the broker has reached itself to end the first.
+for (int i = 0; i < 2; i++) {
+producer.beginTransaction();
+producer.send(new ProducerRecord<>(TOPIC, new byte[1])).get();
+producer.commitTransaction();
+}
+}
     }
   }
 
