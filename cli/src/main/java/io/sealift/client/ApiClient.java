@@ -1,14 +1,14 @@
 package io.sealift.client;
 
-import io.sealift.network.Proxies;
-import io.sealift.http.WebRequest;
-import io.sealift.network.ProxyException;
-import io.sealift.network.Urls;
 import io.sealift.api.ApiRoute;
 import io.sealift.api.ErrorJson;
 import io.sealift.api.ListFilter;
 import io.sealift.api.Reason;
 import io.sealift.api.Remedy;
+import io.sealift.http.WebRequest;
+import io.sealift.network.Proxies;
+import io.sealift.network.ProxyException;
+import io.sealift.network.Urls;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.signature.AccessKey;
@@ -141,9 +141,11 @@ public final class ApiClient {
     return new ApiClient(settings, trust, timeout, outage, new Proxies(environment), isStopped);
   }
 
-  public Proxies proxies() { return proxies; }
+  public Proxies proxies() {
+    return proxies;
+  }
 
-public URI endpoint() {
+  public URI endpoint() {
     return settings.endpoint();
   }
 
@@ -246,8 +248,14 @@ public URI endpoint() {
             date,
             UUID.randomUUID().toString()));
     WebRequest.Server server = WebRequest.Server.of(uri, trust, proxies);
-// An anonymous client may trust everybody, so it could not tell whether this machine is meant.
-HttpCall call = new HttpCall(method, uri, headers, settings.authorities().isPresent() ? server.orThisMachine() : server, timeout);
+    // An anonymous client may trust everybody, so it could not tell whether this machine is meant.
+    HttpCall call =
+        new HttpCall(
+            method,
+            uri,
+            headers,
+            settings.authorities().isPresent() ? server.orThisMachine() : server,
+            timeout);
     if (!outage.isReached()) {
       Duration limit = outage.connectLimit();
       call.reachingWithin(limit).connectingWithin(limit.multipliedBy(Outage.load()));
@@ -288,8 +296,10 @@ HttpCall call = new HttpCall(method, uri, headers, settings.authorities().isPres
   }
 
   private IOException unconnected(IOException cause) throws IOException {
-    if (cause instanceof ProxyException) { return new NoCoordinatorException(reason(cause), Optional.empty(), cause); }
-if (!proxies.route(settings.endpoint()).isEmpty()) {
+    if (cause instanceof ProxyException) {
+      return new NoCoordinatorException(reason(cause), Optional.empty(), cause);
+    }
+    if (!proxies.route(settings.endpoint()).isEmpty()) {
       return unreachable(reason(cause) + "; to connect directly, add the host to NO_PROXY", cause);
     }
     if (outage.isReached()) {
@@ -381,6 +391,4 @@ if (!proxies.route(settings.endpoint()).isEmpty()) {
   private static String escape(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
-
-  
 }

@@ -1,9 +1,9 @@
 package io.sealift.client;
 
+import io.sealift.client.report.Amounts;
 import io.sealift.http.WebRequest;
 import io.sealift.http.WebResponse;
 import io.sealift.network.Dialed;
-import io.sealift.client.report.Amounts;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -22,7 +22,6 @@ import java.util.concurrent.TimeoutException;
  * One HTTP request: a short one with {@link #send}, or a download with {@link #open}. The
  * connection has its own thread, because a blocked connection notices no interrupt. The object is
  * confined to the caller's thread.
- 
  */
 public final class HttpCall implements AutoCloseable {
   /** How many times its timeout a short answer may take, so that a trickle of bytes ends, too. */
@@ -43,7 +42,7 @@ public final class HttpCall implements AutoCloseable {
   private Optional<Duration> connectLimit = Optional.empty();
   private boolean isConnected;
   private Optional<WebResponse> response = Optional.empty();
-private Duration reach = Duration.ofSeconds(5);
+  private Duration reach = Duration.ofSeconds(5);
 
   /** The status and the body of a response. */
   @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
@@ -58,10 +57,11 @@ private Duration reach = Duration.ofSeconds(5);
       String method,
       URI uri,
       Map<String, String> headers,
-      WebRequest.Server server, Duration timeout) {
-this.timeout = timeout;
-request = new WebRequest(server, method, uri, headers, timeout);
-}
+      WebRequest.Server server,
+      Duration timeout) {
+    this.timeout = timeout;
+    request = new WebRequest(server, method, uri, headers, timeout);
+  }
 
   /**
    * Limits the time for the name lookup, TCP, a proxy's tunnel and TLS together. Socket timeouts
@@ -75,11 +75,14 @@ request = new WebRequest(server, method, uri, headers, timeout);
   /** Sends the request, and reads the whole answer. Another call can then use the connection. */
   public Answer send(byte[] body, int maxAnswerBytes) throws IOException, InterruptedException {
     try {
-connect();
-WebResponse head = within(timeout, () -> request.send(body));
-response = Optional.of(head);
-return new Answer(head.status(), within(timeout.multipliedBy(MAX_ROUNDS), () -> request.finish(head, maxAnswerBytes)));
-} finally { close();
+      connect();
+      WebResponse head = within(timeout, () -> request.send(body));
+      response = Optional.of(head);
+      return new Answer(
+          head.status(),
+          within(timeout.multipliedBy(MAX_ROUNDS), () -> request.finish(head, maxAnswerBytes)));
+    } finally {
+      close();
     }
   }
 
@@ -92,12 +95,14 @@ return new Answer(head.status(), within(timeout.multipliedBy(MAX_ROUNDS), () -> 
   /** Sends the request, and waits for the head of the answer. The caller must close the call. */
   public void open() throws IOException, InterruptedException {
     reach = timeout;
-connect();
-response = Optional.of(within(timeout, () -> request.send(new byte[0])));
-}
+    connect();
+    response = Optional.of(within(timeout, () -> request.send(new byte[0])));
+  }
 
-/** Tells how the server was reached, and which certificate it has shown. */
-public Dialed connection() { return request.connection(); }
+  /** Tells how the server was reached, and which certificate it has shown. */
+  public Dialed connection() {
+    return request.connection();
+  }
 
   /** Whether {@link #send} has reached the server, even if it failed afterwards. */
   public boolean isConnected() {
@@ -141,8 +146,6 @@ public Dialed connection() { return request.connection(); }
             });
   }
 
-  
-
   private int fill(byte[] piece) throws IOException {
     WebResponse body = response.orElseThrow();
     int filled = 0;
@@ -155,8 +158,6 @@ public Dialed connection() { return request.connection(); }
     }
     return filled;
   }
-
-  
 
   /** The socket's timeout limits each pause of an answer, but not a trickle or the sending. */
   private <T> T within(Duration limit, Callable<T> step) throws IOException, InterruptedException {
@@ -173,10 +174,8 @@ public Dialed connection() { return request.connection(); }
           && String.valueOf(late.getMessage()).startsWith("Read")) {
         throw stalled(e);
       }
-      
-      throw e.getCause() instanceof IOException problem
-          ? problem
-          : new IOException(e.getCause());
+
+      throw e.getCause() instanceof IOException problem ? problem : new IOException(e.getCause());
     }
   }
 

@@ -1,6 +1,5 @@
 package io.sealift.cli;
 
-import io.sealift.network.Proxies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,6 +9,7 @@ import io.sealift.client.layout.DiskLayout;
 import io.sealift.client.transfer.DiskDownload;
 import io.sealift.client.transfer.PartialDisk;
 import io.sealift.client.transfer.TransferOffer;
+import io.sealift.network.Proxies;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -113,7 +113,8 @@ class SlowExportTest extends WithTransfers {
     TransferOffer offer =
         TransferOffer.of(
             ApiJson.decode(
-                ApiJson.encode(Objects.requireNonNull(answer.get())), DownloadJson.class), Proxies.NONE);
+                ApiJson.encode(Objects.requireNonNull(answer.get())), DownloadJson.class),
+            Proxies.NONE);
     Path file = directory.resolve("out.raw.part");
     DiskDownload download =
         new DiskDownload(

@@ -218,7 +218,6 @@ class UrlImportTest extends WithTransfers {
     assertThat(run.exitCode()).as(run.err()).isZero();
   }
 
-  
   @ParameterizedTest
   @CsvSource({"se%40cret, Imported as image-a", "wrong, check the user and password"})
   @Tag("slow")

@@ -1,11 +1,11 @@
 package io.sealift.client;
 
-import io.sealift.network.Proxies;
-import io.sealift.http.WebRequest;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.http.WebRequest;
+import io.sealift.network.Proxies;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -41,7 +41,13 @@ class HttpCallTest {
 
   private Future<HttpCall.Answer> call(Duration timeout) throws IOException {
     URI uri = URI.create("http://127.0.0.1:" + server.getLocalPort());
-    HttpCall call = new HttpCall("GET", uri, Map.of(), WebRequest.Server.of(uri, Optional.empty(), Proxies.NONE), timeout);
+    HttpCall call =
+        new HttpCall(
+            "GET",
+            uri,
+            Map.of(),
+            WebRequest.Server.of(uri, Optional.empty(), Proxies.NONE),
+            timeout);
     FutureTask<HttpCall.Answer> answer = new FutureTask<>(() -> call.send(new byte[0], BYTES));
     new Thread(answer).start();
     return answer;

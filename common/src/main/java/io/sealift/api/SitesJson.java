@@ -1,8 +1,8 @@
 package io.sealift.api;
 
-import io.sealift.protocol.OtherAddresses;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.OtherAddresses;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,5 +30,6 @@ public record SitesJson(
    * @param endpoint its control port
    * @param publicKey Ed25519; it signs the agent's certificate, and lasts across restarts
    */
-  public record SiteAgentJson(Endpoint endpoint, String publicKey, Optional<OtherAddresses> others) {}
+  public record SiteAgentJson(
+      Endpoint endpoint, String publicKey, Optional<OtherAddresses> others) {}
 }

@@ -1,11 +1,11 @@
 package io.sealift.api;
 
-import io.sealift.protocol.OtherAddresses;
 import io.sealift.digest.DiskDigest;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.OtherAddresses;
 import io.sealift.protocol.SegmentFileName;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +46,10 @@ public final class TransferApi {
 
   /** Where to upload, as users see it. */
   public record UploadJson(
-      Endpoint endpoint, String certificateSha256, List<UploadDiskJson> disks, Optional<OtherAddresses> others) {}
+      Endpoint endpoint,
+      String certificateSha256,
+      List<UploadDiskJson> disks,
+      Optional<OtherAddresses> others) {}
 
   public record UploadDiskJson(
       SnapshotId snapshotId,
@@ -69,7 +72,8 @@ public final class TransferApi {
       RegionId region,
       String transfer,
       List<DownloadDiskJson> disks,
-      Optional<String> notice, Optional<OtherAddresses> others) {}
+      Optional<String> notice,
+      Optional<OtherAddresses> others) {}
 
   /**
    * A disk to download.

@@ -1,16 +1,16 @@
 package io.sealift.http;
 
-import io.sealift.network.Dialed;
-import io.sealift.network.Dialer;
-import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
+import io.sealift.network.Dialed;
+import io.sealift.network.Dialer;
 import io.sealift.protocol.Endpoint;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
@@ -66,25 +66,32 @@ public final class BlockConnection implements AutoCloseable {
   private boolean inChunk;
 
   private BlockConnection(Dialed dialed, Duration progress) throws IOException {
-this.endpoint = dialed.way().endpoint();
-this.progress = progress;
-this.channel = dialed.channel();
-this.roundTripNanos = dialed.roundTripNanos();
-try {
-channel.configureBlocking(false);
-this.selector = Selector.open();
-} catch (IOException e) { dialed.close(); throw e; }
-}
+    this.endpoint = dialed.way().endpoint();
+    this.progress = progress;
+    this.channel = dialed.channel();
+    this.roundTripNanos = dialed.roundTripNanos();
+    try {
+      channel.configureBlocking(false);
+      this.selector = Selector.open();
+    } catch (IOException e) {
+      dialed.close();
+      throw e;
+    }
+  }
 
-public static BlockConnection open(Endpoint endpoint, Timeouts timeouts, StopSignal stop) throws FailureException {
-return open(Dialer.of(endpoint), timeouts, stop);
-}
+  public static BlockConnection open(Endpoint endpoint, Timeouts timeouts, StopSignal stop)
+      throws FailureException {
+    return open(Dialer.of(endpoint), timeouts, stop);
+  }
 
-public static BlockConnection open(Dialer port, Timeouts timeouts, StopSignal stop) throws FailureException {
-try {
-return new BlockConnection(port.open(timeouts.connect(), stop::check), timeouts.progress());
-} catch (IOException e) { throw failure(port.endpoint(), e); }
-}
+  public static BlockConnection open(Dialer port, Timeouts timeouts, StopSignal stop)
+      throws FailureException {
+    try {
+      return new BlockConnection(port.open(timeouts.connect(), stop::check), timeouts.progress());
+    } catch (IOException e) {
+      throw failure(port.endpoint(), e);
+    }
+  }
 
   public Endpoint endpoint() {
     return endpoint;
@@ -308,7 +315,6 @@ return new BlockConnection(port.open(timeouts.connect(), stop::check), timeouts.
     if (System.nanoTime() - since > timeout.toNanos()) {
       throw failure(
           switch (operation) {
-            
             case SelectionKey.OP_WRITE -> "it took no byte for %d s".formatted(timeout.toSeconds());
             default ->
                 answered
@@ -328,10 +334,13 @@ return new BlockConnection(port.open(timeouts.connect(), stop::check), timeouts.
   }
 
   /** A {@code SOURCE_UNREACHABLE} for a connection to this endpoint. */
-public static FailureException failure(Endpoint endpoint, IOException cause) {
-String reason = Objects.toString(cause.getMessage(), cause.getClass().getSimpleName());
-if (cause instanceof UnknownHostException) { reason = "its name does not resolve"; }
-else if (cause instanceof SocketTimeoutException) { reason = "it does not accept a connection"; }
+  public static FailureException failure(Endpoint endpoint, IOException cause) {
+    String reason = Objects.toString(cause.getMessage(), cause.getClass().getSimpleName());
+    if (cause instanceof UnknownHostException) {
+      reason = "its name does not resolve";
+    } else if (cause instanceof SocketTimeoutException) {
+      reason = "it does not accept a connection";
+    }
     return new FailureException(FailureCode.SOURCE_UNREACHABLE, message(endpoint, reason), cause);
   }
 

@@ -1,22 +1,22 @@
 package io.sealift.http;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.network.AgentPorts;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.tls.CertificateTrust;
 import java.net.URI;
-import java.util.Map;
-import javax.net.ssl.SSLSocketFactory;
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import java.time.Duration;
+import java.util.Map;
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLSocketFactory;
 
 /**
  * One TLS client for each agent's certificate, because a TLS context trusts exactly one. Restarted
  * agents have new certificates, so rarely used clients are removed. Safe for use by many threads.
  */
 public final class PinnedClients {
-  
+
   private static final int MAX_CLIENTS = 64;
 
   private final KeyManager[] own;
@@ -33,8 +33,21 @@ public final class PinnedClients {
   }
 
   /** Prepares a request to the agent's control port, which must show the registered certificate. */
-public WebRequest request(AgentRegistered agent, String method, String path, Map<String, String> headers, Duration timeout) {
-SSLSocketFactory trust = clients.get(agent.certificateSha256(), sha256 -> CertificateTrust.pinned(sha256, own).getSocketFactory());
-return new WebRequest(new WebRequest.Server(AgentPorts.of(agent).control(), trust), method, URI.create("https://" + agent.controlEndpoint() + path), headers, timeout);
-}
+  public WebRequest request(
+      AgentRegistered agent,
+      String method,
+      String path,
+      Map<String, String> headers,
+      Duration timeout) {
+    SSLSocketFactory trust =
+        clients.get(
+            agent.certificateSha256(),
+            sha256 -> CertificateTrust.pinned(sha256, own).getSocketFactory());
+    return new WebRequest(
+        new WebRequest.Server(AgentPorts.of(agent).control(), trust),
+        method,
+        URI.create("https://" + agent.controlEndpoint() + path),
+        headers,
+        timeout);
+  }
 }

@@ -1,7 +1,7 @@
 package io.sealift.kafka;
 
-import io.sealift.protocol.Endpoint;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.protocol.Endpoint;
 import io.sealift.schedule.Schedule;
 import io.sealift.telemetry.CertificateGauges;
 import io.sealift.tls.Expiry;

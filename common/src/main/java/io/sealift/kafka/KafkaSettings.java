@@ -336,10 +336,11 @@ public final class KafkaSettings {
           SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG, ReloadingSslEngines.class.getName());
     }
     if (KafkaRoute.hasDeadAddress(bootstrapServers)) {
-// Kafka tries the next address only after this time, and doubles it for each attempt. Its default of 10 s outlasts our calls.
-properties.put(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 1_500L);
-}
-properties.putAll(extra);
+      // Kafka tries the next address only after this time, and doubles it for each attempt. Its
+      // default of 10 s outlasts our calls.
+      properties.put(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 1_500L);
+    }
+    properties.putAll(extra);
     properties.putAll(fixed);
     properties.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers);
     return properties;

@@ -1,8 +1,8 @@
 package io.sealift.network;
 
-import java.net.Inet4Address;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.OtherAddresses;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -10,28 +10,50 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
+
 /** The addresses at which other machines may reach this one. Sends nothing. */
 public final class MachineAddresses {
-/** Networks of local containers and VMs. Their guests reach the machine's other addresses too. */
-private static final Pattern INNER = Pattern.compile("(docker|virbr|lxcbr|lxdbr|incusbr|podman|cni|flannel|cali|kube-).*|br-[0-9a-f]{12}");
+  /** Networks of local containers and VMs. Their guests reach the machine's other addresses too. */
+  private static final Pattern INNER =
+      Pattern.compile(
+          "(docker|virbr|lxcbr|lxdbr|incusbr|podman|cni|flannel|cali|kube-).*|br-[0-9a-f]{12}");
 
-private MachineAddresses() {}
+  private MachineAddresses() {}
 
-/** Returns them as they stand in a URL, those of older interfaces first. None if the system does not tell. */
-public static List<String> list() {
-List<String> hosts = new ArrayList<>();
-try {
-for (NetworkInterface each : NetworkInterface.networkInterfaces().sorted(Comparator.comparing(NetworkInterface::getIndex)).toList()) {
-if (each.isUp()) { hosts.addAll(usable(each.getName(), each.inetAddresses().toList())); }
-}
-} catch (SocketException e) { return List.of(); }
-return hosts.stream().distinct().toList();
-}
+  /**
+   * Returns them as they stand in a URL, those of older interfaces first. None if the system does
+   * not tell.
+   */
+  public static List<String> list() {
+    List<String> hosts = new ArrayList<>();
+    try {
+      for (NetworkInterface each :
+          NetworkInterface.networkInterfaces()
+              .sorted(Comparator.comparing(NetworkInterface::getIndex))
+              .toList()) {
+        if (each.isUp()) {
+          hosts.addAll(usable(each.getName(), each.inetAddresses().toList()));
+        }
+      }
+    } catch (SocketException e) {
+      return List.of();
+    }
+    return hosts.stream().distinct().toList();
+  }
 
-/** Takes IPv6 only from an interface without IPv4, because such addresses are long and change daily. */
-static List<String> usable(String interfaceName, List<InetAddress> addresses) {
-List<InetAddress> outer = addresses.stream().filter(OtherAddresses::isUsable).toList();
-boolean hasVersion4 = outer.stream().anyMatch(Inet4Address.class::isInstance);
-return INNER.matcher(interfaceName).matches() ? List.of() : outer.stream().filter(address -> !hasVersion4 || address instanceof Inet4Address).map(address -> Endpoint.inUrl(address.getHostAddress())).sorted().toList();
-}
+  /**
+   * Takes IPv6 only from an interface without IPv4, because such addresses are long and change
+   * daily.
+   */
+  static List<String> usable(String interfaceName, List<InetAddress> addresses) {
+    List<InetAddress> outer = addresses.stream().filter(OtherAddresses::isUsable).toList();
+    boolean hasVersion4 = outer.stream().anyMatch(Inet4Address.class::isInstance);
+    return INNER.matcher(interfaceName).matches()
+        ? List.of()
+        : outer.stream()
+            .filter(address -> !hasVersion4 || address instanceof Inet4Address)
+            .map(address -> Endpoint.inUrl(address.getHostAddress()))
+            .sorted()
+            .toList();
+  }
 }

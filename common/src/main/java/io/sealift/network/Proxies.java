@@ -12,9 +12,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Chooses a proxy as {@code HTTPS_PROXY}, {@code HTTP_PROXY} and {@code NO_PROXY} say. A
- * variable in lower case wins. Connections to this machine never use a proxy. Safe for use by many
- * threads.
+ * Chooses a proxy as {@code HTTPS_PROXY}, {@code HTTP_PROXY} and {@code NO_PROXY} say. A variable
+ * in lower case wins. Connections to this machine never use a proxy. Safe for use by many threads.
  */
 public final class Proxies {
   /** Connects directly. */
@@ -27,32 +26,24 @@ public final class Proxies {
   private static final String IP_ADDRESS =
       "[0-9]{1,3}(\\.[0-9]{1,3}){3}|[0-9a-f]*:[0-9a-f]*:[0-9a-f:.]*";
 
-  
-
   private final Map<String, String> environment;
-
-  
 
   /** Takes the variables from this environment. A malformed one fails only when it is needed. */
   public Proxies(Map<String, String> environment) {
     this.environment = Map.copyOf(environment);
   }
 
-  
-
   /** For messages: {@code " through the proxy HOST:PORT"}, or nothing for a direct connection. */
   public String route(URI target) throws IOException {
-    return proxyFor(target)
-        .map(proxy -> " through the proxy " + proxy)
-        .orElse("");
+    return proxyFor(target).map(proxy -> " through the proxy " + proxy).orElse("");
   }
 
   /**
- * Returns the proxy for this URL, if it needs one.
- *
- * @throws IOException if the variable is malformed; the message does not repeat its value
- */
-public Optional<HttpProxy> proxyFor(URI target) throws IOException {
+   * Returns the proxy for this URL, if it needs one.
+   *
+   * @throws IOException if the variable is malformed; the message does not repeat its value
+   */
+  public Optional<HttpProxy> proxyFor(URI target) throws IOException {
     String name = target.getScheme().toUpperCase(Locale.ROOT) + "_PROXY";
     String value = variable(name);
     if (value.isEmpty() || isExempt(target)) {
@@ -113,6 +104,4 @@ public Optional<HttpProxy> proxyFor(URI target) throws IOException {
       return false;
     }
   }
-
-  
 }

@@ -1,12 +1,12 @@
 package io.sealift.network;
 
 import io.sealift.protocol.Endpoint;
-import java.net.UnknownHostException;
-import java.util.Objects;
 import java.net.URI;
 import java.net.URLDecoder;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Objects;
 
 /** What the URLs of web servers and of proxies have in common. */
 public final class Urls {
@@ -18,19 +18,24 @@ public final class Urls {
   }
 
   /** The server of a URL. */
-public static Endpoint server(URI url) throws UnknownHostException {
-try { return new Endpoint(Objects.toString(url.getHost(), ""), port(url)); } catch (IllegalArgumentException e) {
-throw (UnknownHostException) new UnknownHostException(e.getMessage()).initCause(e); }
-}
+  public static Endpoint server(URI url) throws UnknownHostException {
+    try {
+      return new Endpoint(Objects.toString(url.getHost(), ""), port(url));
+    } catch (IllegalArgumentException e) {
+      throw (UnknownHostException) new UnknownHostException(e.getMessage()).initCause(e);
+    }
+  }
 
-/** The value of the header {@code Host}. */
-public static String hostHeader(URI url) {
-return port(url) == standardPort(url) ? url.getHost() : url.getHost() + ":" + url.getPort();
-}
+  /** The value of the header {@code Host}. */
+  public static String hostHeader(URI url) {
+    return port(url) == standardPort(url) ? url.getHost() : url.getHost() + ":" + url.getPort();
+  }
 
-private static int standardPort(URI url) { return "https".equals(url.getScheme()) ? 443 : 80; }
+  private static int standardPort(URI url) {
+    return "https".equals(url.getScheme()) ? 443 : 80;
+  }
 
-/**
+  /**
    * Decodes a path or credentials. A plus sign stays.
    *
    * @throws IllegalArgumentException if an escape is malformed

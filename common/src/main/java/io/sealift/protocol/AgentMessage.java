@@ -86,7 +86,8 @@ public sealed interface AgentMessage extends RegionMessage {
       StoreStatus storeStatus,
       KeyProtection keyProtection,
       Instant at,
-      Optional<SignedPosition> seen, Optional<OtherAddresses> others)
+      Optional<SignedPosition> seen,
+      Optional<OtherAddresses> others)
       implements AgentMessage, AgentMessageAgentRegisteredBuilder.With {
     private static final int MAX_CHARACTERS = 200;
 
@@ -173,7 +174,8 @@ public sealed interface AgentMessage extends RegionMessage {
       Endpoint controlEndpoint,
       String publicKey,
       Optional<String> viewId,
-      List<String> usedAccessKeys, Optional<OtherAddresses> others)
+      List<String> usedAccessKeys,
+      Optional<OtherAddresses> others)
       implements AgentMessage {
     public static final int MAX_ACCESS_KEYS = 100;
     private static final int MAX_CHARACTERS = 128;

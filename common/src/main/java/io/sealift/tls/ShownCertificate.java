@@ -24,13 +24,14 @@ public final class ShownCertificate {
    * @param timeout timeout for the connection and for each answer
    * @throws IOException if the server does not answer, or does not use TLS
    */
-  public static X509Certificate of(
-      Endpoint server, Optional<TlsCertificate> own, Duration timeout) throws IOException {
-    try (Dialed dialed = Dialer.of(server).openTls(trustingAll(own).getSocketFactory(), timeout, timeout)) {
-X509Certificate shown = dialed.certificate();
-// Ends TLS in order, so that the server logs no failure.
-dialed.socket().close();
-return shown;
+  public static X509Certificate of(Endpoint server, Optional<TlsCertificate> own, Duration timeout)
+      throws IOException {
+    try (Dialed dialed =
+        Dialer.of(server).openTls(trustingAll(own).getSocketFactory(), timeout, timeout)) {
+      X509Certificate shown = dialed.certificate();
+      // Ends TLS in order, so that the server logs no failure.
+      dialed.socket().close();
+      return shown;
     }
   }
 

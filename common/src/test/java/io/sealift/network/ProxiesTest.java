@@ -45,7 +45,8 @@ class ProxiesTest {
   @ValueSource(strings = {"socks5://me:secret@proxy", "http://me:secret word@proxy"})
   void aMalformedProxyIsRefusedWithoutItsPassword(String value) {
     assertThatThrownBy(
-            () -> new Proxies(Map.of("HTTPS_PROXY", value)).proxyFor(URI.create("https://a.example")))
+            () ->
+                new Proxies(Map.of("HTTPS_PROXY", value)).proxyFor(URI.create("https://a.example")))
         .hasMessageStartingWith("HTTPS_PROXY: must be")
         .hasMessageNotContaining("secret");
   }

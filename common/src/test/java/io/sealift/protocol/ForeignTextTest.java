@@ -132,7 +132,8 @@ class ForeignTextTest {
                     StoreStatus.directory("/store"),
                     KeyProtection.DEFAULT,
                     Instant.EPOCH,
-                    Optional.empty(), Optional.empty()))
+                    Optional.empty(),
+                    Optional.empty()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("at most 200 characters");
   }

@@ -229,7 +229,8 @@ final class TestMessages {
             StoreStatus.directory("/store"),
             KeyProtection.DEFAULT,
             NOON,
-            Optional.empty(), Optional.empty()),
+            Optional.empty(),
+            Optional.empty()),
         new AgentMessage.CertificateHeld(AGENT, SOUTH, "-----BEGIN CERTIFICATE-----"),
         new AgentMessage.IdClaimed(
             AGENT,
@@ -254,7 +255,8 @@ final class TestMessages {
             new Endpoint("10.0.0.7", 7102),
             "c2lnbg==",
             Optional.of("ab12"),
-            List.of("ak-1"), Optional.empty()),
+            List.of("ak-1"),
+            Optional.empty()),
         new AgentMessage.StoreOffered(AGENT, SOUTH, Optional.of(STORE), NOON));
   }
 

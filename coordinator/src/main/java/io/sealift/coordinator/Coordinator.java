@@ -1,6 +1,5 @@
 package io.sealift.coordinator;
 
-import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.audit.AuditReader;
 import io.sealift.audit.AuditTrail;
@@ -18,6 +17,7 @@ import io.sealift.coordinator.audit.CoordinatorAudit;
 import io.sealift.coordinator.audit.KeyNames;
 import io.sealift.coordinator.backup.ClusterBackups;
 import io.sealift.coordinator.backup.HeadOfficeBackup.MachineFiles;
+import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.decision.JobDecider;
 import io.sealift.coordinator.decision.batch.Policy;
@@ -148,7 +148,8 @@ public final class Coordinator implements AutoCloseable {
                 removals,
                 clock));
     String forSites = settings.authority().flatMap(AuthoritySettings::joinKafka).orElse(servers);
-this.certificates = opened(new ClusterCertificates(settings.authority(), forSites, view, clock));
+    this.certificates =
+        opened(new ClusterCertificates(settings.authority(), forSites, view, clock));
     this.backups = settings.backups(machine, view, clock);
   }
 

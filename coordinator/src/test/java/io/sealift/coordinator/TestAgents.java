@@ -88,7 +88,8 @@ public final class TestAgents {
         StoreStatus.directory("/store"),
         KeyProtection.DEFAULT,
         at,
-        Optional.empty(), Optional.empty());
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** An agent with a bucket without a limit, and with Vault. */
@@ -129,6 +130,7 @@ public final class TestAgents {
             storeProblem.map(Quotation::new)),
         new KeyProtection(KeyProtection.Kind.VAULT, problem.map(Quotation::new)),
         at,
-        Optional.empty(), Optional.empty());
+        Optional.empty(),
+        Optional.empty());
   }
 }

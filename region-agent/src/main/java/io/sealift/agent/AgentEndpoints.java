@@ -1,28 +1,30 @@
 package io.sealift.agent;
 
-import io.sealift.config.Loopback;
-import io.sealift.network.AgentPorts;
-import io.sealift.network.MachineAddresses;
-import io.sealift.protocol.OtherAddresses;
-import java.util.List;
-import java.util.Optional;
 import io.sealift.agent.server.BlockServer;
 import io.sealift.agent.server.ControlServer;
 import io.sealift.agent.server.Futures;
 import io.sealift.agent.server.OwnAddress;
+import io.sealift.config.Loopback;
 import io.sealift.kafka.KafkaRoute;
+import io.sealift.network.AgentPorts;
+import io.sealift.network.MachineAddresses;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.OtherAddresses;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where others reach this agent. Unless the settings name a host, its first address is the machine's on the way to Kafka. The machine's other addresses follow. DHCP or a VPN may change them at any time. Thread-safe.
+ * Where others reach this agent. Unless the settings name a host, its first address is the
+ * machine's on the way to Kafka. The machine's other addresses follow. DHCP or a VPN may change
+ * them at any time. Thread-safe.
  */
 final class AgentEndpoints {
   /** The time between two calls of {@link #follow}. */
@@ -34,7 +36,7 @@ final class AgentEndpoints {
   private final RegionAgentSettings settings;
   private volatile String ownHost;
   private volatile List<String> machine = MachineAddresses.list();
-private volatile int blockPort;
+  private volatile int blockPort;
   private volatile int controlPort;
 
   AgentEndpoints(RegionAgentSettings settings) {
@@ -53,17 +55,18 @@ private volatile int blockPort;
   }
 
   /** Returns whether an address has changed. */
-boolean follow() {
-List<String> before = machine;
-machine = MachineAddresses.list();
-return followFirst() || !before.equals(machine);
-}
+  boolean follow() {
+    List<String> before = machine;
+    machine = MachineAddresses.list();
+    return followFirst() || !before.equals(machine);
+  }
 
-/**
+  /**
    * Looks for the machine's address, and returns whether it has changed. Uses the network only when
    * the machine has lost the last address, so an idle site sends nothing.
    */
-  private boolean followFirst() { if (!ALL_ADDRESSES.contains(settings.bindHost()) || hasAddress()) {
+  private boolean followFirst() {
+    if (!ALL_ADDRESSES.contains(settings.bindHost()) || hasAddress()) {
       return false;
     }
     try {
@@ -98,18 +101,28 @@ return followFirst() || !before.equals(machine);
   }
 
   /** A first address on the loopback device says that the agent is for this machine alone. */
-AgentPorts ports() {
-Endpoint first = control();
-String bound = Endpoint.inUrl(settings.bindHost());
-List<String> hosts = machine.stream()
-.filter(host -> ALL_ADDRESSES.contains(bound) || host.equals(bound))
-.filter(host -> !new Endpoint(host, controlPort).equals(first))
-.limit(OtherAddresses.MAX_HOSTS).toList();
-if (hosts.isEmpty() || Loopback.isLoopback(first.host())) { return new AgentPorts(first, Optional.empty()); }
-return new AgentPorts(first, Optional.of(new OtherAddresses(hosts, Optional.of(controlPort).filter(port -> port != first.port()), Optional.of(blockPort).filter(port -> port != block().port()))));
-}
+  AgentPorts ports() {
+    Endpoint first = control();
+    String bound = Endpoint.inUrl(settings.bindHost());
+    List<String> hosts =
+        machine.stream()
+            .filter(host -> ALL_ADDRESSES.contains(bound) || host.equals(bound))
+            .filter(host -> !new Endpoint(host, controlPort).equals(first))
+            .limit(OtherAddresses.MAX_HOSTS)
+            .toList();
+    if (hosts.isEmpty() || Loopback.isLoopback(first.host())) {
+      return new AgentPorts(first, Optional.empty());
+    }
+    return new AgentPorts(
+        first,
+        Optional.of(
+            new OtherAddresses(
+                hosts,
+                Optional.of(controlPort).filter(port -> port != first.port()),
+                Optional.of(blockPort).filter(port -> port != block().port()))));
+  }
 
-/** The control port at the machine's own address, even if the settings name another. */
+  /** The control port at the machine's own address, even if the settings name another. */
   Endpoint own() {
     return Endpoint.of(ownHost, controlPort);
   }

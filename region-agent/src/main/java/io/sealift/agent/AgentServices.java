@@ -358,7 +358,8 @@ final class AgentServices implements AutoCloseable {
         status,
         keyProtection,
         clock.instant(),
-        Optional.empty(), endpoints.ports().others());
+        Optional.empty(),
+        endpoints.ports().others());
   }
 
   /** Why the store does not work. Never waits. */

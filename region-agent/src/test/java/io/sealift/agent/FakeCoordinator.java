@@ -407,7 +407,8 @@ final class FakeCoordinator implements AutoCloseable {
         StoreStatus.directory("/store"),
         KeyProtection.DEFAULT,
         real.at(),
-        Optional.empty(), Optional.empty());
+        Optional.empty(),
+        Optional.empty());
   }
 
   static Path manifest(TestRegion region, SnapshotId snapshot) {

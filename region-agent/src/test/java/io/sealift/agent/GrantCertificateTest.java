@@ -93,7 +93,8 @@ class GrantCertificateTest {
         StoreStatus.directory("/store"),
         KeyProtection.DEFAULT,
         south.at(),
-        Optional.empty(), Optional.empty());
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** Asks with a good ticket and a good signature, showing these certificates. */

@@ -1,12 +1,12 @@
 package io.sealift.client.download;
 
-import io.sealift.http.WebRequest;
-import io.sealift.network.ProxyException;
 import io.sealift.client.HttpCall;
-import io.sealift.network.Proxies;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.http.WebRequest;
+import io.sealift.network.Proxies;
+import io.sealift.network.ProxyException;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.tls.CertificateProblem;
@@ -161,7 +161,13 @@ public final class WebClient {
     String server;
     try {
       server = current.target().getHost() + proxies.route(current.target());
-      response = new HttpCall("GET", current.target(), all, WebRequest.Server.of(current.target(), trust(current), proxies), stall);
+      response =
+          new HttpCall(
+              "GET",
+              current.target(),
+              all,
+              WebRequest.Server.of(current.target(), trust(current), proxies),
+              stall);
     } catch (IOException e) {
       throw CommandFailure.usage(reason(e), e);
     }
@@ -174,7 +180,10 @@ public final class WebClient {
       throw e;
     } catch (IOException e) {
       response.close();
-      String reason = e instanceof ProxyException ? reason(e) : "cannot reach %s: %s".formatted(server, reason(e));
+      String reason =
+          e instanceof ProxyException
+              ? reason(e)
+              : "cannot reach %s: %s".formatted(server, reason(e));
       if (isUntrusted(e) || (!wasAnswered && isUnreachable(e))) {
         throw failure(ExitCode.FAILED, address, reason);
       }
@@ -216,10 +225,8 @@ public final class WebClient {
           + AUTHORITIES
           + " can name a PEM file with its authority";
     }
-    
-    return problem instanceof UnknownHostException
-        ? "unknown host " + text
-        : text;
+
+    return problem instanceof UnknownHostException ? "unknown host " + text : text;
   }
 
   /** Fails for any other status. The message has none of the server's text. */

@@ -1,6 +1,5 @@
 package io.sealift.client.site;
 
-import io.sealift.network.Proxies;
 import io.sealift.api.ApiRoute;
 import io.sealift.api.ImageJson;
 import io.sealift.api.SitesJson.SiteAgentJson;
@@ -12,6 +11,7 @@ import io.sealift.client.report.Notes;
 import io.sealift.client.site.SavedSites.SavedSite;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
+import io.sealift.network.Proxies;
 import io.sealift.protocol.ForeignText;
 import io.sealift.signature.AccessKey;
 import io.sealift.view.HostApi;
@@ -37,14 +37,14 @@ public final class Site {
   private final AccountId account;
   private final AccessKey key;
   private final Proxies proxies;
-private final Notes notes;
+  private final Notes notes;
   private final AtomicBoolean isAlone = new AtomicBoolean();
   private volatile Optional<SiteConnection> connection = Optional.empty();
 
   private record Reply<A>(SiteConnection from, A answer) {}
 
   Site(SavedSite saved, AccountId account, AccessKey key, Proxies proxies, Notes notes) {
-this.proxies = proxies;
+    this.proxies = proxies;
     this.saved = saved;
     this.account = account;
     this.key = key;
@@ -122,7 +122,8 @@ this.proxies = proxies;
         saved.region(),
         reply.answer().transfer(),
         disks,
-        Optional.empty(), reply.from().agent().others());
+        Optional.empty(),
+        reply.from().agent().others());
   }
 
   private static SiteImage granted(SiteImage entry) throws RestFailure {

@@ -1,19 +1,17 @@
 package io.sealift.client.site;
 
-import io.sealift.network.Way;
-import io.sealift.http.WebRequest;
-import io.sealift.network.AgentPorts;
-import io.sealift.network.Dialer;
-import java.util.ArrayList;
-import java.util.List;
 import io.sealift.api.ApiRoute;
 import io.sealift.api.ErrorJson;
 import io.sealift.api.SitesJson.SiteAgentJson;
 import io.sealift.client.ApiJson;
 import io.sealift.client.HttpCall;
-import io.sealift.network.Proxies;
 import io.sealift.client.RestFailure;
+import io.sealift.http.WebRequest;
 import io.sealift.model.RegionId;
+import io.sealift.network.AgentPorts;
+import io.sealift.network.Dialer;
+import io.sealift.network.Proxies;
+import io.sealift.network.Way;
 import io.sealift.signature.AccessKey;
 import io.sealift.tls.CertificateTrust;
 import io.sealift.view.HostApi;
@@ -23,6 +21,8 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -43,32 +43,42 @@ record SiteConnection(
   /** Makes a proof only if the saved key has signed the certificate of the agent. */
   static SiteConnection greet(RegionId region, SiteAgentJson agent, AccessKey key, Proxies proxies)
       throws IOException, InterruptedException {
-    List<Way> left = new ArrayList<>(new AgentPorts(agent.endpoint(), agent.others()).control().orThrough(proxies).ways());
-List<IOException> problems = new ArrayList<>();
-while (true) {
-// Only the greeting tells the agent from a machine with the same address in another network.
-Dialer rest = new Dialer(left);
-var anybody = new WebRequest.Server(rest, CertificateTrust.context(any -> {}).getSocketFactory());
-HttpCall call = prepare(anybody, HostApi.GREET, Map.of());
-try {
-Greeting greeting = greeting(call, region, agent);
-var server = new WebRequest.Server(rest, CertificateTrust.pinned(greeting.certificateSha256()).getSocketFactory());
-// The greeting has proved its own connection, which saves a handshake.
-anybody.handOver(server);
-HostProof proof = HostProof.of(key, region, greeting.challenge());
-if (HostProof.parse(proof.text()).isEmpty()) { throw new IOException("its greeting is malformed"); }
-return new SiteConnection(agent, server, greeting, proof);
-} catch (IOException e) {
-problems.add(e);
-if (!call.isConnected() || !left.remove(call.connection().way().withoutAddress()) || left.isEmpty()) { throw problems.get(0); }
-}
-}
-}
+    List<Way> left =
+        new ArrayList<>(
+            new AgentPorts(agent.endpoint(), agent.others()).control().orThrough(proxies).ways());
+    List<IOException> problems = new ArrayList<>();
+    while (true) {
+      // Only the greeting tells the agent from a machine with the same address in another network.
+      Dialer rest = new Dialer(left);
+      var anybody =
+          new WebRequest.Server(rest, CertificateTrust.context(any -> {}).getSocketFactory());
+      HttpCall call = prepare(anybody, HostApi.GREET, Map.of());
+      try {
+        Greeting greeting = greeting(call, region, agent);
+        var server =
+            new WebRequest.Server(
+                rest, CertificateTrust.pinned(greeting.certificateSha256()).getSocketFactory());
+        // The greeting has proved its own connection, which saves a handshake.
+        anybody.handOver(server);
+        HostProof proof = HostProof.of(key, region, greeting.challenge());
+        if (HostProof.parse(proof.text()).isEmpty()) {
+          throw new IOException("its greeting is malformed");
+        }
+        return new SiteConnection(agent, server, greeting, proof);
+      } catch (IOException e) {
+        problems.add(e);
+        if (!call.isConnected()
+            || !left.remove(call.connection().way().withoutAddress())
+            || left.isEmpty()) {
+          throw problems.get(0);
+        }
+      }
+    }
+  }
 
-
-
-private static Greeting greeting(HttpCall call, RegionId region, SiteAgentJson agent) throws IOException, InterruptedException {
-Greeting greeting;
+  private static Greeting greeting(HttpCall call, RegionId region, SiteAgentJson agent)
+      throws IOException, InterruptedException {
+    Greeting greeting;
     try {
       greeting = send(call, HostApi.GREET, new byte[0]);
     } catch (RestFailure e) {
@@ -76,12 +86,15 @@ Greeting greeting;
       throw new IOException("it does not greet: " + e.reason(), e);
     }
     String shown = CertificateTrust.sha256(call.connection().certificate());
-if (!greeting.certificateSha256().equals(shown) || !greeting.challenge().startsWith(shown)
+    if (!greeting.certificateSha256().equals(shown)
+        || !greeting.challenge().startsWith(shown)
         || !greeting.isOf(region, agent.publicKey())) {
       throw new IOException(
           "it cannot prove that it belongs to the region; if it is new, log in again when the link"
-              + " is up"); }
-return greeting; }
+              + " is up");
+    }
+    return greeting;
+  }
 
   <Q, A> A call(ApiRoute<Q, A> route, Q request) throws IOException, InterruptedException {
     Map<String, String> headers =
@@ -90,14 +103,16 @@ return greeting; }
     return send(prepare(server, route, headers), route, ApiJson.encode(request));
   }
 
-  private static HttpCall prepare(WebRequest.Server agent, ApiRoute<?, ?> route, Map<String, String> headers) {
-URI uri = URI.create("https://" + agent.dialer().endpoint() + route.path());
-return new HttpCall(route.method(), uri, headers, agent, TIMEOUT).reachingWithin(REACH);
-}
+  private static HttpCall prepare(
+      WebRequest.Server agent, ApiRoute<?, ?> route, Map<String, String> headers) {
+    URI uri = URI.create("https://" + agent.dialer().endpoint() + route.path());
+    return new HttpCall(route.method(), uri, headers, agent, TIMEOUT).reachingWithin(REACH);
+  }
 
-private static <A> A send(HttpCall call, ApiRoute<?, A> route, byte[] body) throws IOException, InterruptedException {
-HttpCall.Answer answer = call
-            .send(body, route.equals(HostApi.FIND_IMAGES) ? MAX_LIST_BYTES : MAX_ANSWER_BYTES);
+  private static <A> A send(HttpCall call, ApiRoute<?, A> route, byte[] body)
+      throws IOException, InterruptedException {
+    HttpCall.Answer answer =
+        call.send(body, route.equals(HostApi.FIND_IMAGES) ? MAX_LIST_BYTES : MAX_ANSWER_BYTES);
     if (answer.status() == HttpURLConnection.HTTP_OK) {
       try {
         return ApiJson.decode(answer.body(), route.answer());

@@ -278,7 +278,8 @@ public final class Sites {
 
   private Site site(SavedSite site) {
     AccountId account = saved.known().orElseThrow().session().accountId();
-    return sites.computeIfAbsent(site, any -> new Site(site, account, client.accessKey(), client.proxies(), notes));
+    return sites.computeIfAbsent(
+        site, any -> new Site(site, account, client.accessKey(), client.proxies(), notes));
   }
 
   private Site nearby(IOException problem) throws IOException, InterruptedException {

@@ -1,10 +1,5 @@
 package io.sealift.client.transfer;
 
-import io.sealift.network.Way;
-import io.sealift.http.WebRequest;
-import io.sealift.network.AgentPorts;
-import io.sealift.network.Dialer;
-import io.sealift.network.ProxyException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.api.Open;
@@ -18,8 +13,13 @@ import io.sealift.delta.SealedChannel;
 import io.sealift.delta.SegmentSender;
 import io.sealift.disk.DiskHashes;
 import io.sealift.http.BlockConnection;
+import io.sealift.http.WebRequest;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
+import io.sealift.network.AgentPorts;
+import io.sealift.network.Dialer;
+import io.sealift.network.ProxyException;
+import io.sealift.network.Way;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.Quotation;
@@ -64,16 +64,18 @@ public final class AgentClient {
   private final SecureRandom random = new SecureRandom();
 
   private final WebRequest.Server server;
-private final AgentPorts ports;
+  private final AgentPorts ports;
   private final Endpoint endpoint;
   private final Duration stallLimit;
 
   /** A transfer that the agent expects at its block port. */
-record Announced(Dialer port, String transferId) {
-Endpoint endpoint() { return port.endpoint(); }
-}
+  record Announced(Dialer port, String transferId) {
+    Endpoint endpoint() {
+      return port.endpoint();
+    }
+  }
 
-private record CodedReason(Open<FailureCode> code, String message) {
+  private record CodedReason(Open<FailureCode> code, String message) {
     /** Returns empty for a refusal that is only a line of text. */
     static Optional<CodedReason> of(String body) {
       try {
@@ -99,9 +101,12 @@ private record CodedReason(Open<FailureCode> code, String message) {
 
   AgentClient(TransferOffer offer, Duration stallLimit) {
     ports = offer.agent();
-endpoint = ports.first();
+    endpoint = ports.first();
     this.stallLimit = stallLimit;
-    server = new WebRequest.Server(ports.control().orThrough(offer.proxies()), CertificateTrust.pinned(offer.certificateSha256()).getSocketFactory());
+    server =
+        new WebRequest.Server(
+            ports.control().orThrough(offer.proxies()),
+            CertificateTrust.pinned(offer.certificateSha256()).getSocketFactory());
   }
 
   @FunctionalInterface
@@ -168,8 +173,8 @@ endpoint = ports.first();
     SegmentTransfer.Start start =
         new SegmentTransfer.Start(Base64.getEncoder().encodeToString(key), Optional.of(transfer));
     HttpCall call = prepare("POST", path, disk);
-byte[] answer = send(call, ApiJson.encode(start), MAX_ANSWER_BYTES);
-return ready(answer, call.connection().way());
+    byte[] answer = send(call, ApiJson.encode(start), MAX_ANSWER_BYTES);
+    return ready(answer, call.connection().way());
   }
 
   private BlockConnection.Timeouts timeouts() {
@@ -213,8 +218,10 @@ return ready(answer, call.connection().way());
 
   /** Converts a failure of a transfer, so that its type says whether a retry can help. */
   static IOException failure(FailureException e) {
-    if (e.getCause() instanceof ProxyException proxy) { return proxy; }
-return e.code().blamesSource()
+    if (e.getCause() instanceof ProxyException proxy) {
+      return proxy;
+    }
+    return e.code().blamesSource()
         ? new WrongDataException(String.valueOf(e.getMessage()), e)
         : LocalFileException.of(e);
   }
@@ -231,10 +238,12 @@ return e.code().blamesSource()
     Map<String, String> headers =
         Map.of(
             "Authorization", "Sealift-Ticket " + disk.ticket(), "Content-Type", "application/json");
-    return new HttpCall(method, URI.create("https://" + endpoint + path), headers, server, stallLimit);
-}
+    return new HttpCall(
+        method, URI.create("https://" + endpoint + path), headers, server, stallLimit);
+  }
 
-private byte[] send(HttpCall call, byte[] body, int maxBytes) throws IOException, InterruptedException {
+  private byte[] send(HttpCall call, byte[] body, int maxBytes)
+      throws IOException, InterruptedException {
     HttpCall.Answer answer;
     try {
       answer = call.send(body, maxBytes);

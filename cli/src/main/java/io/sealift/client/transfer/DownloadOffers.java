@@ -112,9 +112,11 @@ public final class DownloadOffers implements TransferOffer.Source {
     return answer;
   }
 
-  public TransferOffer offer(DownloadJson answer) throws IOException { return TransferOffer.of(answer, sites.client().proxies()); }
+  public TransferOffer offer(DownloadJson answer) throws IOException {
+    return TransferOffer.of(answer, sites.client().proxies());
+  }
 
-@Override
+  @Override
   public TransferOffer fetch() throws IOException, InterruptedException {
     try {
       return offer(ask());

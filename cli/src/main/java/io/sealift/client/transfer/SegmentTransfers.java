@@ -1,9 +1,9 @@
 package io.sealift.client.transfer;
 
-import io.sealift.network.ProxyException;
 import io.sealift.client.RestFailure;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.model.FailureException;
+import io.sealift.network.ProxyException;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import java.io.IOException;
@@ -188,7 +188,8 @@ final class SegmentTransfers {
         // A new offer contains the certificate of a restarted agent. If that one does not match
         // either, retrying does not help. A full store needs a person.
         hopeless += e instanceof SSLException || e instanceof RegionFullException ? 1 : 0;
-        if (hopeless == FEW_ATTEMPTS || (e instanceof ProxyException proxy && proxy.isRefusal())
+        if (hopeless == FEW_ATTEMPTS
+            || (e instanceof ProxyException proxy && proxy.isRefusal())
             || attempt == maxAttempts
             || (attempt > 1 && hasStoodFor(timeout))) {
           throw e;

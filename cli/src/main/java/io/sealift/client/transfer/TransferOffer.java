@@ -1,7 +1,5 @@
 package io.sealift.client.transfer;
 
-import io.sealift.network.AgentPorts;
-import io.sealift.network.Proxies;
 import io.sealift.api.TransferApi;
 import io.sealift.api.TransferApi.DownloadJson;
 import io.sealift.api.TransferApi.UploadJson;
@@ -9,6 +7,8 @@ import io.sealift.client.ApiClient;
 import io.sealift.digest.DiskDigest;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
+import io.sealift.network.AgentPorts;
+import io.sealift.network.Proxies;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
@@ -24,7 +24,8 @@ import java.util.stream.Stream;
  *
  * @param certificateSha256 SHA-256 of the agent's certificate, 64 hexadecimal digits
  */
-public record TransferOffer(AgentPorts agent, Proxies proxies, String certificateSha256, List<OfferedDisk> disks) {
+public record TransferOffer(
+    AgentPorts agent, Proxies proxies, String certificateSha256, List<OfferedDisk> disks) {
 
   private static final int MAX_DISKS = 64;
 
@@ -73,7 +74,8 @@ public record TransferOffer(AgentPorts agent, Proxies proxies, String certificat
 
   public static TransferOffer of(DownloadJson answer, Proxies proxies) throws IOException {
     return of(
-        new AgentPorts(answer.endpoint(), answer.others()), proxies,
+        new AgentPorts(answer.endpoint(), answer.others()),
+        proxies,
         answer.certificateSha256(),
         answer.disks().stream()
             .map(
@@ -88,7 +90,8 @@ public record TransferOffer(AgentPorts agent, Proxies proxies, String certificat
 
   private static TransferOffer of(UploadJson answer, Proxies proxies) throws IOException {
     return of(
-        new AgentPorts(answer.endpoint(), answer.others()), proxies,
+        new AgentPorts(answer.endpoint(), answer.others()),
+        proxies,
         answer.certificateSha256(),
         answer.disks().stream()
             .map(
@@ -103,7 +106,8 @@ public record TransferOffer(AgentPorts agent, Proxies proxies, String certificat
                             .collect(Collectors.toSet()))));
   }
 
-  private static TransferOffer of(AgentPorts agent, Proxies proxies, String certificate, Stream<OfferedDisk> disks)
+  private static TransferOffer of(
+      AgentPorts agent, Proxies proxies, String certificate, Stream<OfferedDisk> disks)
       throws IOException {
     try {
       return new TransferOffer(agent, proxies, certificate, disks.toList());

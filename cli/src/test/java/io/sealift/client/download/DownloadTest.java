@@ -176,7 +176,7 @@ class DownloadTest {
     byte[] chunk = "5\r\nhello\r\n".getBytes(StandardCharsets.UTF_8);
     return Stream.of(
         Arguments.of(raw("200 OK", DISK), "a cut file would look whole"),
-        Arguments.of(raw("200 OK\nTransfer-Encoding: chunked", chunk), "Premature EOF"),
+        Arguments.of(raw("200 OK\nTransfer-Encoding: chunked", chunk), "ended early"),
         Arguments.of(empty("200 OK\nContent-Type: text/html; charset=utf-8"), "a web page"),
         Arguments.of(raw("200 OK\nContent-Length: 40001", DISK), "--max-download"),
         Arguments.of(raw("206 Unasked\nContent-Length: 40000", DISK), "status 206"),

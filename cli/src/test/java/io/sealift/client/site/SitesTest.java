@@ -1,7 +1,5 @@
 package io.sealift.client.site;
 
-import io.sealift.network.MachineAddresses;
-import io.sealift.protocol.OtherAddresses;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,7 +22,9 @@ import io.sealift.client.RestFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.Notes;
 import io.sealift.model.RegionId;
+import io.sealift.network.MachineAddresses;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.OtherAddresses;
 import io.sealift.signature.AccessKey;
 import io.sealift.ticket.TextSigner;
 import io.sealift.tls.CertificateTrust;
@@ -50,9 +50,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -199,23 +199,36 @@ class SitesTest {
   }
 
   @Test
-void aHostNeedsNoProxyAndPassesAStrangerAtTheFirstAddress() throws Exception {
-List<String> lan = MachineAddresses.list().stream().limit(1).toList();
-Assumptions.assumeFalse(lan.isEmpty(), "this machine has no network");
-HttpsServer agent = HttpsServer.create(new InetSocketAddress(lan.get(0), 0), 0);
-agent.setHttpsConfigurator(server.getHttpsConfigurator());
-agent.createContext("/", this::answer);
-agent.start();
-server.removeContext("/");
-var others = new OtherAddresses(lan, Optional.of(agent.getAddress().getPort()), Optional.empty());
-var saved = new SiteAgentJson(new Endpoint("127.0.0.1", server.getAddress().getPort()), AGENT.verifier().encoded().get(0), Optional.of(others));
-new SavedSites(sites.client(), environment).save(SavedSitesTest.answer(SiteCatalogTest.COORDINATOR.verifier().encoded().get(0), new SiteJson(SOUTH, List.of(saved), Optional.empty())));
-environment.put("HTTPS_PROXY", "127.0.0.1:1");
+  void aHostNeedsNoProxyAndPassesAStrangerAtTheFirstAddress() throws Exception {
+    List<String> lan = MachineAddresses.list().stream().limit(1).toList();
+    Assumptions.assumeFalse(lan.isEmpty(), "this machine has no network");
+    HttpsServer agent = HttpsServer.create(new InetSocketAddress(lan.get(0), 0), 0);
+    agent.setHttpsConfigurator(server.getHttpsConfigurator());
+    agent.createContext("/", this::answer);
+    agent.start();
+    server.removeContext("/");
+    var others =
+        new OtherAddresses(lan, Optional.of(agent.getAddress().getPort()), Optional.empty());
+    var saved =
+        new SiteAgentJson(
+            new Endpoint("127.0.0.1", server.getAddress().getPort()),
+            AGENT.verifier().encoded().get(0),
+            Optional.of(others));
+    new SavedSites(sites.client(), environment)
+        .save(
+            SavedSitesTest.answer(
+                SiteCatalogTest.COORDINATOR.verifier().encoded().get(0),
+                new SiteJson(SOUTH, List.of(saved), Optional.empty())));
+    environment.put("HTTPS_PROXY", "127.0.0.1:1");
 
-try { assertThat(run("image show web -r south").out()).contains(SiteCatalogTest.id(7)); } finally { agent.stop(0); }
-}
+    try {
+      assertThat(run("image show web -r south").out()).contains(SiteCatalogTest.id(7));
+    } finally {
+      agent.stop(0);
+    }
+  }
 
-@Test
+  @Test
   void anExpiredChallengeIsReplaced() throws Exception {
     assertThat(version("web")).isEqualTo(7);
     challenge = "-second";

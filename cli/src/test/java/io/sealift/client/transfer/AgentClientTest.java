@@ -1,9 +1,5 @@
 package io.sealift.client.transfer;
 
-import io.sealift.network.Way;
-import io.sealift.network.AgentPorts;
-import io.sealift.network.Dialer;
-import io.sealift.network.Proxies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +9,10 @@ import io.sealift.http.BlockConnection;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
+import io.sealift.network.AgentPorts;
+import io.sealift.network.Dialer;
+import io.sealift.network.Proxies;
+import io.sealift.network.Way;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.SegmentTransfer;
 import io.sealift.protocol.StrictJson;
@@ -48,7 +48,14 @@ class AgentClientTest {
             Optional.empty(),
             Set.of());
     Endpoint endpoint = new Endpoint("127.0.0.1", silent.getLocalPort());
-    client = new AgentClient(new TransferOffer(new AgentPorts(endpoint, Optional.empty()), Proxies.NONE, "00".repeat(32), List.of(disk)), SHORT);
+    client =
+        new AgentClient(
+            new TransferOffer(
+                new AgentPorts(endpoint, Optional.empty()),
+                Proxies.NONE,
+                "00".repeat(32),
+                List.of(disk)),
+            SHORT);
   }
 
   @AfterEach
@@ -67,7 +74,11 @@ class AgentClientTest {
   void aBlockPortThatNeitherTakesNorAnswersIsGivenUp() throws Exception {
     var ready = new SegmentTransfer.Ready(new Endpoint("127.0.0.1", silent.getLocalPort()), "t-1");
     var timeouts = new BlockConnection.Timeouts(Duration.ofSeconds(10), SHORT);
-    try (AgentWire wire = AgentWire.open(new AgentClient.Announced(Dialer.of(ready.endpoint()), ready.transferId()), "/v1/uploads/s-1/0", timeouts)) {
+    try (AgentWire wire =
+        AgentWire.open(
+            new AgentClient.Announced(Dialer.of(ready.endpoint()), ready.transferId()),
+            "/v1/uploads/s-1/0",
+            timeouts)) {
       assertThatThrownBy(() -> wire.read(new byte[1], 1, StopSignal.NONE))
           .hasMessageContaining("does not answer");
       assertThatThrownBy(
@@ -89,7 +100,7 @@ class AgentClientTest {
             .put("transferId", "t1");
 
     Way proved = Dialer.of(new Endpoint("127.0.0.1", 1)).ways().get(0);
-assertThat(client.ready(ApiJson.encode(answer), proved).endpoint())
+    assertThat(client.ready(ApiJson.encode(answer), proved).endpoint())
         .isEqualTo(new Endpoint("127.0.0.1", 2375));
     assertThatThrownBy(
             () -> client.ready(ApiJson.encode(answer.put("transferId", "x\r\n\r\nPOST /")), proved))

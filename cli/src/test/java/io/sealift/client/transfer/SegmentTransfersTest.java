@@ -1,12 +1,12 @@
 package io.sealift.client.transfer;
 
-import io.sealift.network.AgentPorts;
-import io.sealift.network.Proxies;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
+import io.sealift.network.AgentPorts;
+import io.sealift.network.Proxies;
 import io.sealift.protocol.Endpoint;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SegmentTransfersTest {
   private static final TransferOffer OFFER =
       new TransferOffer(
-          new AgentPorts(new Endpoint("localhost", 1), Optional.empty()), Proxies.NONE,
+          new AgentPorts(new Endpoint("localhost", 1), Optional.empty()),
+          Proxies.NONE,
           "0".repeat(64),
           List.of(
               new TransferOffer.OfferedDisk(

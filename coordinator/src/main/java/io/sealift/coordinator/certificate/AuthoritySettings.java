@@ -21,7 +21,8 @@ import java.util.Optional;
  * @param joinUrl the coordinator's address for new sites
  * @param joinKafka Kafka's address for new sites
  */
-public record AuthoritySettings(Path directory, Duration lifetime, Optional<String> joinUrl, Optional<String> joinKafka) {
+public record AuthoritySettings(
+    Path directory, Duration lifetime, Optional<String> joinUrl, Optional<String> joinKafka) {
   public static final ConfigKey<Path> DIRECTORY =
       ConfigKey.optional(
           "authority.directory",
@@ -42,8 +43,12 @@ public record AuthoritySettings(Path directory, Duration lifetime, Optional<Stri
           "Address of the API for `sealift join`, without a proxy that ends TLS. Default: the"
               + " address that the administrator uses.");
 
-  public static final ConfigKey<String> JOIN_KAFKA = ConfigKey.optional("authority.join-kafka", ConfigType.TEXT, "Address of Kafka for the sites that join. Default: `kafka.bootstrap-servers`.");
-public static final List<ConfigKey<?>> KEYS = List.of(DIRECTORY, LIFETIME, JOIN_URL, JOIN_KAFKA);
+  public static final ConfigKey<String> JOIN_KAFKA =
+      ConfigKey.optional(
+          "authority.join-kafka",
+          ConfigType.TEXT,
+          "Address of Kafka for the sites that join. Default: `kafka.bootstrap-servers`.");
+  public static final List<ConfigKey<?>> KEYS = List.of(DIRECTORY, LIFETIME, JOIN_URL, JOIN_KAFKA);
 
   /** Empty if the operator keeps the authority elsewhere. */
   public static Optional<AuthoritySettings> of(ConfigValues values) {
@@ -51,7 +56,11 @@ public static final List<ConfigKey<?>> KEYS = List.of(DIRECTORY, LIFETIME, JOIN_
         .find(DIRECTORY)
         .map(
             directory ->
-                new AuthoritySettings(directory, values.get(LIFETIME), values.find(JOIN_URL), values.find(JOIN_KAFKA)));
+                new AuthoritySettings(
+                    directory,
+                    values.get(LIFETIME),
+                    values.find(JOIN_URL),
+                    values.find(JOIN_KAFKA)));
   }
 
   /** The rights of a Kafka super user, if the directory has the certificate {@code admin}. */

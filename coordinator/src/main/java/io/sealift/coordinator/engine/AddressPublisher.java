@@ -167,6 +167,7 @@ final class AddressPublisher implements RecordHandler {
         StoreStatus.directory(""),
         KeyProtection.DEFAULT,
         Instant.EPOCH,
-        Optional.empty(), agent.others());
+        Optional.empty(),
+        agent.others());
   }
 }

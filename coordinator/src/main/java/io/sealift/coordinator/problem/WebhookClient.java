@@ -1,9 +1,5 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.http.WebRequest;
-import io.sealift.network.Proxies;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import static io.sealift.api.Problem.Severity.WARNING;
 import static java.util.stream.Collectors.joining;
 
@@ -12,11 +8,15 @@ import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.state.Webhook;
 import io.sealift.coordinator.state.Webhook.Event;
+import io.sealift.http.WebRequest;
 import io.sealift.model.IdSource;
+import io.sealift.network.Proxies;
 import io.sealift.protocol.Quotation;
 import io.sealift.protocol.StrictJson;
+import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +62,9 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
     }
     List<Event> own = events.stream().map(WebhookClient::withoutQuotations).toList();
     String body = StrictJson.text(Map.of("text", text(own), "events", own));
-    return send(url.get(), body).orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).thenApply(WebRequest.Reply::status)
+    return send(url.get(), body)
+        .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+        .thenApply(WebRequest.Reply::status)
         .thenApply(status -> Optional.of("HTTP status " + status).filter(any -> status / 100 != 2))
         // The exception's own message may repeat the URL.
         .exceptionally(
@@ -70,13 +72,17 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
   }
 
   private static CompletableFuture<WebRequest.Reply> send(URI url, String body) {
-try {
-var server = WebRequest.Server.of(url, Optional.empty(), Proxies.NONE);
-return new WebRequest(server, "POST", url, Map.of("content-type", "application/json"), TIMEOUT).fetch(body.getBytes(StandardCharsets.UTF_8), MAX_ANSWER_BYTES);
-} catch (IOException e) { return CompletableFuture.failedFuture(e); }
-}
+    try {
+      var server = WebRequest.Server.of(url, Optional.empty(), Proxies.NONE);
+      return new WebRequest(
+              server, "POST", url, Map.of("content-type", "application/json"), TIMEOUT)
+          .fetch(body.getBytes(StandardCharsets.UTF_8), MAX_ANSWER_BYTES);
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
 
-/**
+  /**
    * Every chat has its own markup, and receivers pass events on. So no escaping is safe for all,
    * and the words of sites and hosts stay in {@code status}.
    */

@@ -186,7 +186,10 @@ public final class KnownViews {
         region,
         serving(region, now).stream()
             .limit(LISTED_AGENTS)
-            .map(report -> new SiteAgentJson(report.controlEndpoint(), report.publicKey(), report.others()))
+            .map(
+                report ->
+                    new SiteAgentJson(
+                        report.controlEndpoint(), report.publicKey(), report.others()))
             .toList(),
         behind(region, now).map(Behind::reason));
   }

@@ -214,7 +214,8 @@ final class ApiFixture implements AutoCloseable {
 
   private AuthoritySettings authority(Path directory) throws IOException {
     AuthoritySettings authority =
-        new AuthoritySettings(directory.resolve("tls"), Duration.ofDays(365), Optional.empty(), Optional.empty());
+        new AuthoritySettings(
+            directory.resolve("tls"), Duration.ofDays(365), Optional.empty(), Optional.empty());
     authority.at(now).createAuthority();
     return authority;
   }

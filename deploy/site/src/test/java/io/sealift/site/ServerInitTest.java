@@ -243,20 +243,24 @@ class ServerInitTest {
   }
 
   @Test
-void theServersOwnRolesNeverNeedItsName() throws IOException {
-init("--host localhost --region north");
+  void theServersOwnRolesNeverNeedItsName() throws IOException {
+    init("--host localhost --region north");
 
-for (String host : List.of("north.invalid", "moved.invalid")) {
-CliRun moved = run("server init --host %s --dir %s".formatted(host, server()));
+    for (String host : List.of("north.invalid", "moved.invalid")) {
+      CliRun moved = run("server init --host %s --dir %s".formatted(host, server()));
 
-assertThat(moved.out()).as(moved.err()).contains("This machine cannot find " + host);
-String local = Files.readString(server().resolve("kafka.properties")).replaceFirst("(?s).*local-port = (\\d+).*", "bootstrap-servers = localhost:$1");
-assertThat(server().resolve("coordinator.properties")).content().contains(local, "join-kafka = " + host + ":");
-assertThat(server().resolve("region-agent.properties")).content().contains(local);
-}
-}
+      assertThat(moved.out()).as(moved.err()).contains("This machine cannot find " + host);
+      String local =
+          Files.readString(server().resolve("kafka.properties"))
+              .replaceFirst("(?s).*local-port = (\\d+).*", "bootstrap-servers = localhost:$1");
+      assertThat(server().resolve("coordinator.properties"))
+          .content()
+          .contains(local, "join-kafka = " + host + ":");
+      assertThat(server().resolve("region-agent.properties")).content().contains(local);
+    }
+  }
 
-@Test
+  @Test
   void onlyServersHaveCertificatesForLocalhost() throws IOException {
     init("--host 127.0.0.1 --region north");
 

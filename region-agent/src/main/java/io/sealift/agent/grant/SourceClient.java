@@ -1,8 +1,5 @@
 package io.sealift.agent.grant;
 
-import io.sealift.http.PinnedClients;
-import io.sealift.http.WebRequest;
-import java.util.Map;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.agent.envelope.DataKey;
@@ -10,6 +7,8 @@ import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.agent.transfer.AgentSigner;
 import io.sealift.agent.transfer.SignedCall;
 import io.sealift.agent.transfer.SurveyReply;
+import io.sealift.http.PinnedClients;
+import io.sealift.http.WebRequest;
 import io.sealift.model.AgentId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
@@ -23,6 +22,7 @@ import io.sealift.protocol.StrictJson;
 import io.sealift.schedule.Interrupts;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -76,7 +76,8 @@ public final class SourceClient {
   public DataKey request(
       AgentRegistered agent, String ticket, SealId expected, TraceParent trace, StopSignal stop)
       throws FailureException {
-    WebRequest request = request(agent, new SignedCall("POST", GRANTS, ticket), trace, ANSWER_TIMEOUT);
+    WebRequest request =
+        request(agent, new SignedCall("POST", GRANTS, ticket), trace, ANSWER_TIMEOUT);
     return open(
         grantKeys,
         agent.agentId(),
@@ -95,7 +96,10 @@ public final class SourceClient {
       AgentRegistered agent, SnapshotId snapshot, String ticket, TraceParent trace, StopSignal stop)
       throws FailureException {
     SignedCall call = new SignedCall("GET", MANIFESTS + snapshot, ticket);
-    return answer(agent, request(agent, call, trace, ANSWER_TIMEOUT).fetch(new byte[0], ManifestCodec.MAX_LENGTH), stop);
+    return answer(
+        agent,
+        request(agent, call, trace, ANSWER_TIMEOUT).fetch(new byte[0], ManifestCodec.MAX_LENGTH),
+        stop);
   }
 
   /**
@@ -111,8 +115,14 @@ public final class SourceClient {
       TraceParent trace,
       StopSignal stop)
       throws FailureException {
-    WebRequest request = request(agent, new SignedCall("POST", SurveyReply.PATH + snapshot, ticket), trace, BODY_TIMEOUT);
-    return question(answer(agent, request.fetch(reply.encode(), 2 * Survey.MAX_OUTLINE_BYTES), stop));
+    WebRequest request =
+        request(
+            agent,
+            new SignedCall("POST", SurveyReply.PATH + snapshot, ticket),
+            trace,
+            BODY_TIMEOUT);
+    return question(
+        answer(agent, request.fetch(reply.encode(), 2 * Survey.MAX_OUTLINE_BYTES), stop));
   }
 
   static Optional<byte[]> question(String answer) throws FailureException {
@@ -132,20 +142,24 @@ public final class SourceClient {
   @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
   public record SurveyQuestion(byte[] question) {}
 
-  private WebRequest request(AgentRegistered agent, SignedCall call, TraceParent trace, Duration timeout) {
-Map<String, String> headers = Map.of("Authorization", SignedCall.TICKET_SCHEME + call.ticket(), SignedCall.HEADER, signer.header(call), TraceParent.HEADER, trace.header());
-return clients.request(agent, call.method(), call.path(), headers, timeout);
+  private WebRequest request(
+      AgentRegistered agent, SignedCall call, TraceParent trace, Duration timeout) {
+    Map<String, String> headers =
+        Map.of(
+            "Authorization",
+            SignedCall.TICKET_SCHEME + call.ticket(),
+            SignedCall.HEADER,
+            signer.header(call),
+            TraceParent.HEADER,
+            trace.header());
+    return clients.request(agent, call.method(), call.path(), headers, timeout);
   }
 
   private static String answer(
       AgentRegistered agent, CompletableFuture<WebRequest.Reply> sent, StopSignal stop)
       throws FailureException {
     WebRequest.Reply response =
-        await(
-            sent
-                .orTimeout(BODY_TIMEOUT.toSeconds(), TimeUnit.SECONDS),
-            agent,
-            stop);
+        await(sent.orTimeout(BODY_TIMEOUT.toSeconds(), TimeUnit.SECONDS), agent, stop);
     if (response.status() != 200) {
       throw refused(agent.agentId(), response.status(), response.body());
     }

@@ -3,7 +3,6 @@ package io.sealift.agent.link;
 import io.sealift.agent.transfer.BlockClient;
 import io.sealift.network.Dialed;
 import io.sealift.network.Dialer;
-import java.security.cert.CertificateException;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.LinkProbe;
@@ -11,6 +10,7 @@ import io.sealift.protocol.Quotation;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -26,11 +26,11 @@ public final class PortProbe {
   public static LinkProbe of(AgentRegistered agent) {
     Endpoint tried = agent.controlEndpoint();
     try {
-Dialer blockPort = BlockClient.findBlockPort(agent, TIMEOUT, () -> {});
-// The report names only the first address, by which users and LinkProbes know the agent.
-tried = agent.blockEndpoint();
-Dialed block = blockPort.open(TIMEOUT);
-block.close();
+      Dialer blockPort = BlockClient.findBlockPort(agent, TIMEOUT, () -> {});
+      // The report names only the first address, by which users and LinkProbes know the agent.
+      tried = agent.blockEndpoint();
+      Dialed block = blockPort.open(TIMEOUT);
+      block.close();
       return new LinkProbe(
           agent.region(),
           agent.certificateSha256(),
@@ -49,11 +49,11 @@ block.close();
     }
   }
 
-  
-
   private static String reason(IOException problem) {
-    if (problem.getCause() instanceof CertificateException) { return "another server answers there"; }
-if (problem instanceof UnknownHostException) {
+    if (problem.getCause() instanceof CertificateException) {
+      return "another server answers there";
+    }
+    if (problem instanceof UnknownHostException) {
       return "unknown host";
     }
     // Some versions of Java add the failed call, as "(connect failed)".

@@ -1,6 +1,5 @@
 package io.sealift.agent.site;
 
-import io.sealift.network.AgentPorts;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
@@ -9,6 +8,7 @@ import io.sealift.kafka.RecordHandler;
 import io.sealift.model.AgentName;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.StoreId;
+import io.sealift.network.AgentPorts;
 import io.sealift.protocol.AgentMessage.ViewApplied;
 import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.SignedPosition;
@@ -207,13 +207,14 @@ public final class HostService implements AutoCloseable {
 
   private ViewApplied report(StateFiles state) {
     AgentPorts ports = owner.ports().get();
-return new ViewApplied(
+    return new ViewApplied(
         owner.name().agentId(),
         owner.name().region(),
         ports.first(),
         state.signer().verifier().encoded().get(0),
         saved.map(view -> view.head().id()),
-        access.takeUsedKeys(), ports.others());
+        access.takeUsedKeys(),
+        ports.others());
   }
 
   private synchronized void warnOnce(String event, Exception problem) {

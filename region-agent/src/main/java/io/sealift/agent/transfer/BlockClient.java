@@ -2,13 +2,6 @@ package io.sealift.agent.transfer;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.sealift.network.AgentPorts;
-import io.sealift.network.Dialed;
-import io.sealift.network.Dialer;
-import io.sealift.tls.CertificateTrust;
-import java.io.IOException;
-import java.time.Duration;
-import javax.net.ssl.SSLSocketFactory;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.http.BlockConnection;
@@ -16,15 +9,22 @@ import io.sealift.http.BlockConnection.Timeouts;
 import io.sealift.http.ByteRange;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
+import io.sealift.network.AgentPorts;
+import io.sealift.network.Dialed;
+import io.sealift.network.Dialer;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.Endpoint;
 import io.sealift.telemetry.MetricNames;
+import io.sealift.tls.CertificateTrust;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BlockClient implements AutoCloseable {
   private static final int MAX_IDLE_PER_ENDPOINT = 32;
-private static final int MAX_PROVED = 256;
+  private static final int MAX_PROVED = 256;
 
   /**
    * The parts of a file to pull.
@@ -64,11 +64,12 @@ private static final int MAX_PROVED = 256;
   private final Timeouts timeouts;
   private final Counter userCopyBytes;
   private final Map<Endpoint, Deque<BlockConnection>> idle = new HashMap<>();
-  
-/** Where agents with several addresses have proved themselves. A failure ends the entry. */
-private final Cache<AgentRegistered, Dialer> proved = Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_PROVED).build();
 
-private boolean closed;
+  /** Where agents with several addresses have proved themselves. A failure ends the entry. */
+  private final Cache<AgentRegistered, Dialer> proved =
+      Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_PROVED).build();
+
+  private boolean closed;
 
   public BlockClient(AgentSigner signer, Timeouts timeouts, MeterRegistry meters) {
     this.signer = signer;
@@ -82,45 +83,57 @@ private boolean closed;
     SignedCall request = new SignedCall("GET", pull.path(), pull.ticket());
     SourceCall call = new SourceCall(source, request, signer.header(request));
     List<ByteRange> ranges = pull.ranges();
-    try { return exchange(blockPort(source, stop),
-        ranges.stream().map(range -> call.head(range.toString())).collect(Collectors.joining()),
-        stop,
-        connection ->
-            new SegmentBody(
-                this,
-                connection,
-                call,
-                ranges,
-                call.readPart(connection, ranges.get(0), stop), stop));
-} catch (FailureException e) {
-if (SourceAgents.retryMayHelp(e.code())) { proved.invalidate(source); }
-throw e;
-}
-}
+    try {
+      return exchange(
+          blockPort(source, stop),
+          ranges.stream().map(range -> call.head(range.toString())).collect(Collectors.joining()),
+          stop,
+          connection ->
+              new SegmentBody(
+                  this,
+                  connection,
+                  call,
+                  ranges,
+                  call.readPart(connection, ranges.get(0), stop),
+                  stop));
+    } catch (FailureException e) {
+      if (SourceAgents.retryMayHelp(e.code())) {
+        proved.invalidate(source);
+      }
+      throw e;
+    }
+  }
 
-private Dialer blockPort(AgentRegistered source, StopSignal stop) throws FailureException {
-Dialer port = source.others().isEmpty() ? Dialer.of(source.blockEndpoint()) : proved.getIfPresent(source);
-if (port == null) {
-try { port = findBlockPort(source, timeouts.progress(), stop::check); } catch (IOException e) { throw BlockConnection.failure(source.controlEndpoint(), e); }
-proved.put(source, port);
-}
-return port;
-}
+  private Dialer blockPort(AgentRegistered source, StopSignal stop) throws FailureException {
+    Dialer port =
+        source.others().isEmpty() ? Dialer.of(source.blockEndpoint()) : proved.getIfPresent(source);
+    if (port == null) {
+      try {
+        port = findBlockPort(source, timeouts.progress(), stop::check);
+      } catch (IOException e) {
+        throw BlockConnection.failure(source.controlEndpoint(), e);
+      }
+      proved.put(source, port);
+    }
+    return port;
+  }
 
-/**
- * Finds the address at which the agent shows its certificate. Sends no request.
- *
- * @param timeout for each answer in the handshake
- */
-public static <E extends Exception> Dialer findBlockPort(AgentRegistered agent, Duration timeout, Dialer.Wanted<E> wanted) throws IOException, E {
-AgentPorts ports = AgentPorts.of(agent);
-SSLSocketFactory trust = CertificateTrust.pinned(agent.certificateSha256()).getSocketFactory();
-try (Dialed control = ports.control().openTls(trust, Timeouts.DEFAULT.connect(), timeout, wanted)) {
-// Ends TLS in order, so that the agent logs no failure.
-control.socket().close();
-return ports.block(control.way(), agent.blockEndpoint().port());
-}
-}
+  /**
+   * Finds the address at which the agent shows its certificate. Sends no request.
+   *
+   * @param timeout for each answer in the handshake
+   */
+  public static <E extends Exception> Dialer findBlockPort(
+      AgentRegistered agent, Duration timeout, Dialer.Wanted<E> wanted) throws IOException, E {
+    AgentPorts ports = AgentPorts.of(agent);
+    SSLSocketFactory trust = CertificateTrust.pinned(agent.certificateSha256()).getSocketFactory();
+    try (Dialed control =
+        ports.control().openTls(trust, Timeouts.DEFAULT.connect(), timeout, wanted)) {
+      // Ends TLS in order, so that the agent logs no failure.
+      control.socket().close();
+      return ports.block(control.way(), agent.blockEndpoint().port());
+    }
+  }
 
   /** Reads the head of the first answer. */
   @FunctionalInterface

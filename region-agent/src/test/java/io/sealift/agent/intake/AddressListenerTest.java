@@ -51,7 +51,8 @@ class AddressListenerTest {
           StoreStatus.directory(""),
           KeyProtection.DEFAULT,
           Instant.EPOCH,
-          Optional.empty(), Optional.empty());
+          Optional.empty(),
+          Optional.empty());
 
   private void refreshAfter(Duration time) {
     now = now.plus(time);

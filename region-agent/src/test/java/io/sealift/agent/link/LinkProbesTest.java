@@ -57,7 +57,8 @@ class LinkProbesTest {
             StoreStatus.directory("/store"),
             KeyProtection.DEFAULT,
             now,
-            Optional.empty(), Optional.empty());
+            Optional.empty(),
+            Optional.empty());
     agents.heard(agent, now);
     return agent;
   }

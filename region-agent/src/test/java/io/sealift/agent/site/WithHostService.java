@@ -1,6 +1,5 @@
 package io.sealift.agent.site;
 
-import io.sealift.network.AgentPorts;
 import static io.sealift.agent.site.TestViews.HOST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -20,6 +19,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StoreId;
 import io.sealift.model.TraceParent;
+import io.sealift.network.AgentPorts;
 import io.sealift.protocol.AgentMessage.ViewApplied;
 import io.sealift.protocol.Endpoint;
 import io.sealift.signature.AccessKey;

@@ -51,7 +51,8 @@ class SourceAgentsTest {
             StoreStatus.directory("/store"),
             KeyProtection.DEFAULT,
             now,
-            Optional.empty(), Optional.empty()),
+            Optional.empty(),
+            Optional.empty()),
         now);
   }
 

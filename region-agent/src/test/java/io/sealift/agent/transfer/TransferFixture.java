@@ -136,7 +136,8 @@ final class TransferFixture implements AutoCloseable {
         StoreStatus.directory("/store"),
         KeyProtection.DEFAULT,
         clock.instant(),
-        Optional.empty(), Optional.empty());
+        Optional.empty(),
+        Optional.empty());
   }
 
   BlockClient client(AgentSigner agentSigner) {

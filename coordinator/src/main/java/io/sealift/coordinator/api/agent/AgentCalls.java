@@ -1,11 +1,9 @@
 package io.sealift.coordinator.api.agent;
 
-import io.sealift.http.PinnedClients;
-import io.sealift.http.WebRequest;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.http.PinnedClients;
+import io.sealift.http.WebRequest;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.model.TraceParent;
@@ -17,9 +15,11 @@ import io.sealift.ticket.TicketSigner;
 import io.sealift.ticket.TransferTicket;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Asks one of a region's agents to try a key. Each TLS connection trusts only the certificate that
@@ -57,8 +57,18 @@ public final class AgentCalls {
         tickets.sign(
             new TransferTicket.TryKey(
                 region, Hashes.sha256Hex(body), tickets.now().plus(TICKET_VALIDITY)));
-    Map<String, String> headers = Map.of("Authorization", "Sealift-Ticket " + ticket, "Content-Type", "application/json", TraceParent.HEADER, trace.header());
-return clients.request(agent.get(), "POST", KeyTrial.PATH, headers, TIMEOUT).fetch(body, MAX_ANSWER_BYTES).orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+    Map<String, String> headers =
+        Map.of(
+            "Authorization",
+            "Sealift-Ticket " + ticket,
+            "Content-Type",
+            "application/json",
+            TraceParent.HEADER,
+            trace.header());
+    return clients
+        .request(agent.get(), "POST", KeyTrial.PATH, headers, TIMEOUT)
+        .fetch(body, MAX_ANSWER_BYTES)
+        .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .handle(
             (response, problem) ->
                 response == null ? Optional.of(FailureCode.NO_AGENT) : reason(response));

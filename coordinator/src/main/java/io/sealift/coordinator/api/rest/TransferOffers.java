@@ -112,7 +112,8 @@ public record TransferOffers(
                         disk.base(),
                         disk.sealedSegments()))
             .toList();
-    return new UploadJson(agent.controlEndpoint(), agent.certificateSha256(), offered, agent.others());
+    return new UploadJson(
+        agent.controlEndpoint(), agent.certificateSha256(), offered, agent.others());
   }
 
   DownloadJson download(Identity caller, Downloads wanted, Instant now) {
@@ -143,7 +144,8 @@ public record TransferOffers(
         region,
         policy.transfer(account, region, wanted.to()).name().toLowerCase(Locale.ROOT),
         offered,
-        wanted.notice(), agent.others());
+        wanted.notice(),
+        agent.others());
   }
 
   private AgentRegistered agentOf(RegionId region, Instant now) {

@@ -50,7 +50,8 @@ final class InstantAgents {
         StoreStatus.directory("/store"),
         KeyProtection.DEFAULT,
         now,
-        Optional.empty(), Optional.empty());
+        Optional.empty(),
+        Optional.empty());
   }
 
   AttemptId attempt() {

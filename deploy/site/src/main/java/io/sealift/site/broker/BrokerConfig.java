@@ -1,6 +1,5 @@
 package io.sealift.site.broker;
 
-import java.util.Optional;
 import io.sealift.authority.RoleCertificate;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -14,13 +13,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The settings of a site's Kafka broker.
  *
  * @param certificate the directory of the broker's certificate, which is that of a super user
  */
-public record BrokerConfig(String host, int port, Optional<Integer> localPort, Path data, Path certificate) {
+public record BrokerConfig(
+    String host, int port, Optional<Integer> localPort, Path data, Path certificate) {
   public static final ConfigKey<String> HOST =
       ConfigKey.required(
           "broker.host",
@@ -30,8 +31,13 @@ public record BrokerConfig(String host, int port, Optional<Integer> localPort, P
   public static final ConfigKey<Integer> PORT =
       ConfigKey.withDefault(
           "broker.port", ConfigType.integer(1, 65_535), "9092", "Port of the broker.");
-  public static final ConfigKey<Integer> LOCAL_PORT = ConfigKey.optional("broker.local-port", ConfigType.integer(1, 65_535), "A second port, on `localhost`. With it, the roles of this machine need neither" + " `broker.host` nor the router. `sealift server init` chooses a free one.");
-private static final ConfigKey<Path> DATA =
+  public static final ConfigKey<Integer> LOCAL_PORT =
+      ConfigKey.optional(
+          "broker.local-port",
+          ConfigType.integer(1, 65_535),
+          "A second port, on `localhost`. With it, the roles of this machine need neither"
+              + " `broker.host` nor the router. `sealift server init` chooses a free one.");
+  private static final ConfigKey<Path> DATA =
       ConfigKey.required(
           "broker.data-directory", ConfigType.PATH, "Directory for the broker's data.");
   private static final ConfigKey<Path> CERTIFICATE =
@@ -45,7 +51,11 @@ private static final ConfigKey<Path> DATA =
 
   public static BrokerConfig of(ConfigValues values) {
     return new BrokerConfig(
-        values.get(HOST), values.get(PORT), values.find(LOCAL_PORT), values.get(DATA), values.get(CERTIFICATE));
+        values.get(HOST),
+        values.get(PORT),
+        values.find(LOCAL_PORT),
+        values.get(DATA),
+        values.get(CERTIFICATE));
   }
 
   public BrokerConfig onPort(int other) {

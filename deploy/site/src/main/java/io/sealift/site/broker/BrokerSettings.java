@@ -42,11 +42,14 @@ final class BrokerSettings {
     return settings;
   }
 
-/** Kafka sends each client to the advertised address of its listener, and connects there itself to end transactions. So only a second listener keeps this machine's traffic off the router. */
-static void addLocalListener(Map<String, String> secured, int port) {
-secured.merge("listeners", ",LOCAL://" + LOOPBACK + ":" + port, String::concat);
-secured.merge("advertised.listeners", ",LOCAL://localhost:" + port, String::concat);
-secured.merge("listener.security.protocol.map", ",LOCAL:SSL", String::concat);
-secured.put("inter.broker.listener.name", "LOCAL");
-}
+  /**
+   * Kafka sends each client to the advertised address of its listener, and connects there itself to
+   * end transactions. So only a second listener keeps this machine's traffic off the router.
+   */
+  static void addLocalListener(Map<String, String> secured, int port) {
+    secured.merge("listeners", ",LOCAL://" + LOOPBACK + ":" + port, String::concat);
+    secured.merge("advertised.listeners", ",LOCAL://localhost:" + port, String::concat);
+    secured.merge("listener.security.protocol.map", ",LOCAL:SSL", String::concat);
+    secured.put("inter.broker.listener.name", "LOCAL");
+  }
 }

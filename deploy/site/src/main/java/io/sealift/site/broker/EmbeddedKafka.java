@@ -63,7 +63,11 @@ public final class EmbeddedKafka implements AutoCloseable {
   }
 
   private EmbeddedKafka(
-      Path directory, String host, int port, Optional<Integer> localPort, Optional<CertificateSecurity> security) {
+      Path directory,
+      String host,
+      int port,
+      Optional<Integer> localPort,
+      Optional<CertificateSecurity> security) {
     this.host = host;
     try {
       this.storage = BrokerStorage.open(directory);
@@ -76,7 +80,7 @@ public final class EmbeddedKafka implements AutoCloseable {
           "cannot start kafka in %s: %s".formatted(directory, e.getMessage()), e);
     }
     security.ifPresent(secured -> settings.putAll(secured.settings(settings)));
-localPort.ifPresent(local -> BrokerSettings.addLocalListener(settings, local));
+    localPort.ifPresent(local -> BrokerSettings.addLocalListener(settings, local));
     KafkaExit.tell(onFailure);
     start();
     int period = BrokerGuard.PERIOD_SECONDS;
@@ -91,7 +95,12 @@ localPort.ifPresent(local -> BrokerSettings.addLocalListener(settings, local));
    * @throws IOException with the reason, if the broker does not start
    */
   public static EmbeddedKafka reachable(
-      Path directory, String host, int port, Optional<Integer> localPort, CertificateSecurity security) throws IOException {
+      Path directory,
+      String host,
+      int port,
+      Optional<Integer> localPort,
+      CertificateSecurity security)
+      throws IOException {
     try {
       return new EmbeddedKafka(directory, host, port, localPort, Optional.of(security));
     } catch (UncheckedIOException e) {

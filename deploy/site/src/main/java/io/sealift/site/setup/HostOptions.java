@@ -1,6 +1,5 @@
 package io.sealift.site.setup;
 
-import java.util.function.Consumer;
 import io.sealift.client.report.CommandFailure;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /** The host names and addresses of roles, as {@code NAME=HOST,HOST}. */
@@ -70,8 +70,10 @@ public final class HostOptions {
     String host = host(text, "this machine");
     InetSocketAddress found = new InetSocketAddress(host, 0);
     if (found.isUnresolved()) {
-      notes.accept("This machine cannot find %s. Other sites and users need that name in DNS.".formatted(host));
-} else if (found.getAddress().isAnyLocalAddress()) {
+      notes.accept(
+          "This machine cannot find %s. Other sites and users need that name in DNS."
+              .formatted(host));
+    } else if (found.getAddress().isAnyLocalAddress()) {
       throw refused("give the address that other sites connect to, not " + text);
     }
     return host;

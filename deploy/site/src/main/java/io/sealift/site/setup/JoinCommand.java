@@ -1,6 +1,5 @@
 package io.sealift.site.setup;
 
-import io.sealift.network.Proxies;
 import io.sealift.api.LinkJson;
 import io.sealift.api.SiteApi;
 import io.sealift.api.SiteApi.JoinStatusJson;
@@ -14,6 +13,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.kafka.KafkaRoute;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
+import io.sealift.network.Proxies;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.site.layout.MachineLayout;
@@ -149,11 +149,19 @@ public final class JoinCommand extends Subcommand {
 
   /** Returns the host for other sites. Fails if this machine cannot reach Kafka. */
   private String address(SettingsFile agent, URI server) throws IOException {
-String own;
-try { own = KafkaRoute.ownAddress(agent.get(SettingsFile.KAFKA)); } catch (IOException e) {
-if (new Proxies(environment()).proxyFor(server).isEmpty()) { throw e; }
-throw new IOException(e.getMessage() + ". An agent uses no proxy, so a site that has only a proxy is unsupported;" + " connect it with a VPN", e);
-}
+    String own;
+    try {
+      own = KafkaRoute.ownAddress(agent.get(SettingsFile.KAFKA));
+    } catch (IOException e) {
+      if (new Proxies(environment()).proxyFor(server).isEmpty()) {
+        throw e;
+      }
+      throw new IOException(
+          e.getMessage()
+              + ". An agent uses no proxy, so a site that has only a proxy is unsupported;"
+              + " connect it with a VPN",
+          e);
+    }
     return agent.get(SettingsFile.HOST).isEmpty() ? own : agent.get(SettingsFile.HOST);
   }
 

@@ -1,8 +1,5 @@
 package io.sealift.site.setup;
 
-import io.sealift.config.Loopback;
-import io.sealift.network.MachineAddresses;
-import io.sealift.site.broker.FreePort;
 import io.sealift.api.Remedy;
 import io.sealift.authority.CertificateDirectory;
 import io.sealift.authority.RoleCertificate;
@@ -12,6 +9,7 @@ import io.sealift.cli.terminal.Printout;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ShellWord;
 import io.sealift.config.ConfigKey;
+import io.sealift.config.Loopback;
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.backup.RecoveryFile;
 import io.sealift.coordinator.certificate.AuthoritySettings;
@@ -20,8 +18,10 @@ import io.sealift.kafka.Principals;
 import io.sealift.model.AgentId;
 import io.sealift.model.IdFormat;
 import io.sealift.model.RegionId;
+import io.sealift.network.MachineAddresses;
 import io.sealift.protocol.Endpoint;
 import io.sealift.site.broker.BrokerConfig;
+import io.sealift.site.broker.FreePort;
 import io.sealift.site.layout.MachineLayout;
 import io.sealift.site.layout.Role;
 import io.sealift.site.layout.SettingsFile;
@@ -83,24 +83,32 @@ public record ServerSetup(
     derive(given, coordinator, AuthoritySettings.JOIN_URL.name(), url(), API_PORT);
     for (SettingsFile client : List.of(coordinator, agent)) {
       derive(given, client, SettingsFile.KAFKA, brokerAddress(), BrokerConfig.PORT.name());
-derive(given, client, SettingsFile.KAFKA, brokerAddress(), BrokerConfig.LOCAL_PORT.name());
-}
-keepKafkaLocal(!given.has(AuthoritySettings.JOIN_KAFKA.name()));
-}
+      derive(given, client, SettingsFile.KAFKA, brokerAddress(), BrokerConfig.LOCAL_PORT.name());
+    }
+    keepKafkaLocal(!given.has(AuthoritySettings.JOIN_KAFKA.name()));
+  }
 
-/** This machine may be unable to reach its public name, so only other sites use that name. */
-private void keepKafkaLocal(boolean tellsSites) throws IOException {
-if (kafka.get(BrokerConfig.LOCAL_PORT.name()).isEmpty()) {
-if (Loopback.isLoopback(host)) { return; }
-kafka.set(BrokerConfig.LOCAL_PORT.name(), FreePort.any());
-}
-if (tellsSites && coordinator.get(SettingsFile.KAFKA).equals(brokerAddress())) { coordinator.set(AuthoritySettings.JOIN_KAFKA.name(), brokerAddress()); }
-for (SettingsFile client : List.of(coordinator, agent)) {
-if (client.get(SettingsFile.KAFKA).equals(brokerAddress())) { client.set(SettingsFile.KAFKA, localBroker()); }
-}
-}
+  /** This machine may be unable to reach its public name, so only other sites use that name. */
+  private void keepKafkaLocal(boolean tellsSites) throws IOException {
+    if (kafka.get(BrokerConfig.LOCAL_PORT.name()).isEmpty()) {
+      if (Loopback.isLoopback(host)) {
+        return;
+      }
+      kafka.set(BrokerConfig.LOCAL_PORT.name(), FreePort.any());
+    }
+    if (tellsSites && coordinator.get(SettingsFile.KAFKA).equals(brokerAddress())) {
+      coordinator.set(AuthoritySettings.JOIN_KAFKA.name(), brokerAddress());
+    }
+    for (SettingsFile client : List.of(coordinator, agent)) {
+      if (client.get(SettingsFile.KAFKA).equals(brokerAddress())) {
+        client.set(SettingsFile.KAFKA, localBroker());
+      }
+    }
+  }
 
-private String localBroker() throws IOException { return "localhost:" + kafka.get(BrokerConfig.LOCAL_PORT.name()); }
+  private String localBroker() throws IOException {
+    return "localhost:" + kafka.get(BrokerConfig.LOCAL_PORT.name());
+  }
 
   private static void derive(
       GivenSettings given, SettingsFile file, String name, String address, String port) {
@@ -139,8 +147,8 @@ private String localBroker() throws IOException { return "localhost:" + kafka.ge
     requireAuthority();
     // A broker for this machine alone does not listen at the new address yet.
     boolean isSilent = !old.equals("127.0.0.1") && asSaved().brokerAnswers() && !brokerAnswers();
-// Any other address may be that of a router which forwards only from the outside.
-if (isSilent && Loopback.isLoopback(host)) {
+    // Any other address may be that of a router which forwards only from the outside.
+    if (isSilent && Loopback.isLoopback(host)) {
       throw CommandFailure.refused(
           "--host: %s does not lead to this server's Kafka; check the name and the firewall"
               .formatted(brokerAddress()));
@@ -150,10 +158,10 @@ if (isSilent && Loopback.isLoopback(host)) {
     replaceHost(coordinator, AuthoritySettings.JOIN_URL.name(), old);
     replaceHost(coordinator, SettingsFile.KAFKA, old);
     replaceHost(agent, SettingsFile.KAFKA, old);
-replaceHost(coordinator, AuthoritySettings.JOIN_KAFKA.name(), old);
-keepKafkaLocal(true);
-// A repeated command must find the same local port.
-kafka.save();
+    replaceHost(coordinator, AuthoritySettings.JOIN_KAFKA.name(), old);
+    keepKafkaLocal(true);
+    // A repeated command must find the same local port.
+    kafka.save();
     if (agent.get(SettingsFile.HOST).equals(old)) {
       agent.set(SettingsFile.HOST, host);
     }
@@ -166,7 +174,11 @@ kafka.save();
         "The server is now %s. If %s no longer points here, users and CI jobs need the new name, and each other site must run:"
             .formatted(host, old),
         "  %s join %s".formatted(program, ShellWord.quoted(url())),
-        "Each hypervisor must log in again, and then repeat its 'image follow' commands." + (isSilent ? "\n%s does not answer from here; check it from another site.".formatted(brokerAddress()) : ""));
+        "Each hypervisor must log in again, and then repeat its 'image follow' commands."
+            + (isSilent
+                ? "\n%s does not answer from here; check it from another site."
+                    .formatted(brokerAddress())
+                : ""));
   }
 
   private boolean brokerAnswers() {
@@ -282,8 +294,10 @@ kafka.save();
         hosts.addAll(certificates.role(name).hosts());
       }
       // Users in the server's own network may be unable to reach its public name.
-if (name.equals(Principals.COORDINATOR) && !Loopback.isLoopback(host)) { MachineAddresses.list().forEach(own -> hosts.add(own.replaceAll("[\\[\\]]", ""))); }
-certificates.ensure(name, holder, hosts);
+      if (name.equals(Principals.COORDINATOR) && !Loopback.isLoopback(host)) {
+        MachineAddresses.list().forEach(own -> hosts.add(own.replaceAll("[\\[\\]]", "")));
+      }
+      certificates.ensure(name, holder, hosts);
     }
     certificates.writeAuthorities(names);
     certificates.renewAll();

@@ -1,11 +1,10 @@
 package io.sealift.site.broker;
 
-import io.sealift.authority.RoleCertificate;
-import io.sealift.kafka.KafkaSettings;
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.testing.RealDisk;
+import io.sealift.authority.RoleCertificate;
+import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.ShareGroupLimits;
 import io.sealift.site.Sealift;
 import java.io.InputStream;
@@ -17,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.kafka.clients.admin.Admin;
@@ -120,27 +120,30 @@ class EmbeddedKafkaTest {
                 "--host=broker-1=kafka.invalid,localhost");
     assertThat(exitCode).isZero();
     Path certificate = directory.resolve("broker-1");
-int local = FreePort.any();
+    int local = FreePort.any();
 
     try (EmbeddedKafka kafka =
         EmbeddedKafka.reachable(
             directory.resolve("kafka"),
             "kafka.invalid",
-            FreePort.any(), Optional.of(local),
+            FreePort.any(),
+            Optional.of(local),
             new CertificateSecurity(
                 certificate.resolve("kafka.pem"), certificate.resolve("ca.pem")))) {
       assertThat(kafka.bootstrapServers()).startsWith("kafka.invalid:");
-var own = new KafkaSettings("localhost:" + local, RoleCertificate.clientProperties(certificate));
-try (Admin admin = Admin.create(own.admin()); var producer = new KafkaProducer<String, byte[]>(own.transactionalProducer("test"))) {
-admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1))).all().get();
-producer.initTransactions();
-// The second transaction waits until the broker has reached itself to end the first.
-for (int i = 0; i < 2; i++) {
-producer.beginTransaction();
-producer.send(new ProducerRecord<>(TOPIC, new byte[1])).get();
-producer.commitTransaction();
-}
-}
+      var own =
+          new KafkaSettings("localhost:" + local, RoleCertificate.clientProperties(certificate));
+      try (Admin admin = Admin.create(own.admin());
+          var producer = new KafkaProducer<String, byte[]>(own.transactionalProducer("test"))) {
+        admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1))).all().get();
+        producer.initTransactions();
+        // The second transaction waits until the broker has reached itself to end the first.
+        for (int i = 0; i < 2; i++) {
+          producer.beginTransaction();
+          producer.send(new ProducerRecord<>(TOPIC, new byte[1])).get();
+          producer.commitTransaction();
+        }
+      }
     }
   }
 

@@ -1,8 +1,5 @@
 package io.sealift.system.architecture;
 
-import java.net.Socket;
-import java.net.http.HttpClient;
-import java.nio.channels.SocketChannel;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.callMethod;
@@ -20,8 +17,11 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.URL;
+import java.net.Socket;
 import java.net.SocketAddress;
+import java.net.URL;
+import java.net.http.HttpClient;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -69,7 +69,7 @@ class ArchitectureTest {
     "io.sealift.file..",
     "io.sealift.http..",
     "io.sealift.kafka..",
-"io.sealift.network..",
+    "io.sealift.network..",
     "io.sealift.patch..",
     "io.sealift.protocol..",
     "io.sealift.publisher..",
@@ -418,12 +418,22 @@ class ArchitectureTest {
   }
 
   @Test
-void onlyTheDialerOpensConnections() {
-holds(classes().that().resideOutsideOfPackages("io.sealift.network", "io.sealift.benchmark..").should(never(
-callMethod(HttpClient.class, "newBuilder").or(callMethod(HttpClient.class, "newHttpClient")).or(callMethod(URL.class, "openConnection")).or(callMethod(Socket.class, "connect", SocketAddress.class, int.class)).or(callMethod(SocketChannel.class, "open")))).because("they try only the first address of a name"));
-}
+  void onlyTheDialerOpensConnections() {
+    holds(
+        classes()
+            .that()
+            .resideOutsideOfPackages("io.sealift.network", "io.sealift.benchmark..")
+            .should(
+                never(
+                    callMethod(HttpClient.class, "newBuilder")
+                        .or(callMethod(HttpClient.class, "newHttpClient"))
+                        .or(callMethod(URL.class, "openConnection"))
+                        .or(callMethod(Socket.class, "connect", SocketAddress.class, int.class))
+                        .or(callMethod(SocketChannel.class, "open"))))
+            .because("they try only the first address of a name"));
+  }
 
-@Test
+  @Test
   void noPackagesFormACycle() {
     holds(
         slices()

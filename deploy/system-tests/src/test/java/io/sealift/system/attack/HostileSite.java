@@ -92,7 +92,8 @@ final class HostileSite implements AutoCloseable {
               StoreStatus.directory("/store"),
               KeyProtection.DEFAULT,
               Instant.now(),
-              Optional.empty(), Optional.empty()));
+              Optional.empty(),
+              Optional.empty()));
     }
   }
 

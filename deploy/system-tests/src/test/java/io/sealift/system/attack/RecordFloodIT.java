@@ -118,7 +118,8 @@ class RecordFloodIT {
                 StoreStatus.directory("x".repeat(400)),
                 KeyProtection.DEFAULT,
                 Instant.now(),
-                Optional.empty(), Optional.empty()));
+                Optional.empty(),
+                Optional.empty()));
   }
 
   /** Every site downloads the directives, and no other topic that is not its own. */

@@ -42,7 +42,8 @@ final class SecuredKafka implements TestKafka {
         EmbeddedKafka.reachable(
             Files.createDirectories(directory.resolve("kafka")),
             "127.0.0.1",
-            0, Optional.empty(),
+            0,
+            Optional.empty(),
             new CertificateSecurity(broker.resolve("kafka.pem"), broker.resolve("ca.pem")));
     initKafka();
   }

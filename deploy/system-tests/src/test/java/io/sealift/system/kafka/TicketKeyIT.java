@@ -95,7 +95,8 @@ class TicketKeyIT {
         EmbeddedKafka.reachable(
             Files.createDirectory(directory.resolve("kafka")),
             "127.0.0.1",
-            0, Optional.empty(),
+            0,
+            Optional.empty(),
             new CertificateSecurity(broker.resolve("kafka.pem"), broker.resolve("ca.pem")));
     KafkaTools.writeSettings(directory.resolve("admin.properties"), Path.of("tls/admin"));
     operator.run(

@@ -1,10 +1,5 @@
 package io.sealift.agent.kms.vault;
 
-import io.sealift.http.WebRequest;
-import io.sealift.network.Proxies;
-import java.util.HashMap;
-import java.util.Map;
-import javax.net.ssl.SSLSocketFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -12,6 +7,8 @@ import io.micrometer.core.instrument.Timer;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
 import io.sealift.config.Loopback;
+import io.sealift.http.WebRequest;
+import io.sealift.network.Proxies;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.StrictJson;
 import io.sealift.telemetry.MetricNames;
@@ -27,6 +24,8 @@ import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +36,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,7 +133,8 @@ final class VaultClient {
     Matcher active = SERVER.matcher(response.location());
     // The token and the keys must not cross the network in clear text.
     if (!active.lookingAt()
-        || !(active.group(1).equals("https") || isLocal(URI.create(settings.url() + path), active.group(2)))) {
+        || !(active.group(1).equals("https")
+            || isLocal(URI.create(settings.url() + path), active.group(2)))) {
       throw new IOException("is a standby, and names no active server with TLS: set its api_addr");
     }
     return send(URI.create(active.group() + path), body, token);
@@ -145,10 +146,17 @@ final class VaultClient {
 
   private WebRequest.Reply send(URI address, JsonNode body, String token)
       throws IOException, InterruptedException {
-    Map<String, String> headers = new HashMap<>(Map.of("X-Vault-Token", token, "X-Vault-Request", "true"));
+    Map<String, String> headers =
+        new HashMap<>(Map.of("X-Vault-Token", token, "X-Vault-Request", "true"));
     settings.namespace().ifPresent(name -> headers.put("X-Vault-Namespace", name));
     CompletableFuture<WebRequest.Reply> response =
-        new WebRequest(WebRequest.Server.of(address, trust(), Proxies.NONE), "POST", address, headers, TIMEOUT.multipliedBy(2)).fetch(body.toString().getBytes(StandardCharsets.UTF_8), MAX_ANSWER_BYTES);
+        new WebRequest(
+                WebRequest.Server.of(address, trust(), Proxies.NONE),
+                "POST",
+                address,
+                headers,
+                TIMEOUT.multipliedBy(2))
+            .fetch(body.toString().getBytes(StandardCharsets.UTF_8), MAX_ANSWER_BYTES);
     try {
       return response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (TimeoutException e) {
@@ -166,11 +174,17 @@ final class VaultClient {
   }
 
   private synchronized Optional<SSLSocketFactory> trust() throws IOException {
-if (trust.isEmpty() && settings.authorities().isPresent()) {
-try { trust = Optional.of(TrustedAuthorities.context(new ReloadingTrust(settings.authorities().get())).getSocketFactory());
-} catch (IOException e) { throw new IOException("cannot be checked with keys.vault.ca: " + e.getMessage(), e); }
-}
-return trust;
+    if (trust.isEmpty() && settings.authorities().isPresent()) {
+      try {
+        trust =
+            Optional.of(
+                TrustedAuthorities.context(new ReloadingTrust(settings.authorities().get()))
+                    .getSocketFactory());
+      } catch (IOException e) {
+        throw new IOException("cannot be checked with keys.vault.ca: " + e.getMessage(), e);
+      }
+    }
+    return trust;
   }
 
   /** A proxy may answer too, so a refusal counts only in Vault's own form. */
