@@ -11,7 +11,8 @@ import io.sealift.signature.AccessKey;
 import io.sealift.signature.Acs3Signature;
 import io.sealift.signature.SignedRequest;
 import io.sealift.tls.CertificateProblem;
-import io.sealift.tls.TrustedAuthorities;
+import io.sealift.tls.ClusterSockets;
+import io.sealift.tls.Pem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -30,7 +31,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
@@ -80,14 +80,12 @@ public final class ApiClient {
     this(settings, trust(settings), timeout, new Outage(notes, false), Proxies.NONE, () -> false);
   }
 
-  /**
-   * Creates a client for the paths that need no access key. It trusts the servers that the context
-   * trusts.
-   */
-  public static ApiClient anonymous(URI endpoint, Optional<SSLContext> trust, Duration timeout) {
+  /** Creates a client for the paths that need no access key. */
+  public static ApiClient anonymous(
+      URI endpoint, Optional<SSLSocketFactory> trust, Duration timeout) {
     return new ApiClient(
         new ClientSettings(endpoint, new AccessKey("none", "none")),
-        trust.map(SSLContext::getSocketFactory),
+        trust,
         timeout,
         new Outage(note -> {}, false),
         Proxies.NONE,
@@ -97,7 +95,7 @@ public final class ApiClient {
   private static Optional<SSLSocketFactory> trust(ClientSettings settings) {
     try {
       return settings.authorities().isPresent()
-          ? Optional.of(TrustedAuthorities.context(settings.authorities().get()).getSocketFactory())
+          ? Optional.of(new ClusterSockets(Pem.certificates(settings.authorities().get())))
           : Optional.empty();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -274,7 +272,7 @@ public final class ApiClient {
         : neverReached(String.valueOf(refusal.getMessage()), refusal);
   }
 
-  /** The file with the cluster's own authority, if the JDK's do not sign its certificate. */
+  /** The file with the cluster's own authority, if the machine's do not sign its certificate. */
   public Optional<Path> authorities() {
     return settings.authorities();
   }
@@ -331,7 +329,8 @@ public final class ApiClient {
     }
     if (isUntrusted(e)) {
       return "its certificate is not trusted; name the cluster's ca.pem with 'sealift login --ca'"
-          + " or SEALIFT_CA";
+          + " or SEALIFT_CA"
+          + (trust.isEmpty() ? "" : ", or use neither behind a proxy that ends TLS");
     }
     if (String.valueOf(e.getMessage()).matches("No (subject alternative|name matching).*")) {
       return e.getMessage() + "; use the server's name in its certificate, as given with --host";

@@ -17,7 +17,7 @@ import javax.net.ssl.SSLContext;
  * The address of a cluster and the access key that signs its requests. {@link ClusterFinder} finds
  * them.
  *
- * @param authorities a PEM file with the trusted authorities of an HTTPS endpoint; the JDK's
+ * @param authorities a PEM file with the trusted authorities of an HTTPS endpoint; the machine's
  *     without it
  * @param account the one that an administrator acts for
  */
@@ -52,7 +52,7 @@ public record ClientSettings(
   /** The file in the directory of a trial with the address and the access key. */
   public static final String FILE = "client.env";
 
-  /** Settings for an HTTP endpoint, or an HTTPS endpoint that the JDK trusts. */
+  /** Settings for an HTTP endpoint, or an HTTPS endpoint that the machine trusts. */
   public ClientSettings(URI endpoint, AccessKey accessKey) {
     this(endpoint, accessKey, Optional.empty());
   }

@@ -1,6 +1,7 @@
 package io.sealift.client;
 
 import io.sealift.client.report.Amounts;
+import io.sealift.tls.MachineTrust;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -76,7 +77,9 @@ public final class HttpCall implements AutoCloseable {
       throws IOException {
     // Without a default, the JDK would take 70 ms to load all authorities of the system. No call
     // uses the default, because each one sets its factory.
-    trust.ifPresent(HttpsURLConnection::setDefaultSSLSocketFactory);
+    if ("https".equalsIgnoreCase(uri.getScheme())) {
+      HttpsURLConnection.setDefaultSSLSocketFactory(trust.orElseGet(() -> SystemTrust.SOCKETS));
+    }
     this.timeout = timeout;
     connection = proxies.open(uri);
     if (connection instanceof HttpsURLConnection secure) {
@@ -90,7 +93,7 @@ public final class HttpCall implements AutoCloseable {
 
   /** Connections are reused only for the same factory. */
   private static final class SystemTrust {
-    static final SSLSocketFactory SOCKETS = (SSLSocketFactory) SSLSocketFactory.getDefault();
+    static final SSLSocketFactory SOCKETS = MachineTrust.ofProcess().context().getSocketFactory();
   }
 
   /**

@@ -2,6 +2,7 @@ package io.sealift.authority;
 
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
+import io.sealift.tls.ClusterSockets;
 import io.sealift.tls.ExpiryLog;
 import io.sealift.tls.Pem;
 import io.sealift.tls.TlsCertificate;
@@ -70,7 +71,9 @@ public final class CertificateDirectory {
     List<X509Certificate> trusted = new ArrayList<>();
     TlsCertificate created =
         CertificateAuthority.create(
-            "sealift-ca-" + now.getEpochSecond(), now, Duration.between(now, AUTHORITY_END));
+            ClusterSockets.AUTHORITY_PREFIX + now.getEpochSecond(),
+            now,
+            Duration.between(now, AUTHORITY_END));
     trusted.add(created.certificate());
     if (hasAuthority()) {
       trusted.addAll(authorities());

@@ -1,5 +1,6 @@
 package io.sealift.kafka;
 
+import io.sealift.tls.LibraryTrust;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -23,6 +24,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReloadingSslEngines implements SslEngineFactory {
   private static final Logger LOGGER = LoggerFactory.getLogger(ReloadingSslEngines.class);
+
+  static {
+    // For an outside Kafka, whose settings name no authorities.
+    LibraryTrust.install();
+  }
 
   private Map<String, Object> settings = Map.of();
   private SslEngineFactory engines = new DefaultSslEngineFactory();

@@ -41,8 +41,10 @@ public record CertificateFiles(Path certificate, Path key) {
     try {
       Signature signature = Signature.getInstance(algorithm);
       signature.initSign(secret);
+      signature.update((byte) 0); // Java 17 cannot verify Ed25519 without a message.
       byte[] signed = signature.sign();
       signature.initVerify(open);
+      signature.update((byte) 0);
       return signature.verify(signed);
     } catch (GeneralSecurityException e) {
       return false; // The two keys are of different kinds.

@@ -2,10 +2,10 @@ package io.sealift.tls;
 
 import io.sealift.schedule.Schedule;
 import java.io.IOException;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +24,7 @@ public final class CertificateMonitor implements AutoCloseable {
   private final Consumer<TlsCertificate> onReplaced;
   private final Schedule repeating = new Schedule("certificate-monitor");
   private volatile TlsCertificate current;
-  private String problem = "";
+  private volatile String problem = "";
 
   CertificateMonitor(
       CertificateFiles files,
@@ -53,8 +53,21 @@ public final class CertificateMonitor implements AutoCloseable {
     return watch;
   }
 
-  public X509Certificate certificate() {
-    return current.certificate();
+  /** Like {@link #start}, but shows the substitute until the files can be used. */
+  public static CertificateMonitor startWith(
+      TlsCertificate substitute, CertificateFiles files, InstantSource clock) {
+    CertificateMonitor watch = start(files, substitute, clock, replaced -> {});
+    watch.look();
+    return watch;
+  }
+
+  public TlsCertificate current() {
+    return current;
+  }
+
+  /** Why the files could not be used at the last check. */
+  public Optional<String> problem() {
+    return Optional.of(problem).filter(reason -> !reason.isEmpty());
   }
 
   public Instant expiresAt() {

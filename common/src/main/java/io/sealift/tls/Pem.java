@@ -18,6 +18,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -29,13 +30,20 @@ import java.util.regex.Pattern;
  */
 public final class Pem {
   private static final Pattern KEY =
-      Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
+      Pattern.compile(
+          "-----BEGIN (RSA |EC |)PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END \\1PRIVATE KEY-----");
   private static final Pattern CERTIFICATE =
       Pattern.compile("-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\\s]+-----END CERTIFICATE-----\\s*");
   private static final Base64.Encoder LINES =
       Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII));
   private static final long MAX_BYTES = 256 << 10;
   private static final List<String> ALGORITHMS = List.of("EC", "RSA", "Ed25519");
+
+  // Identifiers in DER. The curves are P-256, P-384 and P-521.
+  private static final String RSA_ID = "06092a864886f70d0101010500";
+  private static final String EC_ID = "06072a8648ce3d0201";
+  private static final List<String> CURVE_IDS =
+      List.of("06082a8648ce3d030107", "06052b81040022", "06052b81040023");
 
   private Pem() {}
 
@@ -107,7 +115,7 @@ public final class Pem {
   }
 
   /**
-   * Reads a file's private key, which must be PKCS#8 and not encrypted.
+   * Reads a file's private key, which must not be encrypted.
    *
    * @throws IOException if the file cannot be read, or contains no such key
    */
@@ -116,7 +124,12 @@ public final class Pem {
     if (!matcher.find()) {
       throw noKey(file);
     }
-    byte[] content = Base64.getMimeDecoder().decode(matcher.group(1));
+    byte[] content;
+    try {
+      content = pkcs8(matcher.group(1), Base64.getMimeDecoder().decode(matcher.group(2)));
+    } catch (IllegalArgumentException e) {
+      throw noKey(file);
+    }
     for (String algorithm : ALGORITHMS) {
       Optional<PrivateKey> key = privateKey(algorithm, content);
       if (key.isPresent()) {
@@ -126,8 +139,30 @@ public final class Pem {
     throw noKey(file);
   }
 
+  /** Java reads only PKCS#8. Programs such as acme.sh and lego write OpenSSL's older formats. */
+  private static byte[] pkcs8(String kind, byte[] content) {
+    if (kind.isEmpty()) {
+      return content;
+    }
+    String key = HexFormat.of().formatHex(content);
+    String algorithm =
+        kind.equals("RSA ")
+            ? RSA_ID
+            : EC_ID + CURVE_IDS.stream().filter(key::contains).findFirst().orElse("");
+    // A sequence of the version 0, the algorithm, and the key's bytes.
+    return HexFormat.of().parseHex(der("30", "020100" + der("30", algorithm) + der("04", key)));
+  }
+
+  private static String der(String tag, String hex) {
+    int bytes = hex.length() / 2;
+    String length = HexFormat.of().toHexDigits((short) bytes);
+    return tag
+        + (bytes > 0xff ? "82" + length : (bytes > 0x7f ? "81" : "") + length.substring(2))
+        + hex;
+  }
+
   private static IOException noKey(Path file) {
-    return new IOException("%s: has no unencrypted PKCS#8 private key".formatted(file));
+    return new IOException("%s: has no unencrypted private key".formatted(file));
   }
 
   private static Optional<PrivateKey> privateKey(String algorithm, byte[] content) {
@@ -144,6 +179,10 @@ public final class Pem {
   private static byte[] read(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
       throw new IOException(file + ": " + Directories.whyNoFile(file));
+    }
+    if (!Files.isReadable(file)) {
+      throw new IOException(
+          "%s: the user %s may not read it".formatted(file, System.getProperty("user.name")));
     }
     if (Files.size(file) > MAX_BYTES) {
       throw new IOException("%s: is larger than 256 KiB".formatted(file));

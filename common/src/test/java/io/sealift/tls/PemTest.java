@@ -43,7 +43,7 @@ class PemTest {
 
     assertThatThrownBy(() -> Pem.privateKey(file))
         .isInstanceOf(IOException.class)
-        .hasMessage("%s: has no unencrypted PKCS#8 private key", file);
+        .hasMessage("%s: has no unencrypted private key", file);
   }
 
   @ParameterizedTest

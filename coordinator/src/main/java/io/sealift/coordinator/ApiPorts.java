@@ -2,16 +2,22 @@ package io.sealift.coordinator;
 
 import io.sealift.coordinator.api.ApiServer;
 import io.sealift.coordinator.api.ApiServices;
+import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.telemetry.CertificateGauges;
+import io.sealift.tls.ApiCertificates;
 import io.sealift.tls.CertificateFiles;
 import io.sealift.tls.CertificateMonitor;
+import io.sealift.tls.ClusterSockets;
+import io.sealift.tls.Pem;
 import io.sealift.tls.TlsCertificate;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The ports on which a coordinator listens. */
 record ApiPorts(int api, int metrics) {
@@ -24,22 +30,54 @@ record ApiPorts(int api, int metrics) {
       throws IOException, InterruptedException {
     Vertx vertx = ApiServer.newVertx(settings.api());
     opened.accept(() -> vertx.close().toCompletionStage().toCompletableFuture().join());
-    InstantSource clock = services.clock();
-    Optional<CertificateFiles> files = settings.certificate();
-    Optional<TlsCertificate> shown =
-        files.isEmpty() ? Optional.empty() : Optional.of(files.get().load(clock.instant()));
+    Optional<ApiCertificates> shown =
+        settings.certificate().isEmpty()
+            ? Optional.empty()
+            : Optional.of(certificates(settings, services, opened));
     ApiServer server = new ApiServer(vertx, settings.api().withCertificate(shown), services);
     opened.accept(server);
     int api = server.start();
     server.startOnLoopback(settings.loopbackPort());
     int metrics = server.startMetrics(settings.metrics().bindHost(), settings.metrics().port());
-    if (files.isPresent()) {
-      CertificateMonitor watch =
-          CertificateMonitor.start(files.get(), shown.orElseThrow(), clock, server::show);
-      opened.accept(watch);
-      CertificateGauges.register(services.telemetry().registry(), "api", clock, watch::expiresAt);
-      services.certificates().watch(() -> Map.of("the API", watch.certificate()));
-    }
     return new ApiPorts(api, metrics);
+  }
+
+  private static ApiCertificates certificates(
+      CoordinatorSettings settings, ApiServices services, Consumer<AutoCloseable> opened)
+      throws IOException {
+    InstantSource clock = services.clock();
+    CertificateFiles files = settings.certificate().orElseThrow();
+    CertificateFiles ownFiles = ofCluster(settings).orElse(files);
+    CertificateMonitor own =
+        CertificateMonitor.start(ownFiles, ownFiles.load(clock.instant()), clock, replaced -> {});
+    opened.accept(own);
+    CertificateMonitor configured = CertificateMonitor.startWith(own.current(), files, clock);
+    opened.accept(configured);
+    TlsCertificate substitute = own.current();
+    // The substitute is renewed, too.
+    Supplier<TlsCertificate> shown =
+        () ->
+            configured.problem().isPresent() && configured.current().equals(substitute)
+                ? own.current()
+                : configured.current();
+    CertificateGauges.register(
+        services.telemetry().registry(), "api", clock, () -> shown.get().expiresAt());
+    services.certificates().watch(() -> Map.of("the API", shown.get().certificate()));
+    services.certificates().watchApiFiles(configured::problem);
+    return new ApiCertificates(shown, own::current);
+  }
+
+  /** The coordinator's certificate from the cluster's authority, if it has one. */
+  private static Optional<CertificateFiles> ofCluster(CoordinatorSettings settings)
+      throws IOException {
+    Optional<Path> file =
+        settings
+            .authority()
+            .flatMap(own -> AuthoritySettings.coordinatorIn(own.directory()))
+            .or(settings.kafka()::clientCertificate);
+    return file.isPresent()
+            && ClusterSockets.authorityName(Pem.certificates(file.get()).get(0)).isPresent()
+        ? Optional.of(new CertificateFiles(file.get(), file.get()))
+        : Optional.empty();
   }
 }

@@ -148,12 +148,13 @@ public record CoordinatorSettings(
       ConfigKey.optional(
           "coordinator.tls-certificate",
           ConfigType.PATH,
-          "Certificate of the API in PEM, for HTTPS. The file is read again when it changes.");
+          "Certificate of the API in PEM, with its chain. It may be a public one. The file is read"
+              + " again when it changes.");
   private static final ConfigKey<Path> KEY =
       ConfigKey.optional(
           "coordinator.tls-key",
           ConfigType.PATH,
-          "Private key of this certificate, in PEM (PKCS#8, not encrypted).");
+          "Private key of this certificate, in PEM (not encrypted).");
   private static final ConfigKey<Boolean> CLEAR_TEXT =
       ConfigKey.withDefault(
           "coordinator.clear-text",
@@ -248,7 +249,7 @@ public record CoordinatorSettings(
   private static final CertificateSettings TLS = new CertificateSettings(CERTIFICATE, KEY);
   private static final List<ConfigCheck> CHECKS =
       List.of(
-          TLS,
+          CoordinatorSettings::certificateProblems,
           new ExposedPort(BIND, CERTIFICATE, CLEAR_TEXT),
           new ExposedPort(MetricsAddress.BIND, CERTIFICATE, CLEAR_TEXT),
           MetricsAddress.differ(MetricsAddress.PORT, PORT),
@@ -264,6 +265,18 @@ public record CoordinatorSettings(
     CoordinatorFiles files = new CoordinatorFiles(dataDirectory);
     var source = new HeadOfficeBackup(files, new JournalTopic(kafka), machine);
     return new ClusterBackups(files, backupDirectory, source, view, clock, new SteadyClock());
+  }
+
+  /** Sites need no public certificate, so its loss stops neither a start nor a restore. */
+  private static List<String> certificateProblems(ConfigValues values) {
+    Optional<Path> own =
+        values.find(AuthoritySettings.DIRECTORY).flatMap(AuthoritySettings::coordinatorIn);
+    Optional<CertificateFiles> files = TLS.read(values);
+    boolean hasSubstitute =
+        own.isPresent()
+            && files.isPresent()
+            && !files.get().certificate().startsWith(own.get().resolveSibling(""));
+    return hasSubstitute ? List.of() : TLS.problems(values);
   }
 
   ApiSettings api() {

@@ -37,7 +37,7 @@ public final class KeyConfig {
       ConfigKey.optional(
           "keys.vault.ca",
           ConfigType.PATH,
-          "Authorities of Vault's certificate, in PEM. Default: those of Java.");
+          "Authorities of Vault's certificate, in PEM. Default: those of the machine.");
   private static final ConfigKey<String> NAMESPACE =
       ConfigKey.optional(
           "keys.vault.namespace", matching("a name", "[\\w./-]+"), "Namespace in Vault.");

@@ -105,7 +105,7 @@ public final class RegionAgentConfig {
       ConfigKey.optional(
           "agent.management-key",
           ConfigType.PATH,
-          "Private key of this certificate, in PEM (PKCS#8, not encrypted).");
+          "Private key of this certificate, in PEM (not encrypted).");
   private static final ConfigKey<Boolean> MANAGEMENT_CLEAR_TEXT =
       ConfigKey.withDefault(
           "agent.management-clear-text",

@@ -13,7 +13,8 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.site.SavedSites;
 import io.sealift.model.AccountId;
 import io.sealift.signature.AccessKey;
-import io.sealift.tls.TrustedAuthorities;
+import io.sealift.tls.ClusterSockets;
+import io.sealift.tls.Pem;
 import java.io.Console;
 import java.io.IOException;
 import java.net.URI;
@@ -23,7 +24,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -109,9 +110,9 @@ public final class LoginCommand extends Subcommand {
   /** Checks the address before the user types a secret. */
   private void requireServer(URI endpoint, Optional<Path> trusted)
       throws IOException, InterruptedException {
-    Optional<SSLContext> trust =
+    Optional<SSLSocketFactory> trust =
         trusted.isPresent()
-            ? Optional.of(TrustedAuthorities.context(trusted.get()))
+            ? Optional.of(new ClusterSockets(Pem.certificates(trusted.get())))
             : Optional.empty();
     try {
       SiteApi.StatusJson unused =

@@ -8,7 +8,7 @@ import io.sealift.client.report.ExitCode;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.tls.CertificateProblem;
-import io.sealift.tls.TrustedAuthorities;
+import io.sealift.tls.MachineTrust;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -16,7 +16,6 @@ import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Map;
@@ -41,10 +40,9 @@ public final class WebClient {
   private static final int MAX_REDIRECTS = 10;
   private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
   private static final Set<Integer> PASSING = Set.of(408, 429, 500, 502, 503, 504);
-  private static final String AUTHORITIES = "SSL_CERT_FILE";
 
   private final Proxies proxies;
-  private final String authorities;
+  private final MachineTrust authorities;
   private final Duration stall;
   private final Duration timeout;
   private final Consumer<String> notes;
@@ -69,7 +67,7 @@ public final class WebClient {
   WebClient(
       Map<String, String> environment, Consumer<String> notes, Duration stall, Duration timeout) {
     this.proxies = new Proxies(environment);
-    this.authorities = environment.getOrDefault(AUTHORITIES, "");
+    this.authorities = MachineTrust.of(environment);
     this.notes = notes;
     this.stall = stall;
     this.timeout = timeout;
@@ -180,13 +178,9 @@ public final class WebClient {
     }
   }
 
-  private Optional<SSLSocketFactory> trust(Address address) throws CommandFailure {
-    if (trust.isEmpty() && address.isSecure() && !authorities.isBlank()) {
-      try {
-        trust = Optional.of(TrustedAuthorities.context(Path.of(authorities)).getSocketFactory());
-      } catch (IOException e) {
-        throw CommandFailure.usage(AUTHORITIES + ": " + e.getMessage(), e);
-      }
+  private Optional<SSLSocketFactory> trust(Address address) {
+    if (trust.isEmpty() && address.isSecure()) {
+      trust = Optional.of(authorities.context().getSocketFactory());
     }
     return trust;
   }
@@ -210,9 +204,8 @@ public final class WebClient {
       return "its certificate " + refused.get();
     }
     if (isUntrusted(problem) && text.contains("PKIX path building")) {
-      return "its certificate is not trusted; "
-          + AUTHORITIES
-          + " can name a PEM file with its authority";
+      return "its certificate is not trusted; add its authority to this machine's trust store, or"
+                 + " name a PEM file in SSL_CERT_FILE";
     }
     // Removes the query, because some messages of the JDK end with the whole URL.
     return problem instanceof UnknownHostException

@@ -46,7 +46,6 @@ import io.sealift.coordinator.query.JobLookup;
 import io.sealift.coordinator.query.JobReader;
 import io.sealift.coordinator.query.NameReader;
 import io.sealift.coordinator.query.RegionReader;
-import io.sealift.tls.TlsCertificate;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -133,7 +132,7 @@ public final class ApiServer implements AutoCloseable {
                     byPath(rpc, console, api.apply(SessionCookie.IN_THE_CLEAR).handler()));
     Handler<HttpServerRequest> page =
         MetricsRoute.addTo(newRoutes.apply(cookie), services, problems).handler();
-    this.metrics = server(vertx, ListenerOptions.of(settings)).requestHandler(page);
+    this.metrics = server(vertx, ListenerOptions.ofMetrics(settings)).requestHandler(page);
     this.plainMetrics = server(vertx, ListenerOptions.plain(settings)).requestHandler(page);
     problems.start(
         new Notifier(services.webhooks(), services.commands()), services.coordinatorId());
@@ -232,24 +231,6 @@ public final class ApiServer implements AutoCloseable {
     return routes;
   }
 
-  /** Uses another certificate for new connections. Open connections continue unchanged. */
-  public void show(TlsCertificate certificate) {
-    try {
-      for (HttpServer each :
-          started.contains(metrics) ? List.of(server, metrics) : List.of(server)) {
-        boolean unused =
-            await(
-                each.updateSSLOptions(
-                    ListenerOptions.overTls(new HttpServerOptions(), certificate).getSslOptions()),
-                START_SECONDS);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException e) {
-      throw new IllegalStateException("cannot show a new certificate: " + reason(e), e);
-    }
-  }
-
   // The queue cannot overflow, because each connection and each event stream has at most one task
   // at a time.
   private static ThreadPoolExecutor workers(ApiSettings settings) {
@@ -291,8 +272,8 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /**
-   * Like {@link #start}, for the port of the metrics. It shares the API's certificate and limits.
-   * After {@link #startOnLoopback}, a loopback address has no TLS.
+   * Like {@link #start}, for the port of the metrics. It shares the API's limits. After {@link
+   * #startOnLoopback}, a loopback address has no TLS.
    */
   public int startMetrics(String host, int port) throws IOException, InterruptedException {
     return listen(hasLoopback && Loopback.isLoopback(host) ? plainMetrics : metrics, host, port);

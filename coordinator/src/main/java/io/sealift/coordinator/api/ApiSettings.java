@@ -3,7 +3,7 @@ package io.sealift.coordinator.api;
 import io.sealift.connection.ConnectionGuard;
 import io.sealift.coordinator.account.OldSignature;
 import io.sealift.model.RegionId;
-import io.sealift.tls.TlsCertificate;
+import io.sealift.tls.ApiCertificates;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param maxEventStreams how many event streams may be open at once
  * @param oldSignature whether the older {@code HMAC-SHA1} signature is accepted
  * @param kmsRegion the region of KMS requests that name none
- * @param certificate the certificate for HTTPS; empty for HTTP
+ * @param certificate chooses the certificate for HTTPS; empty for HTTP
  */
 @RecordBuilder
 public record ApiSettings(
@@ -26,7 +26,7 @@ public record ApiSettings(
     int maxEventStreams,
     OldSignature oldSignature,
     Optional<RegionId> kmsRegion,
-    Optional<TlsCertificate> certificate)
+    Optional<ApiCertificates> certificate)
     implements ApiSettingsBuilder.With {
 
   public static ApiSettings listeningOn(String bindHost, int port) {

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.tls.TlsCertificate;
+import io.sealift.connection.PreparedEngines;
+import io.sealift.tls.ApiCertificates;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.KeyCertOptions;
 import java.util.Set;
@@ -21,12 +22,18 @@ final class ListenerOptions {
     return settings.certificate().map(shown -> overTls(options, shown)).orElse(options);
   }
 
-  static HttpServerOptions overTls(HttpServerOptions options, TlsCertificate shown) {
+  /** Prometheus knows the cluster's authority, and a public certificate must not stop it. */
+  static HttpServerOptions ofMetrics(ApiSettings settings) {
+    return of(settings.withCertificate(settings.certificate().map(ApiCertificates::withoutPublic)));
+  }
+
+  private static HttpServerOptions overTls(HttpServerOptions options, ApiCertificates shown) {
     return options
         .setSsl(true)
         .setUseAlpn(false)
         .setEnabledSecureTransportProtocols(TLS_VERSIONS)
-        .setKeyCertOptions(KeyCertOptions.wrap(shown.keyManagers()));
+        .setSslEngineOptions(PreparedEngines.by(shown::prepare))
+        .setKeyCertOptions(KeyCertOptions.wrap(shown));
   }
 
   static HttpServerOptions plain(ApiSettings settings) {

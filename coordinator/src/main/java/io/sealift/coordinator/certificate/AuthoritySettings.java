@@ -7,6 +7,7 @@ import io.sealift.config.ConfigType;
 import io.sealift.config.ConfigValues;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Principals;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,6 +60,12 @@ public record AuthoritySettings(Path directory, Duration lifetime, Optional<Stri
         .map(
             admin ->
                 new KafkaSettings(servers, RoleCertificate.clientProperties(admin.directory())));
+  }
+
+  /** The file with the coordinator's certificate and key, if the directory has it. */
+  public static Optional<Path> coordinatorIn(Path directory) {
+    return Optional.of(directory.resolve(Principals.COORDINATOR).resolve(RoleCertificate.BOTH))
+        .filter(Files::exists);
   }
 
   public CertificateDirectory at(Instant now) {

@@ -64,6 +64,8 @@ public final class ClusterCertificates implements AutoCloseable {
   private final ExpiryLog warnings = new ExpiryLog();
   private volatile Optional<BrokerCertificates> brokers = Optional.empty();
 
+  private volatile Supplier<Optional<String>> apiFiles = Optional::empty;
+
   public ClusterCertificates(
       Optional<AuthoritySettings> authority, String kafka, ClusterView view, InstantSource clock) {
     this.authority = authority;
@@ -105,6 +107,15 @@ public final class ClusterCertificates implements AutoCloseable {
             });
     brokers = Optional.of(BrokerCertificates.start(settings, meters, clock));
     watch(brokers.get()::shown);
+  }
+
+  public void watchApiFiles(Supplier<Optional<String>> problem) {
+    apiFiles = problem;
+  }
+
+  /** Why the API cannot show the certificate that its files contain now. */
+  public Optional<String> apiProblem() {
+    return apiFiles.get();
   }
 
   /** Adds certificates to watch, by the words for their holders. */
@@ -229,6 +240,13 @@ public final class ClusterCertificates implements AutoCloseable {
     Duration warning =
         renewer
             .map(own -> own.lifetime().dividedBy(3))
+            // Certbot renews when a third of the time is left, and that deserves no warning.
+            .or(
+                () ->
+                    Optional.of(
+                        Duration.between(
+                                certificate.getNotBefore().toInstant(), Expiry.of(certificate))
+                            .dividedBy(4)))
             .filter(overdue -> overdue.compareTo(Expiry.WARNING) < 0)
             .orElse(Expiry.WARNING);
     Instant end = Expiry.of(certificate);

@@ -2,6 +2,7 @@ package io.sealift.coordinator.problem;
 
 import io.sealift.api.CertificateJson;
 import io.sealift.api.Remedy;
+import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.state.ClockReading;
@@ -112,8 +113,18 @@ final class ClusterChecks {
     }
   }
 
-  static void certificates(List<CertificateJson> all, Instant now, List<Finding> found) {
-    all.stream().filter(CertificateJson::needsUser).forEach(one -> found.add(expiring(one, now)));
+  static void certificates(ClusterCertificates all, Instant now, List<Finding> found) {
+    all.apiProblem()
+        .map(
+            reason ->
+                "The API cannot use its certificate: %s. Correct the files; the coordinator needs no restart."
+                    .formatted(reason))
+        .ifPresent(
+            message ->
+                found.add(new Finding(ProblemCode.CERTIFICATE_UNUSABLE, "the API", message)));
+    all.list().stream()
+        .filter(CertificateJson::needsUser)
+        .forEach(one -> found.add(expiring(one, now)));
   }
 
   private static Finding expiring(CertificateJson certificate, Instant now) {

@@ -100,7 +100,7 @@ public final class ProblemList implements AutoCloseable {
           ClusterChecks.webhooks(state, found);
         });
     BackupChecks.check(own.backups().status(), found);
-    ClusterChecks.certificates(own.certificates().list(), now, found);
+    ClusterChecks.certificates(own.certificates(), now, found);
     own.health().check(now, found);
     Map<String, Instant> before = Map.copyOf(firstSeen);
     firstSeen.clear();

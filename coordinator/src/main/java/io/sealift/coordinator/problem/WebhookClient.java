@@ -11,6 +11,8 @@ import io.sealift.coordinator.state.Webhook.Event;
 import io.sealift.model.IdSource;
 import io.sealift.protocol.Quotation;
 import io.sealift.protocol.StrictJson;
+import io.sealift.tls.MachineTrust;
+import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.http.HttpClient;
@@ -35,7 +37,10 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
 
   /** It follows no redirect, which is the default. */
   private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+      HttpClient.newBuilder()
+          .version(HttpClient.Version.HTTP_1_1)
+          .sslContext(MachineTrust.ofProcess().context())
+          .build();
 
   /** The JDK would silently drop a user and a password. */
   private static final Pattern URL =
@@ -76,7 +81,16 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
         .thenApply(status -> Optional.of("HTTP status " + status).filter(any -> status / 100 != 2))
         // The exception's own message may repeat the URL.
         .exceptionally(
-            e -> Optional.of(e.getCause() instanceof SSLException ? "TLS failed" : "no answer"));
+            e -> Optional.of(e.getCause() instanceof SSLException ? tlsFailure() : "no answer"));
+  }
+
+  private static String tlsFailure() {
+    try {
+      var unused = MachineTrust.ofProcess().authorities();
+      return "TLS failed";
+    } catch (IOException e) {
+      return "TLS failed: the head office trusts no authority";
+    }
   }
 
   /**

@@ -10,12 +10,12 @@ import io.sealift.backup.RecoveryKey;
 import io.sealift.backup.RecoveryKeys;
 import io.sealift.backup.SealedBackup;
 import io.sealift.client.ApiClient;
+import io.sealift.client.PinnedCluster;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.StrictJson;
+import io.sealift.tls.ClusterSockets;
 import io.sealift.tls.Pem;
-import io.sealift.tls.ShownCertificate;
 import io.sealift.tls.TlsCertificate;
-import io.sealift.tls.TrustedAuthorities;
 import java.io.IOException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -32,34 +32,23 @@ import java.util.Optional;
  * The requests of a machine that joins. The token goes only to a server with a certificate of the
  * authority that the token pins.
  *
+ * @param authorities all that the cluster trusts
  * @param key this machine's key; only its public half is sent
  */
-record JoinClient(ApiClient server, JoinToken token, TlsCertificate key) {
+record JoinClient(
+    ApiClient server, List<X509Certificate> authorities, JoinToken token, TlsCertificate key) {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** Fetches the server's authority, and refuses one that the token does not name. */
   static JoinClient connect(
       URI url, JoinToken token, TlsCertificate key, Map<String, String> environment)
       throws IOException, InterruptedException, CommandFailure {
-    ApiClient unchecked =
-        ApiClient.anonymous(
-                url, Optional.of(ShownCertificate.trustingAll(Optional.empty())), Duration.ZERO)
-            .withProxyOf(environment);
     try {
-      List<X509Certificate> pinned = authorities(unchecked).stream().filter(token::pins).toList();
-      if (pinned.isEmpty()) {
-        throw anotherAuthority(url);
-      }
-      ApiClient server =
-          ApiClient.anonymous(url, Optional.of(TrustedAuthorities.context(pinned)), Duration.ZERO)
-              .withProxyOf(environment);
-      // Anybody can show the authority's certificate. Only this handshake proves the server.
-      List<X509Certificate> unused = authorities(server);
-      return new JoinClient(server.withTimeout(TIMEOUT), token, key);
+      PinnedCluster cluster =
+          PinnedCluster.at(url, token::pins, environment).orElseThrow(() -> anotherAuthority(url));
+      return new JoinClient(
+          cluster.server().withTimeout(TIMEOUT), cluster.authorities(), token, key);
     } catch (IOException e) {
-      if (ApiClient.isUntrusted(e.getCause())) {
-        throw anotherAuthority(url);
-      }
       throw explained(url, e);
     }
   }
@@ -71,14 +60,13 @@ record JoinClient(ApiClient server, JoinToken token, TlsCertificate key) {
       URI url, List<X509Certificate> trusted, Map<String, String> environment)
       throws IOException, InterruptedException, CommandFailure {
     try {
-      return ApiClient.anonymous(
-              url, Optional.of(TrustedAuthorities.context(trusted)), Duration.ZERO)
+      return ApiClient.anonymous(url, Optional.of(new ClusterSockets(trusted)), Duration.ZERO)
           .withProxyOf(environment)
           .call(SiteApi.GET_AUTHORITY);
     } catch (IOException e) {
       if (ApiClient.isUntrusted(e.getCause())) {
         throw CommandFailure.refused(
-            "%s has no certificate of this site's cluster for that name; copy the line that the server has printed"
+            "%s has no certificate of this site's cluster for that name; copy the line that the server has printed, and use no proxy that ends TLS"
                 .formatted(url),
             e);
       }
@@ -100,17 +88,6 @@ record JoinClient(ApiClient server, JoinToken token, TlsCertificate key) {
     return CommandFailure.refused(
         "%s has another authority than the token names, so the token was not sent; copy the whole line of 'sealift region add' again"
             .formatted(url));
-  }
-
-  private static List<X509Certificate> authorities(ApiClient server)
-      throws IOException, InterruptedException {
-    return Pem.certificates(
-        server.endpoint().toString(), server.call(SiteApi.GET_AUTHORITY).certificates());
-  }
-
-  /** All authorities that the cluster trusts. */
-  List<X509Certificate> authorities() throws IOException, InterruptedException {
-    return authorities(server);
   }
 
   /** Checks the token without using it up. */

@@ -168,7 +168,8 @@ class JoinAttackIT {
             .issue("coordinator", List.of("127.0.0.1"), Instant.now(), LIFETIME);
     Path ofSite = southCertificate().directory().resolve(RoleCertificate.BOTH);
 
-    assertImpostorFails(command, foreign, "another authority");
+    assertImpostorFails(
+        command, foreign, "another authority, so no secret was sent: a proxy or firewall ends TLS");
     assertImpostorFails(
         command,
         new CertificateFiles(ofSite, ofSite).load(Instant.now()),

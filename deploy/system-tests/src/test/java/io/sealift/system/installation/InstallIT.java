@@ -37,6 +37,9 @@ class InstallIT {
       commands.add(command.startsWith("sealift up") ? inBackground(command) : command);
     }
     commands.add("cmp web.raw web-south.raw");
+    commands.add(
+        "test ! -e \"$(dirname \"$(readlink -f \"$(command -v"
+            + " sealift)\")\")/../runtime/lib/security/cacerts\"");
     commands.add("if grep -i exception up.log; then exit 1; fi");
     try (Lab lab = new Lab(directory)) {
       lab.start("new", Debian.minimal()).run(commands);

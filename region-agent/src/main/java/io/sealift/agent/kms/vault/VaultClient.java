@@ -12,6 +12,7 @@ import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.StrictJson;
 import io.sealift.telemetry.MetricNames;
 import io.sealift.tls.CertificateProblem;
+import io.sealift.tls.MachineTrust;
 import io.sealift.tls.ReloadingTrust;
 import io.sealift.tls.TrustedAuthorities;
 import java.io.IOException;
@@ -179,6 +180,8 @@ final class VaultClient {
         } catch (IOException e) {
           throw new IOException("cannot be checked with keys.vault.ca: " + e.getMessage(), e);
         }
+      } else {
+        builder.sslContext(MachineTrust.ofProcess().context());
       }
       client = builder.build();
     }

@@ -43,7 +43,7 @@ public final class BucketConfig {
       ConfigKey.optional(
           "s3.ca",
           ConfigType.PATH,
-          "Authority of the S3 server's certificate, in PEM. Default: those that Java trusts.");
+          "Authority of the S3 server's certificate, in PEM. Default: those of the machine.");
 
   /** Local space for segments before their upload. A segment of the largest disk has 2 GiB. */
   private static final long SCRATCH_BYTES = 4L << 30;

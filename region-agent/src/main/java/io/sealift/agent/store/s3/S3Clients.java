@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.store.StoreException;
 import io.sealift.model.FailureCode;
 import io.sealift.telemetry.MetricNames;
+import io.sealift.tls.LibraryTrust;
 import io.sealift.tls.ReloadingTrust;
 import java.io.IOException;
 import java.net.URI;
@@ -39,6 +40,7 @@ public final class S3Clients {
   /** Returns a client that counts its requests. Sends nothing yet. The caller must close it. */
   public static S3Client create(BucketSettings settings, MeterRegistry meters)
       throws StoreException {
+    LibraryTrust.install();
     Optional<URI> endpoint = endpoint(settings);
     S3ClientBuilder builder =
         S3Client.builder()
