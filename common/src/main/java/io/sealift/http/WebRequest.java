@@ -1,5 +1,6 @@
 package io.sealift.http;
 
+import io.sealift.tls.MachineTrust;
 import io.sealift.network.Dialed;
 import io.sealift.network.Dialer;
 import io.sealift.network.HttpProxy;
@@ -72,7 +73,7 @@ public final class WebRequest implements AutoCloseable {
 
   /** Loaded at the first use, because that takes 70 ms. */
   private static final class SystemTrust {
-    static final SSLSocketFactory SOCKETS = (SSLSocketFactory) SSLSocketFactory.getDefault();
+    static final SSLSocketFactory SOCKETS = MachineTrust.ofProcess().context().getSocketFactory();
   }
 
   /**

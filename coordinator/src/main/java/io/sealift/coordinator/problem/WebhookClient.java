@@ -1,5 +1,6 @@
 package io.sealift.coordinator.problem;
 
+import io.sealift.tls.MachineTrust;
 import static io.sealift.api.Problem.Severity.WARNING;
 import static java.util.stream.Collectors.joining;
 
@@ -68,7 +69,16 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
         .thenApply(status -> Optional.of("HTTP status " + status).filter(any -> status / 100 != 2))
         // The exception's own message may repeat the URL.
         .exceptionally(
-            e -> Optional.of(e.getCause() instanceof SSLException ? "TLS failed" : "no answer"));
+            e -> Optional.of(e.getCause() instanceof SSLException ? tlsFailure() : "no answer"));
+  }
+
+  private static String tlsFailure() {
+    try {
+      var unused = MachineTrust.ofProcess().authorities();
+      return "TLS failed";
+    } catch (IOException e) {
+      return "TLS failed: the head office trusts no authority";
+    }
   }
 
   private static CompletableFuture<WebRequest.Reply> send(URI url, String body) {
