@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class DialerTest {
   private static final Duration LONG = Duration.ofMinutes(5);
-  private static final TlsCertificate AUTHORITY =
+  private final TlsCertificate authority =
       CertificateAuthority.create("ca", Instant.now(), Duration.ofDays(1));
 
   private final List<Closeable> opened = new CopyOnWriteArrayList<>();
@@ -42,7 +42,7 @@ class DialerTest {
   private final SSLSocketFactory trust;
 
   DialerTest() throws Exception {
-    trust = TrustedAuthorities.context(List.of(AUTHORITY.certificate())).getSocketFactory();
+    trust = TrustedAuthorities.context(List.of(authority.certificate())).getSocketFactory();
   }
 
   private interface Work {
@@ -79,7 +79,7 @@ class DialerTest {
 
   private int server(String name) throws Exception {
     TlsCertificate own =
-        new CertificateAuthority(AUTHORITY)
+        new CertificateAuthority(authority)
             .issue(name, List.of(name), Instant.now(), Duration.ofHours(1));
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(own.keyManagers().getKeyManagers(), null, null);
