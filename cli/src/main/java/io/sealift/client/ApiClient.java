@@ -5,13 +5,18 @@ import io.sealift.api.ErrorJson;
 import io.sealift.api.ListFilter;
 import io.sealift.api.Reason;
 import io.sealift.api.Remedy;
+import io.sealift.http.WebRequest;
+import io.sealift.network.Proxies;
+import io.sealift.network.ProxyException;
+import io.sealift.network.Urls;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.signature.AccessKey;
 import io.sealift.signature.Acs3Signature;
 import io.sealift.signature.SignedRequest;
 import io.sealift.tls.CertificateProblem;
-import io.sealift.tls.TrustedAuthorities;
+import io.sealift.tls.ClusterSockets;
+import io.sealift.tls.Pem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -30,7 +35,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
@@ -80,14 +84,12 @@ public final class ApiClient {
     this(settings, trust(settings), timeout, new Outage(notes, false), Proxies.NONE, () -> false);
   }
 
-  /**
-   * Creates a client for the paths that need no access key. It trusts the servers that the context
-   * trusts.
-   */
-  public static ApiClient anonymous(URI endpoint, Optional<SSLContext> trust, Duration timeout) {
+  /** Creates a client for the paths that need no access key. */
+  public static ApiClient anonymous(
+      URI endpoint, Optional<SSLSocketFactory> trust, Duration timeout) {
     return new ApiClient(
         new ClientSettings(endpoint, new AccessKey("none", "none")),
-        trust.map(SSLContext::getSocketFactory),
+        trust,
         timeout,
         new Outage(note -> {}, false),
         Proxies.NONE,
@@ -97,7 +99,7 @@ public final class ApiClient {
   private static Optional<SSLSocketFactory> trust(ClientSettings settings) {
     try {
       return settings.authorities().isPresent()
-          ? Optional.of(TrustedAuthorities.context(settings.authorities().get()).getSocketFactory())
+          ? Optional.of(new ClusterSockets(Pem.certificates(settings.authorities().get())))
           : Optional.empty();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -135,6 +137,10 @@ public final class ApiClient {
   /** The same client, with the proxy that these environment variables name. */
   public ApiClient withProxyOf(Map<String, String> environment) {
     return new ApiClient(settings, trust, timeout, outage, new Proxies(environment), isStopped);
+  }
+
+  public Proxies proxies() {
+    return proxies;
   }
 
   public URI endpoint() {
@@ -209,7 +215,7 @@ public final class ApiClient {
     }
   }
 
-  // The JDK sends other requests again when their connection breaks, with the same nonce. That can
+  // WebRequest sends requests again when their connection breaks, with the same nonce. That can
   // cause one refused signature.
   private static boolean passing(RestFailure refusal, int attempt) {
     return refusal.status() == SERVICE_UNAVAILABLE
@@ -230,7 +236,7 @@ public final class ApiClient {
     if (body.length > 0) {
       headers.put("content-type", "application/json");
     }
-    headers.put("host", hostHeader(uri));
+    headers.put("host", Urls.hostHeader(uri));
     String date = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     headers.putAll(
         Acs3Signature.headersFor(
@@ -239,7 +245,15 @@ public final class ApiClient {
             settings.accessKey(),
             date,
             UUID.randomUUID().toString()));
-    HttpCall call = new HttpCall(method, uri, headers, trust, proxies, timeout);
+    WebRequest.Server server = WebRequest.Server.of(uri, trust, proxies);
+    // An anonymous client may trust everybody, so it could not tell whether this machine is meant.
+    HttpCall call =
+        new HttpCall(
+            method,
+            uri,
+            headers,
+            settings.authorities().isPresent() ? server.orThisMachine() : server,
+            timeout);
     if (!outage.isReached()) {
       Duration limit = outage.connectLimit();
       call.reachingWithin(limit).connectingWithin(limit.multipliedBy(Outage.load()));
@@ -262,7 +276,7 @@ public final class ApiClient {
     RestFailure refusal = refusal(answer.status(), answer.body());
     if (!refusal.isOutage()) {
       outage.reached();
-      // The nonce is new, so the JDK has sent the request twice, and the first answer was lost.
+      // The nonce is new, so WebRequest has sent the request twice, and the first answer was lost.
       if (refusal.is(Reason.NONCE_USED)) {
         throw unreachable(
             "the connection broke; check whether the request was carried out", refusal);
@@ -274,12 +288,15 @@ public final class ApiClient {
         : neverReached(String.valueOf(refusal.getMessage()), refusal);
   }
 
-  /** The file with the cluster's own authority, if the JDK's do not sign its certificate. */
+  /** The file with the cluster's own authority, if the machine's do not sign its certificate. */
   public Optional<Path> authorities() {
     return settings.authorities();
   }
 
   private IOException unconnected(IOException cause) throws IOException {
+    if (cause instanceof ProxyException) {
+      return new NoCoordinatorException(reason(cause), Optional.empty(), cause);
+    }
     if (!proxies.route(settings.endpoint()).isEmpty()) {
       return unreachable(reason(cause) + "; to connect directly, add the host to NO_PROXY", cause);
     }
@@ -331,7 +348,8 @@ public final class ApiClient {
     }
     if (isUntrusted(e)) {
       return "its certificate is not trusted; name the cluster's ca.pem with 'sealift login --ca'"
-          + " or SEALIFT_CA";
+          + " or SEALIFT_CA"
+          + (trust.isEmpty() ? "" : ", or use neither behind a proxy that ends TLS");
     }
     if (String.valueOf(e.getMessage()).matches("No (subject alternative|name matching).*")) {
       return e.getMessage() + "; use the server's name in its certificate, as given with --host";
@@ -371,13 +389,5 @@ public final class ApiClient {
 
   private static String escape(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
-  }
-
-  /** The host header exactly as the JDK's client sends it, because the signature covers it. */
-  private static String hostHeader(URI uri) {
-    int standard = "https".equals(uri.getScheme()) ? 443 : 80;
-    return uri.getPort() < 0 || uri.getPort() == standard
-        ? uri.getHost()
-        : uri.getHost() + ":" + uri.getPort();
   }
 }

@@ -1,14 +1,16 @@
 package io.sealift.client.download;
 
 import io.sealift.client.HttpCall;
-import io.sealift.client.Proxies;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.http.WebRequest;
+import io.sealift.network.Proxies;
+import io.sealift.network.ProxyException;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.tls.CertificateProblem;
-import io.sealift.tls.TrustedAuthorities;
+import io.sealift.tls.MachineTrust;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -16,7 +18,6 @@ import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Map;
@@ -41,10 +42,9 @@ public final class WebClient {
   private static final int MAX_REDIRECTS = 10;
   private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
   private static final Set<Integer> PASSING = Set.of(408, 429, 500, 502, 503, 504);
-  private static final String AUTHORITIES = "SSL_CERT_FILE";
 
   private final Proxies proxies;
-  private final String authorities;
+  private final MachineTrust authorities;
   private final Duration stall;
   private final Duration timeout;
   private final Consumer<String> notes;
@@ -69,7 +69,7 @@ public final class WebClient {
   WebClient(
       Map<String, String> environment, Consumer<String> notes, Duration stall, Duration timeout) {
     this.proxies = new Proxies(environment);
-    this.authorities = environment.getOrDefault(AUTHORITIES, "");
+    this.authorities = MachineTrust.of(environment);
     this.notes = notes;
     this.stall = stall;
     this.timeout = timeout;
@@ -159,7 +159,13 @@ public final class WebClient {
     String server;
     try {
       server = current.target().getHost() + proxies.route(current.target());
-      response = new HttpCall("GET", current.target(), all, trust(current), proxies, stall);
+      response =
+          new HttpCall(
+              "GET",
+              current.target(),
+              all,
+              WebRequest.Server.of(current.target(), trust(current), proxies),
+              stall);
     } catch (IOException e) {
       throw CommandFailure.usage(reason(e), e);
     }
@@ -172,7 +178,10 @@ public final class WebClient {
       throw e;
     } catch (IOException e) {
       response.close();
-      String reason = "cannot reach %s: %s".formatted(server, reason(e));
+      String reason =
+          e instanceof ProxyException
+              ? reason(e)
+              : "cannot reach %s: %s".formatted(server, reason(e));
       if (isUntrusted(e) || (!wasAnswered && isUnreachable(e))) {
         throw failure(ExitCode.FAILED, address, reason);
       }
@@ -180,13 +189,9 @@ public final class WebClient {
     }
   }
 
-  private Optional<SSLSocketFactory> trust(Address address) throws CommandFailure {
-    if (trust.isEmpty() && address.isSecure() && !authorities.isBlank()) {
-      try {
-        trust = Optional.of(TrustedAuthorities.context(Path.of(authorities)).getSocketFactory());
-      } catch (IOException e) {
-        throw CommandFailure.usage(AUTHORITIES + ": " + e.getMessage(), e);
-      }
+  private Optional<SSLSocketFactory> trust(Address address) {
+    if (trust.isEmpty() && address.isSecure()) {
+      trust = Optional.of(authorities.context().getSocketFactory());
     }
     return trust;
   }
@@ -200,7 +205,7 @@ public final class WebClient {
     return problem instanceof UnknownHostException
         || problem instanceof SSLException
         || problem instanceof ConnectException
-        || String.valueOf(problem.getMessage()).startsWith("Unable to tunnel");
+        || problem instanceof ProxyException;
   }
 
   private static String reason(IOException problem) {
@@ -210,14 +215,11 @@ public final class WebClient {
       return "its certificate " + refused.get();
     }
     if (isUntrusted(problem) && text.contains("PKIX path building")) {
-      return "its certificate is not trusted; "
-          + AUTHORITIES
-          + " can name a PEM file with its authority";
+      return "its certificate is not trusted; add its authority to this machine's trust store, or"
+          + " name a PEM file in SSL_CERT_FILE";
     }
-    // Removes the query, because some messages of the JDK end with the whole URL.
-    return problem instanceof UnknownHostException
-        ? "unknown host " + text
-        : text.replaceAll("(://[^?\\s]*)\\?\\S*", "$1");
+
+    return problem instanceof UnknownHostException ? "unknown host " + text : text;
   }
 
   /** Fails for any other status. The message has none of the server's text. */

@@ -8,14 +8,16 @@ import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.state.Webhook;
 import io.sealift.coordinator.state.Webhook.Event;
+import io.sealift.http.WebRequest;
 import io.sealift.model.IdSource;
+import io.sealift.network.Proxies;
 import io.sealift.protocol.Quotation;
 import io.sealift.protocol.StrictJson;
+import io.sealift.tls.MachineTrust;
+import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,9 +35,7 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
 
   private static final int MOST_LINES = 10;
 
-  /** It follows no redirect, which is the default. */
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private static final int MAX_ANSWER_BYTES = 1 << 20;
 
   /** The JDK would silently drop a user and a password. */
   private static final Pattern URL =
@@ -63,20 +63,33 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
     }
     List<Event> own = events.stream().map(WebhookClient::withoutQuotations).toList();
     String body = StrictJson.text(Map.of("text", text(own), "events", own));
-    HttpRequest request =
-        HttpRequest.newBuilder(url.get())
-            .header("content-type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString(body))
-            .build();
-    var sent = HTTP.sendAsync(request, HttpResponse.BodyHandlers.discarding());
-    // A timeout of the request would not end an endless answer.
-    CompletableFuture.delayedExecutor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-        .execute(() -> sent.cancel(true));
-    return sent.thenApply(HttpResponse::statusCode)
+    return send(url.get(), body)
+        .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+        .thenApply(WebRequest.Reply::status)
         .thenApply(status -> Optional.of("HTTP status " + status).filter(any -> status / 100 != 2))
         // The exception's own message may repeat the URL.
         .exceptionally(
-            e -> Optional.of(e.getCause() instanceof SSLException ? "TLS failed" : "no answer"));
+            e -> Optional.of(e.getCause() instanceof SSLException ? tlsFailure() : "no answer"));
+  }
+
+  private static String tlsFailure() {
+    try {
+      var unused = MachineTrust.ofProcess().authorities();
+      return "TLS failed";
+    } catch (IOException e) {
+      return "TLS failed: the head office trusts no authority";
+    }
+  }
+
+  private static CompletableFuture<WebRequest.Reply> send(URI url, String body) {
+    try {
+      var server = WebRequest.Server.of(url, Optional.empty(), Proxies.NONE);
+      return new WebRequest(
+              server, "POST", url, Map.of("content-type", "application/json"), TIMEOUT)
+          .fetch(body.getBytes(StandardCharsets.UTF_8), MAX_ANSWER_BYTES);
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   /**

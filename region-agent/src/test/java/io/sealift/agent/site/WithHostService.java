@@ -19,6 +19,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StoreId;
 import io.sealift.model.TraceParent;
+import io.sealift.network.AgentPorts;
 import io.sealift.protocol.AgentMessage.ViewApplied;
 import io.sealift.protocol.Endpoint;
 import io.sealift.signature.AccessKey;
@@ -95,7 +96,7 @@ abstract class WithHostService {
             new AgentName(NORTH, new AgentId(agent)),
             store,
             state(),
-            () -> new Endpoint("north.example", 7102));
+            () -> new AgentPorts(new Endpoint("north.example", 7102), Optional.empty()));
     service = new HostService(owner, access, ring.keyService(), known, reports::add);
     return service.resume();
   }

@@ -118,6 +118,7 @@ class RecordFloodIT {
                 StoreStatus.directory("x".repeat(400)),
                 KeyProtection.DEFAULT,
                 Instant.now(),
+                Optional.empty(),
                 Optional.empty()));
   }
 

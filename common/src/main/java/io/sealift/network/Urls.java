@@ -1,9 +1,12 @@
-package io.sealift.client;
+package io.sealift.network;
 
+import io.sealift.protocol.Endpoint;
 import java.net.URI;
 import java.net.URLDecoder;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Objects;
 
 /** What the URLs of web servers and of proxies have in common. */
 public final class Urls {
@@ -11,8 +14,25 @@ public final class Urls {
 
   /** The URL's port, or the standard one of its scheme. */
   public static int port(URI url) {
-    int standard = "https".equals(url.getScheme()) ? 443 : 80;
-    return url.getPort() < 0 ? standard : url.getPort();
+    return url.getPort() < 0 ? standardPort(url) : url.getPort();
+  }
+
+  /** The server of a URL. */
+  public static Endpoint server(URI url) throws UnknownHostException {
+    try {
+      return new Endpoint(Objects.toString(url.getHost(), ""), port(url));
+    } catch (IllegalArgumentException e) {
+      throw (UnknownHostException) new UnknownHostException(e.getMessage()).initCause(e);
+    }
+  }
+
+  /** The value of the header {@code Host}. */
+  public static String hostHeader(URI url) {
+    return port(url) == standardPort(url) ? url.getHost() : url.getHost() + ":" + url.getPort();
+  }
+
+  private static int standardPort(URI url) {
+    return "https".equals(url.getScheme()) ? 443 : 80;
   }
 
   /**
