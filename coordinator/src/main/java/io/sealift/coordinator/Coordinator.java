@@ -17,6 +17,7 @@ import io.sealift.coordinator.audit.CoordinatorAudit;
 import io.sealift.coordinator.audit.KeyNames;
 import io.sealift.coordinator.backup.ClusterBackups;
 import io.sealift.coordinator.backup.HeadOfficeBackup.MachineFiles;
+import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.decision.JobDecider;
 import io.sealift.coordinator.decision.batch.Policy;
@@ -146,7 +147,9 @@ public final class Coordinator implements AutoCloseable {
                 view,
                 removals,
                 clock));
-    this.certificates = opened(new ClusterCertificates(settings.authority(), servers, view, clock));
+    String forSites = settings.authority().flatMap(AuthoritySettings::joinKafka).orElse(servers);
+    this.certificates =
+        opened(new ClusterCertificates(settings.authority(), forSites, view, clock));
     this.backups = settings.backups(machine, view, clock);
   }
 

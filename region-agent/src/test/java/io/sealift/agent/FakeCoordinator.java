@@ -407,6 +407,7 @@ final class FakeCoordinator implements AutoCloseable {
         StoreStatus.directory("/store"),
         KeyProtection.DEFAULT,
         real.at(),
+        Optional.empty(),
         Optional.empty());
   }
 

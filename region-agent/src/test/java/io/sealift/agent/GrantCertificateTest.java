@@ -93,6 +93,7 @@ class GrantCertificateTest {
         StoreStatus.directory("/store"),
         KeyProtection.DEFAULT,
         south.at(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
+import io.sealift.network.AgentPorts;
+import io.sealift.network.Proxies;
 import io.sealift.protocol.Endpoint;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,7 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SegmentTransfersTest {
   private static final TransferOffer OFFER =
       new TransferOffer(
-          new Endpoint("localhost", 1),
+          new AgentPorts(new Endpoint("localhost", 1), Optional.empty()),
+          Proxies.NONE,
           "0".repeat(64),
           List.of(
               new TransferOffer.OfferedDisk(

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.problem;
 
+import io.sealift.tls.MachineTrust;
 import static io.sealift.api.Problem.Severity.WARNING;
 import static java.util.stream.Collectors.joining;
 
@@ -8,16 +9,15 @@ import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.state.Webhook;
 import io.sealift.coordinator.state.Webhook.Event;
+import io.sealift.http.WebRequest;
 import io.sealift.model.IdSource;
+import io.sealift.network.Proxies;
 import io.sealift.protocol.Quotation;
 import io.sealift.protocol.StrictJson;
-import io.sealift.tls.MachineTrust;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -35,12 +35,7 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
 
   private static final int MOST_LINES = 10;
 
-  /** It follows no redirect, which is the default. */
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder()
-          .version(HttpClient.Version.HTTP_1_1)
-          .sslContext(MachineTrust.ofProcess().context())
-          .build();
+  private static final int MAX_ANSWER_BYTES = 1 << 20;
 
   /** The JDK would silently drop a user and a password. */
   private static final Pattern URL =
@@ -68,16 +63,9 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
     }
     List<Event> own = events.stream().map(WebhookClient::withoutQuotations).toList();
     String body = StrictJson.text(Map.of("text", text(own), "events", own));
-    HttpRequest request =
-        HttpRequest.newBuilder(url.get())
-            .header("content-type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString(body))
-            .build();
-    var sent = HTTP.sendAsync(request, HttpResponse.BodyHandlers.discarding());
-    // A timeout of the request would not end an endless answer.
-    CompletableFuture.delayedExecutor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-        .execute(() -> sent.cancel(true));
-    return sent.thenApply(HttpResponse::statusCode)
+    return send(url.get(), body)
+        .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+        .thenApply(WebRequest.Reply::status)
         .thenApply(status -> Optional.of("HTTP status " + status).filter(any -> status / 100 != 2))
         // The exception's own message may repeat the URL.
         .exceptionally(
@@ -90,6 +78,17 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
       return "TLS failed";
     } catch (IOException e) {
       return "TLS failed: the head office trusts no authority";
+    }
+  }
+
+  private static CompletableFuture<WebRequest.Reply> send(URI url, String body) {
+    try {
+      var server = WebRequest.Server.of(url, Optional.empty(), Proxies.NONE);
+      return new WebRequest(
+              server, "POST", url, Map.of("content-type", "application/json"), TIMEOUT)
+          .fetch(body.getBytes(StandardCharsets.UTF_8), MAX_ANSWER_BYTES);
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
     }
   }
 

@@ -136,6 +136,7 @@ final class TransferFixture implements AutoCloseable {
         StoreStatus.directory("/store"),
         KeyProtection.DEFAULT,
         clock.instant(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -50,6 +50,7 @@ final class InstantAgents {
         StoreStatus.directory("/store"),
         KeyProtection.DEFAULT,
         now,
+        Optional.empty(),
         Optional.empty());
   }
 

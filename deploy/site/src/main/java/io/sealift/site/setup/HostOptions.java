@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /** The host names and addresses of roles, as {@code NAME=HOST,HOST}. */
@@ -64,16 +65,15 @@ public final class HostOptions {
     throw notAHost(host, name);
   }
 
-  /** Checks the host of a server, which its own roles also connect to. */
-  public static String ofServer(String text) throws CommandFailure {
+  /** Checks the host of a server. Its own roles work without the name, so DNS may follow later. */
+  public static String ofServer(String text, Consumer<String> notes) throws CommandFailure {
     String host = host(text, "this machine");
     InetSocketAddress found = new InetSocketAddress(host, 0);
     if (found.isUnresolved()) {
-      throw refused(
-          "this machine cannot find %s; add it to DNS or /etc/hosts, or give an address"
+      notes.accept(
+          "This machine cannot find %s. Other sites and users need that name in DNS."
               .formatted(host));
-    }
-    if (found.getAddress().isAnyLocalAddress()) {
+    } else if (found.getAddress().isAnyLocalAddress()) {
       throw refused("give the address that other sites connect to, not " + text);
     }
     return host;
