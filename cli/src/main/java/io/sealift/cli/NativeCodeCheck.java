@@ -25,6 +25,8 @@ public record NativeCodeCheck(Path directory, CommandLine.IExecutionStrategy nex
           "certificates",
           "import",
           "digest",
+          "sign",
+          "follow",
           "export",
           "serve",
           "disk");
@@ -40,6 +42,7 @@ public record NativeCodeCheck(Path directory, CommandLine.IExecutionStrategy nex
         words.stream()
             .anyMatch(word -> word.isUsageHelpRequested() || word.isVersionHelpRequested());
     if (onlyPrints
+        || command.getParseResult().hasMatchedOption("--stop")
         || words.stream().map(CommandLine::getCommandName).noneMatch(COMMANDS::contains)) {
       return next.execute(parsed);
     }
@@ -47,7 +50,8 @@ public record NativeCodeCheck(Path directory, CommandLine.IExecutionStrategy nex
       return refuse(command, ExitCode.USAGE, directory + " is not a writable directory");
     }
     try {
-      if (!allowsPrograms()) {
+      // Most passes of a timer load nothing, and they report a full disk themselves.
+      if (!allowsPrograms(command.getCommandName().equals("follow") ? 0 : ROOM_BYTES)) {
         return refuse(
             command, ExitCode.USAGE, "programs cannot run from %s (noexec)".formatted(directory));
       }
@@ -68,10 +72,10 @@ public record NativeCodeCheck(Path directory, CommandLine.IExecutionStrategy nex
     return code.value();
   }
 
-  private boolean allowsPrograms() throws IOException {
+  private boolean allowsPrograms(int roomBytes) throws IOException {
     Path probe = Files.createTempFile(directory, "sealift", "");
     try {
-      Files.write(probe, new byte[ROOM_BYTES]);
+      Files.write(probe, new byte[roomBytes]);
       return !probe.toFile().setExecutable(true) || Files.isExecutable(probe);
     } finally {
       Files.delete(probe);

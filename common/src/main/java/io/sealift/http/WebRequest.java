@@ -1,11 +1,11 @@
 package io.sealift.http;
 
-import io.sealift.tls.MachineTrust;
 import io.sealift.network.Dialed;
 import io.sealift.network.Dialer;
 import io.sealift.network.HttpProxy;
 import io.sealift.network.Proxies;
 import io.sealift.network.Urls;
+import io.sealift.tls.MachineTrust;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -216,7 +216,7 @@ public final class WebClient {
     }
     if (isUntrusted(problem) && text.contains("PKIX path building")) {
       return "its certificate is not trusted; add its authority to this machine's trust store, or"
-                 + " name a PEM file in SSL_CERT_FILE";
+          + " name a PEM file in SSL_CERT_FILE";
     }
 
     return problem instanceof UnknownHostException ? "unknown host " + text : text;

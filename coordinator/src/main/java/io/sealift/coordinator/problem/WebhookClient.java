@@ -1,6 +1,5 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.tls.MachineTrust;
 import static io.sealift.api.Problem.Severity.WARNING;
 import static java.util.stream.Collectors.joining;
 
@@ -14,6 +13,7 @@ import io.sealift.model.IdSource;
 import io.sealift.network.Proxies;
 import io.sealift.protocol.Quotation;
 import io.sealift.protocol.StrictJson;
+import io.sealift.tls.MachineTrust;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;

@@ -50,7 +50,13 @@ class NativeCodeCheckTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"up", "demo", "image import web.raw --region north"})
+  @ValueSource(
+      strings = {
+        "up",
+        "demo",
+        "image import web.raw --region north",
+        "image follow web --into incus"
+      })
   void aCommandWithNativeCodeIsRefusedInOneLine(String line) throws Exception {
     mount("noexec");
 
@@ -59,7 +65,7 @@ class NativeCodeCheckTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"image list", "up --help", "up --version"})
+  @ValueSource(strings = {"image list", "up --help", "up --version", "image follow web --stop"})
   void otherCommandsAndHelpNeedNoNativeCode(String line) {
     assertThat(run(directory.resolve("missing"), line)).isEqualTo(STARTED);
   }

@@ -1,15 +1,14 @@
 package io.sealift.system.process;
 
-import io.sealift.protocol.Endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.authority.CertificateAuthority;
 import io.sealift.client.ClientSettings;
+import io.sealift.protocol.Endpoint;
 import io.sealift.tls.Pem;
 import io.sealift.tls.ShownCertificate;
 import io.sealift.tls.TlsCertificate;
 import java.io.IOException;
-
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,8 +79,7 @@ class PublicCertificateIT {
             Pem.of(next.key()) + Pem.of(next.chain()) + Pem.of(world.chain()));
     Files.deleteIfExists(link);
     Files.createSymbolicLink(link, file);
-    Endpoint address =
-        new Endpoint("127.0.0.1", api.getPort());
+    Endpoint address = new Endpoint("127.0.0.1", api.getPort());
     Duration limit = Duration.ofMinutes(1);
     Awaitility.await()
         .atMost(limit)
