@@ -260,6 +260,15 @@ groups:
           summary: >-
             An agent of region {{ $labels.region }} cannot use its store
           runbook: docs/reference/alerts.md#sealiftstoreunavailable
+      - alert: SealiftSiteCannotWrite
+        expr: max by (region, reason) (sealift_write_problem) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            Region {{ $labels.region }} still serves, but cannot write: {{ $labels.reason }}
+          runbook: docs/reference/alerts.md#sealiftsitecannotwrite
       - alert: SealiftKeyProtectionUnavailable
         expr: max by (region) (sealift_key_protection_problem) > 0
         for: 2m

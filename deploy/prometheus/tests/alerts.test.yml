@@ -589,6 +589,30 @@ tests:
     alert_rule_test:
       - eval_time: 5m
         alertname: SealiftStoreUnavailable
+  - name: SealiftSiteCannotWrite
+    interval: 1m
+    input_series:
+      - series: 'sealift_write_problem{region="west",reason="read-only"}'
+        values: '1x40'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SealiftSiteCannotWrite
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              region: "west"
+              reason: "read-only"
+            exp_annotations:
+              summary: "Region west still serves, but cannot write: read-only"
+              runbook: "docs/reference/alerts.md#sealiftsitecannotwrite"
+  - name: SealiftSiteCannotWrite is quiet
+    interval: 1m
+    input_series:
+      - series: 'sealift_write_problem{region="west",reason="read-only"}'
+        values: '0x40'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: SealiftSiteCannotWrite
   - name: SealiftKeyProtectionUnavailable
     interval: 1m
     input_series:

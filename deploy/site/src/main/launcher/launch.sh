@@ -27,6 +27,15 @@ library_permissions() {
   if [ "$release" -ge 23 ]; then permissions+=(--sun-misc-unsafe-memory-access=allow); fi
 }
 
+# Whether the libraries can unpack their native code in a directory: it takes writes, and has room and inodes.
+has_room() {
+  local probe=$1/.sealift-$$-$RANDOM enough
+  # Only a write tells, because ext4 may still look writable after an error.
+  mkdir "$probe" 2>/dev/null && rmdir "$probe" || return 1
+  enough=$(stat -f -c '%a * %S >= 16777216 && (%c == 0 || %d >= 32)' "$1" 2>/dev/null) || return 0
+  ((enough))
+}
+
 # Sets the array options, Java's options for a command, and is_server.
 java_options() {
   is_server=
@@ -66,6 +75,13 @@ java_options() {
   if [ "${1-}" = region-agent ] && ! [[ $chosen =~ -XX:\+Use(Serial|Parallel|G1|Z|Shenandoah)GC ]]; then
     options+=(-XX:+UseSerialGC -Xms96m -Xmn32m)
   fi
+  # Reading must work on a machine whose disk is read-only or full. Imports would fill the memory with their files.
+  case "${1-} ${2-}" in
+    "region-agent "* | "image export" | "image serve" | "disk "*)
+      if [[ $chosen != *java.io.tmpdir* ]] && ! has_room /tmp && has_room /dev/shm; then
+        options+=(-Djava.io.tmpdir=/dev/shm)
+      fi ;;
+  esac
   # Here agents run under G1. In smaller regions, each block's buffer is a huge object that may start a collection.
   case "${1-}" in up | demo) options+=(-XX:G1HeapRegionSize=4m) ;; esac
   library_permissions

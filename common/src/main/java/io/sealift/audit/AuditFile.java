@@ -3,6 +3,7 @@ package io.sealift.audit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.file.AtomicFile;
+import io.sealift.model.WriteRefusal;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -37,13 +38,23 @@ final class AuditFile implements AuditDestination {
     this.file = file;
     this.sizeBytes = sizeBytes;
     this.kept = kept;
-    open(file).close();
+    try {
+      open(file).close();
+    } catch (IOException e) {
+      if (WriteRefusal.ofDisk(e).isEmpty()) {
+        throw e;
+      }
+      LOGGER
+          .atWarn()
+          .addKeyValue("reason", e.getMessage())
+          .log("audit records go into this log until their file can be written");
+    }
   }
 
   /**
    * Opens the file, and creates it if it does not exist.
    *
-   * @throws IOException if the file cannot be written
+   * @throws IOException if the file cannot be written, unless its disk is only read-only or full
    */
   static AuditFile open(Path file, long sizeBytes, int kept) throws IOException {
     return new AuditFile(file.toAbsolutePath(), sizeBytes, kept);

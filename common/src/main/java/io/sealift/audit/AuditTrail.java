@@ -80,7 +80,7 @@ public final class AuditTrail implements AutoCloseable {
   /**
    * Opens the audit log. Every minute, it writes a summary of the actions above the limits.
    *
-   * @throws IOException if a file cannot be written; a process does not start without its audit log
+   * @throws IOException if a file cannot be written, unless its disk is only read-only or full
    */
   public static AuditTrail open(
       AuditSettings settings,

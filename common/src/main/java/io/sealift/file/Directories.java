@@ -1,5 +1,6 @@
 package io.sealift.file;
 
+import io.sealift.model.WriteRefusal;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -56,6 +57,22 @@ public final class Directories {
       channel.force(true);
     } catch (IOException e) {
       throw named(directory, "sync", e);
+    }
+  }
+
+  /**
+   * Like {@link #syncStrictly}, for a caller that must still read a disk that takes no writes.
+   * After an error, ext4 refuses even a sync. Returns false then.
+   */
+  public static boolean syncIfWritable(Path directory) throws IOException {
+    try {
+      syncStrictly(directory);
+      return true;
+    } catch (IOException e) {
+      if (WriteRefusal.ofDisk(e).isEmpty() && Files.isWritable(directory)) {
+        throw e;
+      }
+      return false;
     }
   }
 

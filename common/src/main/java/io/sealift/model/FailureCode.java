@@ -18,7 +18,7 @@ public enum FailureCode {
   QUOTA_EXCEEDED(Cure.USER),
   /** The target region's store cannot be written. */
   STORE_FAILED(Cure.ANOTHER_TRY),
-  /** An S3 server does not answer, throttles, or refuses the agent. */
+  /** An S3 server does not answer, throttles, or refuses the agent. Or a disk is read-only. */
   STORE_UNAVAILABLE(Cure.TIME),
   /** No agent of the source region answers, or the connection broke. */
   SOURCE_UNREACHABLE(Cure.TIME),

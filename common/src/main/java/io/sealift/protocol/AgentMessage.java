@@ -164,8 +164,9 @@ public sealed interface AgentMessage extends RegionMessage {
    * every minute. The record stays when the agent stops.
    *
    * @param publicKey Ed25519; it lasts across restarts
-   * @param viewId empty before the first view
+   * @param viewId the saved view, which also holds after a restart; empty before the first view
    * @param usedAccessKeys up to 100 keys that hosts have used since the last message
+   * @param unsavedViewId a newer view that the agent serves, but cannot save
    */
   record ViewApplied(
       AgentId agentId,
@@ -173,14 +174,17 @@ public sealed interface AgentMessage extends RegionMessage {
       Endpoint controlEndpoint,
       String publicKey,
       Optional<String> viewId,
-      List<String> usedAccessKeys)
+      List<String> usedAccessKeys,
+      Optional<String> unsavedViewId)
       implements AgentMessage {
     public static final int MAX_ACCESS_KEYS = 100;
     private static final int MAX_CHARACTERS = 128;
 
     public ViewApplied {
       if (usedAccessKeys.size() > MAX_ACCESS_KEYS
-          || Stream.concat(Stream.of(publicKey, viewId.orElse("")), usedAccessKeys.stream())
+          || Stream.concat(
+                  Stream.of(publicKey, viewId.orElse(""), unsavedViewId.orElse("")),
+                  usedAccessKeys.stream())
               .anyMatch(text -> text.length() > MAX_CHARACTERS || !ForeignText.isPrintable(text))) {
         throw new IllegalArgumentException(
             "a report about a view has at most 100 access keys, and 128 characters in each text");

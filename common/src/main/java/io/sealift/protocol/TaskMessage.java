@@ -164,6 +164,11 @@ public sealed interface TaskMessage {
     CANCEL_DELETION,
     ROTATE,
     SET_ROTATION,
-    DESCRIBE
+    DESCRIBE;
+
+    /** Whether the key cannot be used afterwards. */
+    public boolean withdraws() {
+      return this == DISABLE || this == SCHEDULE_DELETION;
+    }
   }
 }

@@ -244,6 +244,12 @@ public final class MetricNames {
 
   @Metric(
       kind = GAUGE,
+      tags = "region; reason",
+      meaning = "1 while an agent cannot write (`read-only`, `full` or `denied`), otherwise 0.")
+  public static final String WRITE_PROBLEM = "sealift.write.problem";
+
+  @Metric(
+      kind = GAUGE,
       tags = "region; kind",
       meaning = "1 while an agent cannot use the key protection, such as `vault`, otherwise 0.")
   public static final String KEY_PROTECTION_PROBLEM = "sealift.key.protection.problem";

@@ -254,7 +254,8 @@ final class TestMessages {
             new Endpoint("10.0.0.7", 7102),
             "c2lnbg==",
             Optional.of("ab12"),
-            List.of("ak-1")),
+            List.of("ak-1"),
+            Optional.empty()),
         new AgentMessage.StoreOffered(AGENT, SOUTH, Optional.of(STORE), NOON));
   }
 

@@ -8,6 +8,7 @@ import io.sealift.coordinator.api.rest.DryRun;
 import io.sealift.coordinator.decision.batch.Policy;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.PastCopies;
+import io.sealift.coordinator.query.RegionViews;
 import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.CopyRules.Survey;
@@ -154,6 +155,10 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
         .whyOff(region, clock.instant())
         .or(() -> Optional.of("waits for hub " + lastSource(route)).filter(why -> route.size() > 2))
         .or(() -> agents.outage(region, clock.instant()).map(why -> "waits: " + why))
+        .or(
+            () ->
+                RegionViews.writeProblem(agents.aliveIn(region, clock.instant()))
+                    .map(problem -> "may wait: " + problem.words()))
         // The copy only may have to wait, because a source that cannot write may still be able to
         // read.
         .or(

@@ -126,7 +126,8 @@ public final class TestAgents {
             StoreStatus.Kind.S3,
             "s3://images/east",
             Optional.empty(),
-            storeProblem.map(Quotation::new)),
+            storeProblem.map(Quotation::new),
+            Optional.empty()),
         new KeyProtection(KeyProtection.Kind.VAULT, problem.map(Quotation::new)),
         at,
         Optional.empty());

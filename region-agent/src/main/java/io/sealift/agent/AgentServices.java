@@ -76,6 +76,7 @@ import java.util.Base64;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Wires together all parts of an agent except Kafka: store, servers and attempts. */
@@ -258,7 +259,8 @@ final class AgentServices implements AutoCloseable {
   }
 
   /** Starts the timers that an agent also needs without the cluster. */
-  void startTimers() {
+  void startTimers(Consumer<StoreLock> checkWrites) {
+    housekeeping.repeat("writes", StoreWatch.PERIOD, () -> checkWrites.accept(storeLock));
     housekeeping.repeat("housekeeping", settings.limits().sweepPeriod(), this::expire);
     housekeeping.repeat("store-space", StoreWatch.PERIOD, storeWatch::ask);
     housekeeping.repeat(

@@ -188,7 +188,7 @@ final class ClusterSession {
     if (services.admission().verdict() == StoreAdmission.Verdict.UNKNOWN) {
       status.waiting("no coordinator has accepted the store yet");
     }
-    site.entry().await(services.admission());
+    site.entry().await(services.admission(), status::waiting);
     // A clone waits here. It follows the view, so that withdrawn rights also end for its hosts.
     read(Topics.views(region), site.hosts().listener(this::heard));
     membership.awaitId(services.endpoints()::own, reporter::claim, status::waiting);

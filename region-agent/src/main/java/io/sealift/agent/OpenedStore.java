@@ -13,11 +13,20 @@ record OpenedStore(
   /** Checks the location, and marks it if it has no store yet. */
   static OpenedStore at(StoreLocation location, RegionAgentSettings settings)
       throws StoreException {
-    location.check(settings.agentId());
+    boolean isChecked = true;
+    try {
+      location.check(settings.agentId());
+    } catch (StoreException e) {
+      if (!location.fallBackToReading()) {
+        throw e;
+      }
+      isChecked = false;
+    }
     return new OpenedStore(
         StoreMarker.open(location, settings.region(), new RandomIdSource()),
         location.open(settings.limits().storeReserve()),
         location.isEmpty(),
-        location.sharedFiles().isPresent());
+        // The status must not blame an untested server for a limit that the lack of Vault explains.
+        location.sharedFiles().isPresent() || (!isChecked && settings.keys().vault().isEmpty()));
   }
 }

@@ -15,6 +15,7 @@ import io.sealift.agent.site.SeenNumbersReporter;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.file.StoreLock;
 import io.sealift.audit.AuditTrail;
+import io.sealift.delta.NativeCode;
 import io.sealift.kafka.KafkaHealth;
 import io.sealift.model.AgentName;
 import io.sealift.model.RandomIdSource;
@@ -193,6 +194,7 @@ public final class RegionAgent implements AutoCloseable {
       AgentStatus status,
       CompletableFuture<?> started)
       throws StoreException, KmsException, IOException {
+    NativeCode.load();
     telemetry.tagAll("region", settings.region().value());
     AuditTrail audit =
         AuditTrail.open(
@@ -234,7 +236,8 @@ public final class RegionAgent implements AutoCloseable {
 
   private void run(CompletableFuture<?> started) throws StoreException, KmsException {
     try {
-      services.startTimers();
+      entry.writes().check();
+      services.startTimers(this::checkWrites);
       if (hosts.resume()) {
         status.resumed(!hosts.awaitsCoordinator());
       }
@@ -252,6 +255,15 @@ public final class RegionAgent implements AutoCloseable {
       }
       throw e.getCause() instanceof RuntimeException defect ? defect : new IllegalStateException(e);
     }
+  }
+
+  private void checkWrites(StoreLock lock) {
+    if (!lock.keep()) {
+      status
+          .failure()
+          .complete("another agent with this id has started while the store was read-only");
+    }
+    entry.writes().check();
   }
 
   public Endpoint managementEndpoint() {

@@ -21,6 +21,7 @@ import io.sealift.schedule.Retries;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +44,7 @@ final class StoreEntry implements AutoCloseable {
   private final KafkaReporter reporter;
   private final StoreLocation location;
   private final OpenedStore opened;
+  private final WriteWatch writes;
 
   /** Checks and opens the store. If it cannot be used, reports that before it fails. */
   StoreEntry(RegionAgentSettings settings, KafkaReporter reporter, MeterRegistry meters)
@@ -61,6 +63,7 @@ final class StoreEntry implements AutoCloseable {
       location.close();
       throw e;
     }
+    this.writes = new WriteWatch(settings, opened.store());
   }
 
   private OpenedStore openWithRetries() throws StoreException {
@@ -81,6 +84,10 @@ final class StoreEntry implements AutoCloseable {
     return location;
   }
 
+  WriteWatch writes() {
+    return writes;
+  }
+
   OpenedStore opened() {
     return opened;
   }
@@ -92,18 +99,21 @@ final class StoreEntry implements AutoCloseable {
           StoreStatus.Kind.DIRECTORY,
           location.toString(),
           Optional.empty(),
-          problem.map(Quotation::new));
+          problem.map(Quotation::new),
+          writes.problem());
     }
     return new StoreStatus(
         StoreStatus.Kind.S3,
         location.toString(),
         KeyRingPlace.whyNotShared(opened.hasConditions(), keys.kind() == KeyProtection.Kind.VAULT)
             .map(Quotation::new),
-        problem.map(Quotation::new));
+        problem.map(Quotation::new),
+        writes.problem());
   }
 
   /** Waits until a coordinator has accepted the store. Fails if the region has another store. */
-  void await(StoreAdmission admission) throws StoreException, InterruptedException {
+  void await(StoreAdmission admission, Consumer<String> waits)
+      throws StoreException, InterruptedException {
     StoreMarker marker = opened.marker();
     Verdict verdict = admission.verdict();
     for (int offers = 0;
@@ -117,7 +127,18 @@ final class StoreEntry implements AutoCloseable {
       offer(Optional.of(marker.identity()));
       throw new StoreException(FailureCode.STORE_FAILED, refusal(verdict));
     }
-    marker.keep(admission.identity());
+    // No work may start before the marker names the cluster. The agent serves its hosts meanwhile.
+    for (Retries retries = new Retries(Backoff.CONNECTION); ; retries.pause()) {
+      try {
+        marker.keep(admission.identity());
+        return;
+      } catch (StoreException e) {
+        if (!e.code().isOutage() && e.code() != FailureCode.NO_SPACE) {
+          throw e;
+        }
+        waits.accept(String.valueOf(e.getMessage()));
+      }
+    }
   }
 
   /** Reports that the agent has lost its store, and returns a one-line reason for the operator. */

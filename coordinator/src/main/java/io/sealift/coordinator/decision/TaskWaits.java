@@ -44,15 +44,21 @@ record TaskWaits(DecisionContext context) implements Decider {
 
   /**
    * Parks an operation that waits for a service. A key change fails instead, because it must not
-   * take effect long after its request.
+   * take effect long after its request. But a withdrawal that its site cannot save holds there in
+   * memory already, so it waits without a limit. Only it has the code of the store.
    */
   boolean holdsOperation(CopyTask task, FailureCode code, String reason) {
-    return code.isServiceOutage()
-        && state()
-            .operation(task.jobId())
-            .filter(operation -> !(operation.kind() instanceof Operation.KeyChange))
-            .isPresent()
-        && holds(task, code, reason);
+
+    boolean waits =
+        changesKey(task) ? code == FailureCode.STORE_UNAVAILABLE : code.isServiceOutage();
+    return waits && state().operation(task.jobId()).isPresent() && holds(task, code, reason);
+  }
+
+  private boolean changesKey(CopyTask task) {
+    return state()
+        .operation(task.jobId())
+        .filter(operation -> operation.kind() instanceof Operation.KeyChange)
+        .isPresent();
   }
 
   /** Such a copy keeps its progress, because no other version can reach the region meanwhile. */
@@ -68,7 +74,7 @@ record TaskWaits(DecisionContext context) implements Decider {
     boolean isOff = RegionRate.of(state(), task.region()).isOff() || isRuleBehindAbsentHub(task);
     Instant since =
         task.outage().filter(outage -> !isOff).map(CopyTask.Outage::since).orElse(engineTime());
-    if (since.plus(Policy.OUTAGE_TIMEOUT).isAfter(engineTime())) {
+    if (since.plus(Policy.OUTAGE_TIMEOUT).isAfter(engineTime()) || changesKey(task)) {
       CopyTask.Outage outage = new CopyTask.Outage(code, reason, since);
       changes().put(task.heldUp(outage, engineTime().plus(Backoff.TASK.after(task.dispatch()))));
       return true;

@@ -12,9 +12,11 @@ import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.model.RegionId;
+import io.sealift.model.WriteRefusal;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
+import io.sealift.protocol.WriteProblem;
 import io.sealift.telemetry.MetricNames;
 import java.time.Instant;
 import java.util.List;
@@ -33,6 +35,13 @@ record RegionGauges(ClusterView view, LiveAgents agents, GaugeRows rows) {
     RegionViews.store(alive, false)
         .ifPresent(
             store -> addProblem(MetricNames.STORE_PROBLEM, tags, store.kind(), store.problem()));
+    Optional<WriteRefusal> refusal = RegionViews.writeProblem(alive).map(WriteProblem::cause);
+    for (WriteRefusal each : WriteRefusal.values()) {
+      rows.flag(
+          MetricNames.WRITE_PROBLEM,
+          tags.and("reason", word(each.name())),
+          refusal.equals(Optional.of(each)));
+    }
     view.visit(
         state -> {
           addKeys(state, region, tags, now);

@@ -16,6 +16,14 @@ final class BackupChecks {
 
   static void check(BackupApi.BackupsJson backups, List<Finding> found) {
     for (MachineBackupJson machine : backups.machines()) {
+      if (machine.state().is(BackupState.FAILED)
+          && found.stream()
+              .anyMatch(
+                  one ->
+                      one.identity()
+                          .equals(ProblemCode.SITE_CANNOT_WRITE + " " + machine.machine()))) {
+        continue; // That problem names the cause.
+      }
       Optional<Finding> finding =
           ofMachine(machine)
               .or(() -> machine.region().isEmpty() ? ofCluster(machine) : Optional.empty());

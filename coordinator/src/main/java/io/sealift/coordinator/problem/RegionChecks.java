@@ -7,6 +7,7 @@ import io.sealift.api.Remedy;
 import io.sealift.api.StoreJson;
 import io.sealift.coordinator.progress.KnownViews;
 import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.query.RegionViews;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
@@ -16,7 +17,7 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.StoreStatus;
-import io.sealift.protocol.TaskMessage.KeyAction;
+import io.sealift.protocol.WriteProblem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -37,28 +38,59 @@ record RegionChecks(
   private static final Duration PROPAGATION = Duration.ofSeconds(10);
 
   void run(LiveAgents agents, Instant now) {
-    store();
+    Optional<WriteProblem> unwritable =
+        RegionViews.writeProblem(agents.aliveIn(region.region(), now));
+    store(unwritable);
     keys();
     if (region.agents() == 0) {
       noAgent(agents);
     }
     agents.cloneIn(region.region(), now).ifPresent(this::cloned);
     // A key changes in the site's ring first, so the view does not show its pending withdrawal.
-    Stream.concat(
-            agents.views().behind(region.region(), now).stream(),
-            state.work().keyChangesIn(region.region()).stream()
-                .filter(RegionChecks::withdrawsKey)
-                .map(
-                    change ->
-                        new KnownViews.Behind("it has not disabled a key yet", change.createdAt())))
-        .min(Comparator.comparing(KnownViews.Behind::since))
-        .filter(behind -> behind.since().plus(PROPAGATION).isBefore(now))
-        .ifPresent(this::behind);
+    Optional<KnownViews.Behind> lag =
+        Stream.concat(
+                agents.views().behind(region.region(), now).stream(),
+                state.work().keyChangesIn(region.region()).stream()
+                    .filter(RegionChecks::withdrawsKey)
+                    .map(
+                        change ->
+                            new KnownViews.Behind(
+                                "it has not disabled a key yet", change.createdAt())))
+            .min(Comparator.comparing(KnownViews.Behind::since))
+            .filter(behind -> behind.since().plus(PROPAGATION).isBefore(now));
+    unwritable.ifPresentOrElse(
+        problem -> cannotWrite(problem, lag), () -> lag.ifPresent(this::behind));
+  }
+
+  private void cannotWrite(WriteProblem problem, Optional<KnownViews.Behind> lag) {
+    boolean isBucket = problem.target() == WriteProblem.Target.BUCKET;
+    add(
+        ProblemCode.SITE_CANNOT_WRITE,
+        "Region %s cannot write, because %s. It still serves its images and disk keys, but %s."
+            + " %s.%s",
+        problem.words(),
+        switch (problem.target()) {
+          case BUCKET, STORE -> "takes no copies or imports";
+          case KEY_RING -> "saves no key changes or backups";
+          case AUDIT_LOG -> "its audit records go into its log";
+        },
+        switch (problem.cause()) {
+          case FULL ->
+              isBucket
+                  ? "Delete old images, or raise the bucket's quota"
+                  : "Free some space or inodes on that disk";
+          case READ_ONLY ->
+              isBucket
+                  ? "Check its S3 server"
+                  : "Repair the file system, and mount it writable. If this problem stays, restart"
+                      + " the agent";
+          case DENIED -> "Give the agent the right to write there";
+        },
+        lag.map(behind -> " It is behind, because " + behind.reason() + ".").orElse(""));
   }
 
   private static boolean withdrawsKey(Operation operation) {
-    return operation.kind() instanceof Operation.KeyChange change
-        && (change.action() == KeyAction.DISABLE || change.action() == KeyAction.SCHEDULE_DELETION);
+    return operation.kind() instanceof Operation.KeyChange change && change.action().withdraws();
   }
 
   private void behind(KnownViews.Behind behind) {
@@ -104,7 +136,7 @@ record RegionChecks(
     agents.lastHeard(id).ifPresent(finding::since);
   }
 
-  private void store() {
+  private void store(Optional<WriteProblem> unwritable) {
     RegionStore.missing(state, region.region())
         .ifPresent(
             missing ->
@@ -139,7 +171,8 @@ record RegionChecks(
                   "--region",
                   region.region()));
     }
-    if (region.storeFreeBytes() < region.storeTotalBytes() * NEARLY_FULL) {
+    if (unwritable.filter(problem -> problem.target() == WriteProblem.Target.STORE).isEmpty()
+        && region.storeFreeBytes() < region.storeTotalBytes() * NEARLY_FULL) {
       add(
               ProblemCode.STORE_NEARLY_FULL,
               "The store of region %s is almost full: %d %% is free. Delete old images or add"

@@ -125,6 +125,10 @@ public final class KnownViews {
       return Optional.of("it has no contact with the head office")
           .filter(any -> serving.isEmpty() || lacking.isPresent());
     }
+    if (!isAwaited(region, now) && lacking.filter(agent -> runs(agent, now)).isPresent()) {
+      return Optional.of(
+          "it cannot save the changes: they hold, unless it restarts without its link");
+    }
     return isAwaited(region, now)
         ? Optional.of("its agents have not confirmed the changes yet")
         : lacking.map(
@@ -166,7 +170,11 @@ public final class KnownViews {
                 report ->
                     report == null
                         || view.viewId().isEmpty()
-                        || !report.view().viewId().equals(view.viewId()));
+                        || !report
+                            .view()
+                            .unsavedViewId()
+                            .or(report.view()::viewId)
+                            .equals(view.viewId()));
   }
 
   boolean isOverdue(RegionId region, Instant now) {

@@ -180,6 +180,7 @@ public final class LiveAgents extends AgentRegistry {
     return aliveIn(region, now).stream()
         .max(
             Comparator.comparing((AgentRegistered agent) -> problem(agent).isEmpty())
+                .thenComparing(agent -> agent.storeStatus().writeProblem().isEmpty())
                 .thenComparingInt(AgentRegistered::freeSlots)
                 .thenComparing(AgentRegistered::agentId, Comparator.reverseOrder()));
   }

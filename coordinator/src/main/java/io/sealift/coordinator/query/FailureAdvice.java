@@ -50,7 +50,8 @@ public final class FailureAdvice {
       case QUOTA_EXCEEDED ->
           "Delete images in the region, or ask an administrator to raise the quota, then try"
               + " again.";
-      case STORE_UNAVAILABLE -> "Check the S3 server and its credentials, then %s.";
+      case STORE_UNAVAILABLE ->
+          "Check the store's disk, or the S3 server and its credentials, then %s.";
       case STORE_FAILED ->
           "Unless the reason names another step: check the target region's store (disk, mount,"
               + " permissions), then %s.";

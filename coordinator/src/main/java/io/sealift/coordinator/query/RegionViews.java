@@ -19,6 +19,7 @@ import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.LinkProbe;
 import io.sealift.protocol.Quotation;
+import io.sealift.protocol.WriteProblem;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -61,7 +62,15 @@ public final class RegionViews {
                     Open.of(first.kind()),
                     Optional.of(Quotation.value(first.location())).filter(any -> withLocation),
                     first.singleAgentReason().map(why -> why.by(agents.get(0).region())),
-                    firstProblem(agents, agent -> agent.storeStatus().problem())));
+                    firstProblem(agents, agent -> agent.storeStatus().problem()),
+                    writeProblem(agents).map(WriteProblem::words)));
+  }
+
+  /** Returns why one of these agents cannot write. */
+  public static Optional<WriteProblem> writeProblem(List<AgentRegistered> agents) {
+    return agents.stream()
+        .flatMap(agent -> agent.storeStatus().writeProblem().stream())
+        .findFirst();
   }
 
   /**

@@ -172,7 +172,8 @@ class SiteViewTest {
             new Endpoint(agent + ".example", 7002),
             "key",
             Optional.of(head().id()),
-            List.of()),
+            List.of(),
+            Optional.empty()),
         cluster.now);
   }
 

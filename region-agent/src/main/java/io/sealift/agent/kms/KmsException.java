@@ -22,6 +22,7 @@ public final class KmsException extends FailureException {
   private enum Kind {
     OTHER,
     OUTAGE,
+    UNWRITABLE,
     LOST
   }
 
@@ -52,7 +53,16 @@ public final class KmsException extends FailureException {
   }
 
   public boolean isOutage() {
-    return kind == Kind.OUTAGE;
+    return kind == Kind.OUTAGE || isUnwritable();
+  }
+
+  /** An outage in which the key ring can still be read. */
+  public static KmsException unwritable(String message) {
+    return new KmsException(Kind.UNWRITABLE, FailureCode.KEY_SERVICE_UNAVAILABLE, message);
+  }
+
+  public boolean isUnwritable() {
+    return kind == Kind.UNWRITABLE;
   }
 
   /** The outer key works, but cannot decrypt this ciphertext. */

@@ -29,8 +29,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the site's view, so that the agent can serve its hosts without a coordinator. A new view
- * takes effect in memory first, so a full or hanging disk cannot delay a withdrawal. It is reported
- * only when it is saved. Safe for use by many threads.
+ * takes effect in memory first, so a full or hanging disk cannot delay a withdrawal. The report
+ * tells whether it is saved, because a restart goes back to the saved one. Safe for use by many
+ * threads.
  */
 public final class HostService implements AutoCloseable {
 
@@ -60,6 +61,7 @@ public final class HostService implements AutoCloseable {
   private Optional<SiteView> saved = Optional.empty();
   private String logged = "";
   private boolean closed;
+  private volatile boolean hasFailed;
 
   public HostService(
       StateOwner owner,
@@ -162,14 +164,16 @@ public final class HostService implements AutoCloseable {
   }
 
   private void saveIfDue() {
-    if (isDue.getAndSet(false)) {
+    boolean isReportDue = isDue.getAndSet(false);
+    if (isReportDue || hasFailed) {
       // Outside the lock, because a report may wait for Kafka.
-      save().ifPresent(reporter);
+      save(isReportDue).ifPresent(reporter);
     }
   }
 
-  /** Returns the report that is due. */
-  private synchronized Optional<ViewApplied> save() {
+  /** Returns the report that is due. A retry that fails again needs none. */
+  private synchronized Optional<ViewApplied> save(boolean isReportDue) {
+    hasFailed = false;
     try {
       if (!closed && access.hasJoined()) {
         createIfNeeded();
@@ -187,10 +191,9 @@ public final class HostService implements AutoCloseable {
       logged = "";
     } catch (IOException | KmsException e) {
       warnOnce("cannot save the site's view, trying again", e);
-      isDue.set(true);
-      return Optional.empty();
+      hasFailed = true;
     }
-    return files.filter(any -> access.hasJoined()).map(this::report);
+    return files.filter(any -> access.hasJoined() && (isReportDue || !hasFailed)).map(this::report);
   }
 
   private void createIfNeeded() throws KmsException, IOException {
@@ -212,7 +215,11 @@ public final class HostService implements AutoCloseable {
         owner.controlEndpoint().get(),
         state.signer().verifier().encoded().get(0),
         saved.map(view -> view.head().id()),
-        access.takeUsedKeys());
+        access.takeUsedKeys(),
+        access
+            .view()
+            .filter(view -> hasFailed && !saved.equals(Optional.of(view)))
+            .map(view -> view.head().id()));
   }
 
   private synchronized void warnOnce(String event, Exception problem) {
@@ -230,7 +237,7 @@ public final class HostService implements AutoCloseable {
   @Override
   public synchronized void close() {
     timer.close();
-    var unused = save();
+    var unused = save(false);
     closed = true;
     files.ifPresent(StateFiles::close);
   }

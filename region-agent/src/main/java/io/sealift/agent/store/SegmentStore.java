@@ -4,6 +4,7 @@ import io.sealift.http.ByteRange;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotId;
+import io.sealift.model.WriteRefusal;
 import io.sealift.protocol.SegmentFileName;
 import java.time.Duration;
 import java.util.List;
@@ -55,6 +56,11 @@ public interface SegmentStore {
 
   /** Why the store did not work at its last check. Never waits. */
   default Optional<String> problem() {
+    return Optional.empty();
+  }
+
+  /** Why the store's server took reads but no writes at its last check. Never waits. */
+  default Optional<WriteRefusal> writeRefusal() {
     return Optional.empty();
   }
 

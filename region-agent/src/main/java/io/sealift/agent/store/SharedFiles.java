@@ -8,6 +8,8 @@ import java.util.Optional;
  * threads.
  */
 public interface SharedFiles {
+  /** The names of the key ring's files start with this. */
+  String KEYS = "keys/";
 
   /**
    * The content of a file at one moment.

@@ -3,6 +3,7 @@ package io.sealift.agent.store;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
+import io.sealift.model.WriteRefusal;
 import io.sealift.schedule.Retries;
 import java.io.EOFException;
 import java.io.FileNotFoundException;
@@ -12,6 +13,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** The store refused an operation or failed, or a snapshot in it is missing or damaged. */
 public final class StoreException extends FailureException {
@@ -35,7 +37,7 @@ public final class StoreException extends FailureException {
 
   /**
    * Creates the exception for an I/O error, with the message {@code cannot <what>: <cause>}. A full
-   * disk becomes {@link FailureCode#NO_SPACE}.
+   * disk becomes {@link FailureCode#NO_SPACE}. A read-only one is an outage, so work waits for it.
    */
   public static StoreException of(String what, IOException cause) {
     return of(what, "the region's store", cause);
@@ -43,7 +45,14 @@ public final class StoreException extends FailureException {
 
   /** For an error outside the store. A message about a full disk names this place. */
   public static StoreException of(String what, String place, IOException cause) {
-    if (isFull(cause)) {
+    Optional<WriteRefusal> refusal = WriteRefusal.ofDisk(cause);
+    if (refusal.equals(Optional.of(WriteRefusal.READ_ONLY))) {
+      return new StoreException(
+          FailureCode.STORE_UNAVAILABLE,
+          "cannot %s: the disk of %s is read-only".formatted(what, place),
+          cause);
+    }
+    if (refusal.isPresent()) {
       return new StoreException(
           FailureCode.NO_SPACE, "cannot %s: no space left in %s".formatted(what, place), cause);
     }
@@ -85,13 +94,7 @@ public final class StoreException extends FailureException {
     return !code().isOutage() && getCause() instanceof IOException cause && isDiskError(cause);
   }
 
-  // The JDK has no exception type for ENOSPC and EDQUOT, only the C library's message.
-  private static boolean isFull(IOException cause) {
-    String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
-    return message.contains("no space left") || message.contains("quota exceeded");
-  }
-
-  // The JDK has no exception types for these either. Errors of a network or of this process are not
+  // The JDK has no exception types for these. Errors of a network or of this process are not
   // among them.
   private static boolean isDiskError(IOException cause) {
     String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);

@@ -20,6 +20,12 @@ public interface StoreLocation extends AutoCloseable {
    */
   void check(AgentId agentId) throws StoreException;
 
+  /**
+   * Is asked after {@link #check} has failed. Returns true if a store is here that only refuses
+   * writes. It can then be opened, because it has passed the check when it was created.
+   */
+  boolean fallBackToReading() throws StoreException;
+
   /** Returns the store that is here now. Empty if there is none. Creates nothing. */
   default Optional<StoreIdentity> identity() throws StoreException {
     return StoreMarker.find(this);

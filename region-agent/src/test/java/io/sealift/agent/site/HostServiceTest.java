@@ -152,7 +152,7 @@ class HostServiceTest extends WithHostService {
   }
 
   @Test
-  void aWithdrawalThatCannotBeSavedTakesEffectAndIsReportedOnlyWhenItIsSaved() throws Exception {
+  void aWithdrawalThatCannotBeSavedTakesEffectAndIsReportedAsUnsaved() throws Exception {
     apply(1, KEYS, IMAGES);
     Path obstacle = Files.createDirectories(state().resolve("head.new/full"));
 
@@ -161,6 +161,7 @@ class HostServiceTest extends WithHostService {
 
     isRefused(Reason.UNKNOWN_ACCESS_KEY, this::read);
     assertThat(lastReport().viewId()).contains("view-1");
+    await().until(() -> lastReport().unsavedViewId().equals(Optional.of("view-2")));
     Files.delete(obstacle);
     await().until(() -> lastReport().viewId().equals(Optional.of("view-2")));
   }

@@ -20,6 +20,7 @@ import io.sealift.client.serve.NbdDisks;
 import io.sealift.client.site.Site;
 import io.sealift.client.site.Sites;
 import io.sealift.client.trust.DigestCheck;
+import io.sealift.delta.NativeCode;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import java.io.IOException;
@@ -123,6 +124,7 @@ public final class ImageServe extends ClientCommand implements UsageAdvice {
 
   /** Waits for an agent or a coordinator, because the machines of a site start in any order. */
   private Choice awaitChoice(Sites sites) throws IOException, InterruptedException, CommandFailure {
+    NativeCode.load();
     String said = "";
     for (Retries retries = new Retries(Backoff.CONNECTION); ; retries.pause()) {
       try {

@@ -59,7 +59,7 @@ public final class KeyAction extends ClientCommand {
     }
     String result =
         isPending
-            ? "pending: the site changes the key when it returns"
+            ? "pending: the site changes the key as soon as it can"
             : operation.result().orElse("");
     printout.result(new Result(keyId, spec().name(), result, isPending), behind);
     printout.line(result);

@@ -16,24 +16,35 @@ public final class StoreAndKeys {
   public static String store(RegionJson region) {
     return region.storeMissing()
         ? "missing"
-        : region.store().map(store -> kindAndHealth(store.kind(), store.problem())).orElse("-");
+        : region
+            .store()
+            .map(
+                store ->
+                    kindAndHealth(
+                        store.kind(),
+                        store.problem(),
+                        store.writeProblem().isPresent() ? "reads only" : "ok"))
+            .orElse("-");
   }
 
   /** Returns the kind and the health, as in {@code Vault, unavailable}. */
   public static String keys(RegionJson region) {
     return region.keyRing().is(KeyRingCondition.IN_ORDER)
-        ? region.keyProtection().map(keys -> kindAndHealth(keys.kind(), keys.problem())).orElse("-")
+        ? region
+            .keyProtection()
+            .map(keys -> kindAndHealth(keys.kind(), keys.problem(), "ok"))
+            .orElse("-")
         : Wording.constant(region.keyRing());
   }
 
-  private static String kindAndHealth(Open<?> kind, Optional<String> problem) {
+  private static String kindAndHealth(Open<?> kind, Optional<String> problem, String otherwise) {
     String name =
         switch (kind.text()) {
           case "S3" -> "S3";
           case "VAULT" -> "Vault";
           default -> Wording.constant(kind);
         };
-    return name + (problem.isPresent() ? ", unavailable" : ", ok");
+    return name + (problem.isPresent() ? ", unavailable" : ", " + otherwise);
   }
 
   /** Returns the free or total bytes of a store. Only a running agent knows them. */

@@ -23,7 +23,7 @@ export function Behind({ hasRule, versionsBehind, running, agents }) {
 export function Space(region) {
   const { storeFreeBytes: free, storeTotalBytes: total, problems } = region;
   if (isUnlimited(region)) return html`<span class="soft">${t('stores.unlimited')}</span>`;
-  const isFull = problems.some(({ code }) => code === 'STORE_NEARLY_FULL');
+  const isFull = (total > 0 && free === 0) || problems.some(({ code }) => code === 'STORE_NEARLY_FULL');
   return html`<span class="progress" title=${t('regions.used', { used: bytes(total - free), total: bytes(total) })}>
     <${Bar} max=${total} value=${total - free} tone=${isFull ? 'bad' : 'still'} label=${t('regions.store')} />
     <span class=${isFull ? 'number bad' : 'number'}>${t('plan.free', { bytes: bytes(free) })}</span></span>`;

@@ -11,7 +11,7 @@ export function Store({ region }) {
   const { store, storeMissing, keyProtection, keyRing } = region;
   return store && html`<${FactCard} id="store" title=${t('stores')} facts=${[
     [t('regions.space'), region.storeTotalBytes > 0 && html`<${Space} ...${region} />`, true],
-    [t('regions.store'), health(store.kind, store.problem || storeMissing)],
+    [t('regions.store'), health(store.kind, store.problem || store.writeProblem || storeMissing)],
     [t('stores.keys'), keyProtection && health(keyRing === 'IN_ORDER' ? keyProtection.kind : 'ring', keyProtection.problem || keyRing !== 'IN_ORDER')],
     [t('stores.location'), store.location],
   ]}>${store.singleAgentReason && html`<${Alert} kind="warn">${t('stores.single', { reason: store.singleAgentReason })}<//>`}<//>`;

@@ -15,7 +15,7 @@ import java.util.Optional;
  * The files of a key ring below {@code keys/} in the region's bucket. This object guards its cache.
  */
 final class KeyRingBucket implements RingFiles {
-  static final String PREFIX = "keys/";
+  static final String PREFIX = SharedFiles.KEYS;
   private static final Duration KEPT = Duration.ofSeconds(30);
 
   /** Threads that waited for a failed request do not repeat it one after the other. */
@@ -62,7 +62,8 @@ final class KeyRingBucket implements RingFiles {
     try {
       return files.replace(PREFIX + name, expected.map(Content::version), bytes);
     } catch (StoreException e) {
-      throw failed(e);
+      // No pause, because the bucket may refuse only writes.
+      throw KmsException.unwritable(String.valueOf(e.getMessage()));
     }
   }
 

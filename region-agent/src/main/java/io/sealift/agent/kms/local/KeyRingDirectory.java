@@ -34,6 +34,7 @@ final class KeyRingDirectory implements RingFiles {
 
   private final Path directory;
   private final Map<String, Content> known = new HashMap<>();
+  private boolean isDurable = true;
 
   KeyRingDirectory(Path directory) {
     this.directory = directory;
@@ -65,10 +66,16 @@ final class KeyRingDirectory implements RingFiles {
       content = new Content(Files.readAllBytes(file), stamp);
       // The agent that wrote the file may have died before this step. If a power cut then removed a
       // new key, all data sealed under it would be lost.
-      Directories.syncStrictly(directory);
+      isDurable = Directories.syncIfWritable(directory);
       known.put(name, content);
     }
     return Optional.of(content);
+  }
+
+  /** Whether the files that were read will survive a power cut. If not, they must only decrypt. */
+  synchronized boolean isDurable() throws IOException {
+    isDurable = isDurable || Directories.syncIfWritable(directory);
+    return isDurable;
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
+import io.sealift.model.TaskId;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyRotation;
 import io.sealift.protocol.TaskMessage;
@@ -20,7 +21,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The key service of one region, with a key ring that all its agents share. Safe for use by many
@@ -35,6 +38,7 @@ public final class LocalKms implements Kms {
   private final RegionKeyRing keyRing;
   private final InstantSource clock;
   private final SecureRandom random;
+  private final Map<TaskId, LocalKey> unsaved = new ConcurrentHashMap<>();
 
   /**
    * Serves the keys of this ring. Calls fail while the directory does not hold the region's ring.
@@ -69,7 +73,7 @@ public final class LocalKms implements Kms {
     requireOwnRegion(context);
     KeyRing.Entry entry =
         keyRing
-            .current()
+            .forSealing()
             .find(reference)
             .orElseThrow(
                 () ->
@@ -78,7 +82,7 @@ public final class LocalKms implements Kms {
                         "no key %s in region %s".formatted(reference, region)));
     LocalKey key = entry.key();
     key.requireUsableBy(caller);
-    key.requireEnabled();
+    requireEnabled(key);
     keyRing.requireWhole(key.keyId());
     KeySeal seal = entry.seal(entry.sealing());
     byte[] data = context.canonicalBytes();
@@ -96,7 +100,7 @@ public final class LocalKms implements Kms {
               .formatted(context.resource()));
     }
     KeyRing.Entry entry = keyRing.current().require(wrapped.keyId());
-    entry.key().requireEnabled();
+    requireEnabled(entry.key());
     return entry
         .seal(wrapped.keyVersion())
         .open(wrapped.blob(), context.canonicalBytes())
@@ -111,6 +115,20 @@ public final class LocalKms implements Kms {
 
   @Override
   public KeyDescription change(TaskMessage.ChangeKey task) throws KmsException {
+    boolean staysOpen = false;
+    try {
+      return apply(task);
+    } catch (KmsException e) {
+      staysOpen = e.isUnwritable();
+      throw e;
+    } finally {
+      if (!staysOpen) {
+        unsaved.remove(task.head().taskId());
+      }
+    }
+  }
+
+  private KeyDescription apply(TaskMessage.ChangeKey task) throws KmsException {
     KeyId keyId = task.keyId();
     if (task.action() == KeyAction.CREATE) {
       return create(task);
@@ -139,9 +157,13 @@ public final class LocalKms implements Kms {
                     case SET_ROTATION -> key.rotatedEvery(task.rotationSeconds(), now);
                     case DESCRIBE -> key.described(task.description());
                   };
+              if (task.action().withdraws()) {
+                unsaved.put(task.head().taskId(), next);
+              }
               return ring.with(
                   entry.changed(next.changedBy(task.head().taskId()), keyRing.newMaterial()));
             });
+
     return changed.require(keyId).key().describe(region);
   }
 
@@ -149,7 +171,7 @@ public final class LocalKms implements Kms {
   public boolean isUsable(KeyId keyId, int version) {
     try {
       KeyRing.Entry entry = keyRing.recent().require(keyId);
-      entry.key().requireEnabled();
+      requireEnabled(entry.key());
       return entry.has(version);
     } catch (KmsException e) {
       return false;
@@ -159,6 +181,20 @@ public final class LocalKms implements Kms {
   @Override
   public List<KeyDescription> list() throws KmsException {
     return keyRing.current().keys().stream().map(entry -> entry.key().describe(region)).toList();
+  }
+
+  /**
+   * A withdrawal counts even if the ring cannot be written. Its task stays open until an agent has
+   * saved it, so a restarted agent gets it again.
+   */
+  private void requireEnabled(LocalKey key) throws KmsException {
+    key.requireEnabled();
+    unsaved.keySet().removeIf(key::knows);
+    for (LocalKey withdrawn : unsaved.values()) {
+      if (withdrawn.keyId().equals(key.keyId())) {
+        withdrawn.requireEnabled();
+      }
+    }
   }
 
   private static void requireDescription(String description) {

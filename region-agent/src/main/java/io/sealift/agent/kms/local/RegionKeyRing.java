@@ -35,6 +35,7 @@ public final class RegionKeyRing {
   private final InstantSource certain;
   private final SecureRandom random;
   private volatile @Nullable ExpectedRing readAfter;
+  private volatile boolean isUnwritable;
   private volatile RestoredVersions restored = new RestoredVersions(Map.of());
 
   /**
@@ -105,7 +106,8 @@ public final class RegionKeyRing {
     ExpectedRing expected = known.expected();
     KeyRing ring = ofRegion(readAfter(expected));
     restored = RestoredVersions.read(place.files());
-    return expected.findings(expected.accepts(ring) ? settled(expected, ring) : ring);
+    isUnwritable = false;
+    return expected.findings(expected.accepts(ring) ? readable(expected, ring) : ring);
   }
 
   /**
@@ -134,16 +136,23 @@ public final class RegionKeyRing {
                     && expected.accepted().needed().isEmpty());
   }
 
-  /** Returns the region's ring, after the changes that are due. */
+  /** Returns the ring that may encrypt new data: the changes that were due are durable. */
+  KeyRing forSealing() throws KmsException {
+    KeyRing ring = settled(known.expected(), stored.read());
+    stored.requireDurable();
+    return ring;
+  }
+
+  /** Returns the region's ring, after the changes that are due, as far as they can be saved. */
   KeyRing current() throws KmsException {
     ExpectedRing expected = known.expected();
-    return settled(expected, stored.read());
+    return readable(expected, stored.read());
   }
 
   /** The same for frequent calls. It may lack changes that the journal does not know yet. */
   KeyRing recent() throws KmsException {
     ExpectedRing expected = known.expected();
-    return settled(expected, readAfter(expected));
+    return readable(expected, readAfter(expected));
   }
 
   /** A ring that was read before the directives would look outdated. */
@@ -151,6 +160,24 @@ public final class RegionKeyRing {
     KeyRing ring = Objects.equals(expected, readAfter) ? stored.recent() : stored.read();
     readAfter = expected;
     return ring;
+  }
+
+  /**
+   * If the ring cannot be written, the journal's states of its keys count in memory. New versions
+   * and destructions wait, and the next {@link #check} tries them again.
+   */
+  private KeyRing readable(ExpectedRing expected, KeyRing ring) throws KmsException {
+    if (!isUnwritable || !expected.accepts(ofRegion(ring))) {
+      try {
+        return settled(expected, ring);
+      } catch (KmsException e) {
+        if (!e.isUnwritable()) {
+          throw e;
+        }
+        isUnwritable = true;
+      }
+    }
+    return expected.withStates(ring);
   }
 
   private KeyRing settled(ExpectedRing expected, KeyRing ring) throws KmsException {

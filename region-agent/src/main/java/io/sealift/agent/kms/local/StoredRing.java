@@ -4,9 +4,12 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.OuterKey;
 import io.sealift.agent.store.SharedFiles.Content;
+import io.sealift.file.WriteProbe;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
+import io.sealift.model.WriteRefusal;
+import io.sealift.protocol.WriteProblem;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import java.io.IOException;
@@ -108,6 +111,23 @@ final class StoredRing {
     return last != null && last.hasOldSeal();
   }
 
+  /** Fails if a power cut could still take keys out of the ring that was read. */
+  void requireDurable() throws KmsException {
+    try {
+      if (!place.directory().isDurable()) {
+        throw unwritable(WriteRefusal.READ_ONLY);
+      }
+    } catch (IOException e) {
+      throw unavailable(e);
+    }
+  }
+
+  private static KmsException unwritable(WriteRefusal cause) {
+    return KmsException.unwritable(
+        "the region cannot save its keys: "
+            + new WriteProblem(WriteProblem.Target.KEY_RING, cause).words());
+  }
+
   Optional<String> outerProblem() {
     return format.outerProblem();
   }
@@ -126,7 +146,7 @@ final class StoredRing {
       }
       throw KmsException.outage("cannot change the key ring: other agents keep changing it");
     } catch (IOException e) {
-      throw unavailable(e);
+      throw WriteProbe.refusal(e).map(StoredRing::unwritable).orElseGet(() -> unavailable(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw KmsException.outage("cannot change the key ring: interrupted");

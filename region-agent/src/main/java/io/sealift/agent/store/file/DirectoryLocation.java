@@ -8,6 +8,7 @@ import io.sealift.agent.store.StoreLocation;
 import io.sealift.agent.store.StoreMarker;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
+import io.sealift.file.WriteProbe;
 import io.sealift.model.AgentId;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,6 +29,11 @@ public record DirectoryLocation(Path root) implements StoreLocation {
   public void check(AgentId agentId) throws StoreException {
     StoreMarker.requireCurrentFormat(this);
     StoreCheck.require(root, agentId);
+  }
+
+  @Override
+  public boolean fallBackToReading() throws StoreException {
+    return identity().isPresent() && WriteProbe.refusal(root).isPresent();
   }
 
   @Override

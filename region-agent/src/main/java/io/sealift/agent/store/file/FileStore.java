@@ -53,7 +53,7 @@ public final class FileStore implements SegmentStore {
     this.snapshots = root.resolve(StoreLayout.SNAPSHOTS);
     try {
       Directories.create(snapshots);
-      Directories.sync(root);
+      boolean unused = Directories.syncIfWritable(root);
       this.storeId = storeId(root);
       this.disk = new DiskReserve(root, reserveBytes);
       this.spare = new SpareFiles(root, disk);

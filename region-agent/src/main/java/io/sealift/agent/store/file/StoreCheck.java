@@ -38,6 +38,10 @@ public final class StoreCheck {
     try {
       new StoreCheck(root).run(".check-" + agentId);
     } catch (StoreException e) {
+      if (e.code().isOutage()) {
+        // Waiting would hide an empty mount point on a read-only machine.
+        throw new StoreException(FailureCode.STORE_FAILED, String.valueOf(e.getMessage()), e);
+      }
       if (e.code() != FailureCode.NO_SPACE) {
         throw e;
       }

@@ -2,10 +2,12 @@ package io.sealift.agent.store.file;
 
 import io.sealift.agent.store.StoreException;
 import io.sealift.file.BootId;
+import io.sealift.file.WriteProbe;
 import io.sealift.model.AgentId;
 import io.sealift.model.FailureCode;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -20,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * Ensures that only one running process uses an agent id. The lock is the file {@code
  * agents/<agentId>.lock} in the store's directory. The operating system releases it when the
  * process dies.
+ *
+ * <p>A read-only disk allows only a shared lock. It keeps out every agent that could write, and
+ * {@link #keep} makes it exclusive when the disk is writable again.
  */
 public final class StoreLock implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(StoreLock.class);
@@ -29,11 +34,11 @@ public final class StoreLock implements AutoCloseable {
   private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
   private final Path file;
-  private final FileChannel channel;
+  private FileLock lock;
 
-  private StoreLock(Path file, FileChannel channel) {
+  private StoreLock(Path file, FileLock lock) {
     this.file = file;
-    this.channel = channel;
+    this.lock = lock;
   }
 
   /** Takes the lock. Fails if an agent with this id is running. */
@@ -71,11 +76,12 @@ public final class StoreLock implements AutoCloseable {
   private static Optional<StoreLock> lock(Path file) throws IOException {
     boolean locked = false;
     try {
-      FileChannel channel =
-          FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-      locked = channel.tryLock() != null;
-      if (locked) {
-        return Optional.of(new StoreLock(file, channel));
+      Optional<FileChannel> writable = openToWrite(file);
+      FileChannel channel = writable.isPresent() ? writable.get() : FileChannel.open(file);
+      FileLock lock = channel.tryLock(0, Long.MAX_VALUE, writable.isEmpty());
+      if (lock != null) {
+        locked = true;
+        return Optional.of(new StoreLock(file, lock));
       }
       channel.close();
       return Optional.empty();
@@ -86,10 +92,46 @@ public final class StoreLock implements AutoCloseable {
     }
   }
 
-  @Override
-  public void close() {
+  /** Empty if the file exists, but can only be read. */
+  private static Optional<FileChannel> openToWrite(Path file) throws IOException {
     try {
-      channel.close();
+      return Optional.of(
+          FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE));
+    } catch (IOException e) {
+      if (WriteProbe.refusal(e).isEmpty() || !Files.exists(file)) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Makes a shared lock exclusive, if the disk allows that now. Returns false if another agent with
+   * this id has started meanwhile. That one then gets the lock, and this one must stop.
+   */
+  public synchronized boolean keep() {
+    try {
+      Optional<FileChannel> writable =
+          lock.isValid() && lock.isShared() ? openToWrite(file) : Optional.empty();
+      if (writable.isPresent()) {
+        lock.channel().close();
+        FileLock exclusive = writable.get().tryLock();
+        if (exclusive == null) {
+          writable.get().close();
+        } else {
+          lock = exclusive;
+        }
+      }
+    } catch (IOException e) {
+      LOGGER.atDebug().setCause(e).log("the store lock cannot be made exclusive");
+    }
+    return lock.isValid();
+  }
+
+  @Override
+  public synchronized void close() {
+    try {
+      lock.channel().close();
     } catch (IOException e) {
       LOGGER.atWarn().setCause(e).log("releasing the store lock failed");
     } finally {

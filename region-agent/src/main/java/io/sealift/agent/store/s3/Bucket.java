@@ -183,14 +183,11 @@ final class Bucket implements SharedFiles, AutoCloseable {
   }
 
   private StoreException writeFailed(String action, Exception cause) {
-    StoreException failure = BucketErrors.of(action, url, cause);
-    if (failure.code().isOutage()) {
-      failedWrites.incrementAndGet();
-    }
-    return failure;
+    failedWrites.incrementAndGet();
+    return BucketErrors.of(action, url, cause);
   }
 
-  /** How many writes and deletions have failed because of an outage. */
+  /** How many writes and deletions have failed. */
   long failedWrites() {
     return failedWrites.get();
   }

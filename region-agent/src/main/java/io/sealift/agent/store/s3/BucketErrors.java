@@ -2,6 +2,7 @@ package io.sealift.agent.store.s3;
 
 import io.sealift.agent.store.StoreException;
 import io.sealift.model.FailureCode;
+import io.sealift.model.WriteRefusal;
 import io.sealift.protocol.ForeignText;
 import io.sealift.tls.CertificateProblem;
 import java.io.IOException;
@@ -36,6 +37,18 @@ final class BucketErrors {
         isFull ? FailureCode.NO_SPACE : FailureCode.STORE_UNAVAILABLE,
         ForeignText.printable("cannot %s %s: %s".formatted(verb, url, reason)),
         cause);
+  }
+
+  /** Explains a failed write to a bucket that can be read. Empty for an outage. */
+  static Optional<WriteRefusal> refusal(StoreException failure) {
+    if (failure.code() == FailureCode.NO_SPACE) {
+      return Optional.of(WriteRefusal.FULL);
+    }
+    return switch (Bucket.status(failure.getCause())) {
+      case 403 -> Optional.of(WriteRefusal.DENIED);
+      case 405 -> Optional.of(WriteRefusal.READ_ONLY);
+      default -> Optional.empty();
+    };
   }
 
   /** Describes an error that waiting does not end. */

@@ -2,6 +2,7 @@ package io.sealift.agent.store.s3;
 
 import io.sealift.agent.store.StoreException;
 import io.sealift.model.FailureCode;
+import io.sealift.model.WriteRefusal;
 import io.sealift.schedule.SteadyClock;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -25,7 +26,7 @@ final class BucketHealth {
   private final String probe = ConditionProbe.newTestObject();
 
   private volatile Optional<String> readProblem = Optional.empty();
-  private volatile Optional<String> writeProblem = Optional.empty();
+  private volatile Optional<StoreException> writeProblem = Optional.empty();
 
   private long checks;
   private long explainedWrites;
@@ -50,7 +51,12 @@ final class BucketHealth {
     readProblem = problemOf(read);
     if (readProblem.isEmpty() && isWriteSuspect) {
       explainedWrites = bucket.failedWrites();
-      writeProblem = problemOf(this::tryAll);
+      try {
+        tryAll();
+        writeProblem = Optional.empty();
+      } catch (StoreException e) {
+        writeProblem = Optional.of(e);
+      }
     }
     if (!outage().equals(before)) {
       // The outage explains the failed uploads.
@@ -89,11 +95,20 @@ final class BucketHealth {
 
   /** Failing uploads are shown, but are no outage: only another upload can show their end. */
   Optional<String> problem() {
-    return outage().or(uploads::problem);
+    return refusal().isPresent() ? Optional.empty() : outage().or(uploads::problem);
+  }
+
+  /** A bucket that only refuses writes has no {@link #problem}, because it is still a source. */
+  Optional<WriteRefusal> refusal() {
+    return writeProblem.filter(any -> readProblem.isEmpty()).flatMap(BucketErrors::refusal);
   }
 
   Optional<String> outage() {
-    return readProblem.or(() -> writeProblem);
+    return readProblem.or(
+        () ->
+            writeProblem
+                .filter(failure -> failure.code().isOutage())
+                .map(StoreException::getMessage));
   }
 
   void requireReadable() throws StoreException {

@@ -22,6 +22,7 @@ public final class BucketLocation implements StoreLocation {
   private final Path scratch;
   private final Bucket bucket;
   private @Nullable Boolean hasConditions;
+  private boolean refusesWrites;
 
   /**
    * Sends no request yet.
@@ -63,9 +64,24 @@ public final class BucketLocation implements StoreLocation {
 
   private synchronized boolean hasConditions() throws StoreException {
     if (hasConditions == null) {
-      hasConditions = ConditionProbe.holds(bucket);
+      try {
+        hasConditions = ConditionProbe.holds(bucket);
+      } catch (StoreException e) {
+        refusesWrites = BucketErrors.refusal(e).isPresent();
+        throw e;
+      }
     }
     return hasConditions;
+  }
+
+  @Override
+  public synchronized boolean fallBackToReading() throws StoreException {
+    if (!refusesWrites || identity().isEmpty()) {
+      return false;
+    }
+    // The conditions cannot be tested now. But a key ring moves into a bucket only if they hold.
+    hasConditions = bucket.hasAny(SharedFiles.KEYS, name -> true);
+    return true;
   }
 
   @Override

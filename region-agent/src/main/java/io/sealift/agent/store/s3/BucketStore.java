@@ -17,6 +17,7 @@ import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StoreId;
+import io.sealift.model.WriteRefusal;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.StoreStatus;
@@ -96,6 +97,11 @@ final class BucketStore implements SegmentStore {
   @Override
   public Optional<String> problem() {
     return health.problem();
+  }
+
+  @Override
+  public Optional<WriteRefusal> writeRefusal() {
+    return health.refusal();
   }
 
   @Override

@@ -37,6 +37,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -132,6 +133,30 @@ class RegionKeyRingTest {
     ring.check();
 
     assertThat(kms.list()).isNotEmpty().allMatch(key -> key.version() == 2);
+  }
+
+  @Test
+  void aRotationThatCannotBeSavedStopsOnlyNewData() throws Exception {
+    journal(change(KeyAction.SET_ROTATION, KEY));
+    WrappedKey wrapped = wrap(KeyReference.of(KEY));
+    clock.advance(Duration.ofDays(8));
+    Assumptions.assumeTrue(
+        run("mount", "--bind", "-o", "ro", home.toString(), home.toString()),
+        "a read-only disk needs the right to mount");
+    try {
+      assertThat(ring.check().missing()).isEmpty();
+      kms.unwrap(wrapped, CONTEXT).close();
+      assertRefused(() -> wrap(KeyReference.of(KEY)), "the disk of its key ring is read-only");
+    } finally {
+      assertThat(run("umount", "-l", home.toString())).isTrue();
+    }
+
+    ring.check();
+    assertThat(key().orElseThrow().version()).isEqualTo(2);
+  }
+
+  private static boolean run(String... line) throws IOException, InterruptedException {
+    return new ProcessBuilder(line).start().waitFor() == 0;
   }
 
   @Test

@@ -5,17 +5,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreMarker;
+import io.sealift.agent.store.file.DirectoryLocation;
 import io.sealift.agent.testing.S3Server;
+import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.RandomIdSource;
+import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
+import io.sealift.model.WriteRefusal;
 import io.sealift.protocol.SegmentFileName;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +36,7 @@ import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 class BucketProxyTest {
   @TempDir private Path directory;
   private HttpServer proxy;
+  private BucketSettings settings;
   private Bucket bucket;
   private volatile int maxBytes = 100_000;
   private volatile int status = 200;
@@ -44,13 +52,12 @@ class BucketProxyTest {
           call.close();
         });
     proxy.start();
-    bucket =
-        new Bucket(
-            S3Server.bucket(
-                new BucketUrl("images", ""),
-                URI.create("http://localhost:" + proxy.getAddress().getPort()),
-                Files.writeString(directory.resolve("credentials"), S3Server.credentials("any"))),
-            new SimpleMeterRegistry());
+    settings =
+        S3Server.bucket(
+            new BucketUrl("images", ""),
+            URI.create("http://localhost:" + proxy.getAddress().getPort()),
+            Files.writeString(directory.resolve("credentials"), S3Server.credentials("any")));
+    bucket = new Bucket(settings, new SimpleMeterRegistry());
   }
 
   @AfterEach
@@ -88,6 +95,57 @@ class BucketProxyTest {
     maxBytes = Integer.MAX_VALUE;
     upload(health);
     assertThat(health.problem()).isEmpty();
+  }
+
+  @Test
+  void aBucketThatRefusesWritesIsStillASource() throws StoreException {
+    BucketHealth health = new BucketHealth(bucket);
+    status = 403;
+    assertThatThrownBy(health::tryAll).isInstanceOf(StoreException.class);
+
+    health.check(() -> {});
+
+    assertThat(health.refusal()).contains(WriteRefusal.DENIED);
+    assertThat(health.problem()).isEmpty();
+    health.requireReadable();
+    assertThatThrownBy(health::requireWritable).hasMessageContaining("its rights");
+
+    status = 507;
+    health.check(() -> {});
+    assertThat(health.refusal()).contains(WriteRefusal.FULL);
+
+    status = 200;
+    health.check(() -> {});
+    assertThat(health.refusal()).isEmpty();
+  }
+
+  @Test
+  void anAgentCanOpenAStoreInABucketThatRefusesWrites() throws Exception {
+    StoreMarker.open(new DirectoryLocation(directory), new RegionId("south"), new RandomIdSource());
+    byte[] marker = Files.readAllBytes(directory.resolve("store.json"));
+    proxy.removeContext("/");
+    proxy.createContext(
+        "/",
+        call -> {
+          call.getRequestBody().readAllBytes();
+          byte[] body =
+              call.getRequestURI().getPath().endsWith("store.json")
+                  ? marker
+                  : "<Result/>".getBytes(StandardCharsets.UTF_8);
+          call.getResponseHeaders().add("ETag", "any");
+          call.sendResponseHeaders(call.getRequestMethod().equals("GET") ? 200 : 403, body.length);
+          call.getResponseBody().write(body);
+          call.close();
+        });
+
+    try (var location = new BucketLocation(settings, directory, new SimpleMeterRegistry())) {
+      assertThatThrownBy(() -> location.check(new AgentId("south-1"))).hasMessageContaining("403");
+      assertThat(location.fallBackToReading()).isTrue();
+
+      SegmentStore store = location.open(0);
+      assertThat(store.checkHealth()).isTrue();
+      assertThat(store.writeRefusal()).contains(WriteRefusal.DENIED);
+    }
   }
 
   /** Nginx and servers in Go answer like this to plain HTTP at a TLS port. */

@@ -1,0 +1,67 @@
+package io.sealift.agent;
+
+import io.sealift.agent.store.SegmentStore;
+import io.sealift.file.Directories;
+import io.sealift.file.WriteProbe;
+import io.sealift.protocol.WriteProblem;
+import io.sealift.protocol.WriteProblem.Target;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Knows whether the agent can write. One thread calls {@link #check}, and any thread may ask for
+ * the result.
+ */
+final class WriteWatch {
+  private static final Logger LOGGER = LoggerFactory.getLogger(WriteWatch.class);
+
+  /** Without a suspicion, it writes only once a minute, as the saving of the view does. */
+  private static final int QUIET_CHECKS = 30;
+
+  private final Map<Target, Path> directories = new EnumMap<>(Target.class);
+  private final SegmentStore store;
+  private long checks;
+  private volatile Optional<WriteProblem> problem = Optional.empty();
+
+  WriteWatch(RegionAgentSettings settings, SegmentStore store) {
+    this.store = store;
+    directories.put(Target.STORE, settings.storeDirectory());
+    directories.put(Target.KEY_RING, settings.keys().directory());
+    settings
+        .audit()
+        .file()
+        .ifPresent(file -> directories.put(Target.AUDIT_LOG, Directories.of(file)));
+  }
+
+  /** Hangs if a disk does. */
+  void check() {
+    boolean isDue = checks++ % QUIET_CHECKS == 0 || problem.isPresent();
+    Optional<WriteProblem> found =
+        store.writeRefusal().map(cause -> new WriteProblem(Target.BUCKET, cause));
+    for (Map.Entry<Target, Path> each : directories.entrySet()) {
+      if (found.isEmpty() && (isDue || WriteProbe.isSuspect(each.getValue()))) {
+        found =
+            WriteProbe.refusal(each.getValue())
+                .map(cause -> new WriteProblem(each.getKey(), cause));
+      }
+    }
+    if (!found.equals(problem)) {
+      found.ifPresentOrElse(
+          why ->
+              LOGGER
+                  .atWarn()
+                  .addKeyValue("reason", why.words())
+                  .log("region agent cannot write, but still serves"),
+          () -> LOGGER.atInfo().log("region agent can write again"));
+      problem = found;
+    }
+  }
+
+  Optional<WriteProblem> problem() {
+    return problem;
+  }
+}
