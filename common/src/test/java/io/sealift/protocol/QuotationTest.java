@@ -53,6 +53,7 @@ class QuotationTest {
           "SignedPosition.signature",
           "LinkProbe.certificateSha256",
           "ViewApplied.publicKey",
+          "ViewApplied.unsavedViewId",
           "ViewApplied.usedAccessKeys",
           "ViewApplied.viewId",
           "WrappedKey.blob",
