@@ -14,16 +14,21 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The disk with a site's store and key ring takes no writes. Needs the right to mount. */
 class UnwritableSiteIT {
   @TempDir private Path work;
+  private final Deque<Runnable> cleanUp = new ArrayDeque<>();
   private Path mount;
   private InProcessCluster cluster;
   private ClusterClient client;
@@ -32,26 +37,32 @@ class UnwritableSiteIT {
   private String image;
   private DiskPassphrase diskKey;
 
-  @Test
-  void aSiteServesFromAReadOnlyOrFullDiskAndRecovers() throws Exception {
+  @BeforeEach
+  void start() throws Exception {
     mount = Files.createDirectories(work.resolve("cluster/regions/south"));
     Assumptions.assumeTrue(
         Shell.exitCode("mount", "-t", "tmpfs", "-o", "size=1g", "none", mount.toString()) == 0,
         "a read-only disk needs the right to mount a file system");
-    try (InProcessCluster started = InProcessCluster.start(work.resolve("cluster"))) {
-      cluster = started;
-      client = cluster.client();
-      disk = Files.writeString(work.resolve("disk.raw"), "data".repeat(1 << 18));
-      key = client.createKey(SOUTH);
-      image = client.importImage(SOUTH, "web", disk, "--key", key);
-      client.awaitSites();
-      diskKey = client.diskKey(image);
+    cleanUp.push(() -> Shell.run("umount", "-l", mount.toString()));
+    cluster = InProcessCluster.start(work.resolve("cluster"));
+    cleanUp.push(cluster::close);
+    client = cluster.client();
+    disk = Files.writeString(work.resolve("disk.raw"), "data".repeat(1 << 18));
+    key = client.createKey(SOUTH);
+    image = client.importImage(SOUTH, "web", disk, "--key", key);
+    client.awaitSites();
+    diskKey = client.diskKey(image);
+  }
 
-      full();
-      readOnly();
-    } finally {
-      Shell.run("umount", "-l", mount.toString());
-    }
+  @AfterEach
+  void stop() {
+    cleanUp.forEach(Runnable::run);
+  }
+
+  @Test
+  void aSiteServesFromAReadOnlyOrFullDiskAndRecovers() throws Exception {
+    full();
+    readOnly();
   }
 
   private void full() throws Exception {
