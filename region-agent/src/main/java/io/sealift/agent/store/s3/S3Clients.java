@@ -20,7 +20,7 @@ import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.core.interceptor.SdkExecutionAttribute;
 import software.amazon.awssdk.core.retry.RetryMode;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
 import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
@@ -35,7 +35,13 @@ public final class S3Clients {
   /** With the SDK's three tries, a silent server is noticed before an attempt counts as hung. */
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
-  private S3Clients() {}
+  /** Some routers silently forget a connection after 30 idle seconds. */
+private static final Duration MAX_IDLE = Duration.ofSeconds(10);
+
+/** Each open segment holds a connection. The agent limits its readers, so this never binds. */
+private static final int MAX_CONNECTIONS = 4096;
+
+private S3Clients() {}
 
   /** Returns a client that counts its requests. Sends nothing yet. The caller must close it. */
   public static S3Client create(BucketSettings settings, MeterRegistry meters)
@@ -46,7 +52,7 @@ public final class S3Clients {
         S3Client.builder()
             .httpClientBuilder(http(settings))
             .region(region(settings))
-            // With this header, the JDK's client loses the reason of a refusal.
+            // This header costs a round trip for each upload.
             .serviceConfiguration(s3 -> s3.expectContinueEnabled(false))
             .credentialsProvider(new BucketCredentials(settings.credentialsFile()))
             .forcePathStyle(
@@ -83,12 +89,13 @@ public final class S3Clients {
     }
   }
 
-  private static UrlConnectionHttpClient.Builder http(BucketSettings settings)
+  /** Unlike the JDK's clients, this one tries each address of the server's name in turn. */
+private static Apache5HttpClient.Builder http(BucketSettings settings)
       throws StoreException {
-    UrlConnectionHttpClient.Builder http =
-        UrlConnectionHttpClient.builder()
+    Apache5HttpClient.Builder http =
+        Apache5HttpClient.builder()
             .connectionTimeout(CONNECT_TIMEOUT)
-            .socketTimeout(READ_TIMEOUT);
+            .socketTimeout(READ_TIMEOUT).connectionMaxIdleTime(MAX_IDLE).maxConnections(MAX_CONNECTIONS).expectContinueEnabled(false);
     if (settings.authority().isEmpty()) {
       return http;
     }
