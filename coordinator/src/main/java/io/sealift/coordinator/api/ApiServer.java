@@ -1,5 +1,7 @@
 package io.sealift.coordinator.api;
 
+import io.sealift.connection.PathAnswer;
+import io.sealift.network.PortKind;
 import io.sealift.config.Loopback;
 import io.sealift.connection.ConnectionGuard;
 import io.sealift.connection.WatchedTransport;
@@ -163,7 +165,7 @@ public final class ApiServer implements AutoCloseable {
       if (ConsoleServer.serves(String.valueOf(request.path()))) {
         console.handle(request);
       } else {
-        (RPC_PATH.equals(request.path()) ? rpc : others).handle(request);
+        (RPC_PATH.equals(request.path()) ? rpc : new PathAnswer(PortKind.API, others)).handle(request);
       }
     };
   }

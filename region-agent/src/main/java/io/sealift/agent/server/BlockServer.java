@@ -1,5 +1,7 @@
 package io.sealift.agent.server;
 
+import io.sealift.connection.PathAnswer;
+import io.sealift.network.PortKind;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.kms.KmsException;
@@ -130,7 +132,7 @@ public final class BlockServer extends HttpPort {
           ShortPath.tune(connection);
           BodyReader.allowLargeReads(connection);
         },
-        this::handle);
+        new PathAnswer(PortKind.BLOCK, this::handle));
   }
 
   private void handle(HttpServerRequest request) {

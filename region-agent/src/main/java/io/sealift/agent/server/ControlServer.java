@@ -1,5 +1,7 @@
 package io.sealift.agent.server;
 
+import io.sealift.connection.PathAnswer;
+import io.sealift.network.PortKind;
 import io.sealift.agent.certificate.ClientCertificates;
 import io.sealift.agent.grant.SourceClient;
 import io.sealift.agent.kms.Kms;
@@ -84,7 +86,7 @@ public final class ControlServer extends HttpPort {
     this.transfers = transfers;
     this.blockPort = blockPort;
     this.certificateSha256 = certificate.sha256();
-    serve(ShortPath::tune, this::handle);
+    serve(ShortPath::tune, new PathAnswer(PortKind.CONTROL, this::handle));
   }
 
   private void handle(HttpServerRequest request) {

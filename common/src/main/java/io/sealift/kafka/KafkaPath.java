@@ -1,0 +1,39 @@
+package io.sealift.kafka;
+
+import io.sealift.network.PathCheck;
+import io.sealift.network.PathFault;
+import io.sealift.network.PortKind;
+import io.sealift.protocol.Endpoint;
+import java.util.Optional;
+import javax.net.ssl.SSLSocketFactory;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
+
+/** Checks the path to Kafka, with the certificates that Kafka's clients use. */
+public final class KafkaPath {
+  private KafkaPath() {}
+
+  /**
+   * Empty if the path to one of the brokers is good.
+   *
+   * @throws org.apache.kafka.common.KafkaException if the certificates cannot be read
+   */
+  public static Optional<PathFault> fault(KafkaSettings kafka) {
+    Optional<SSLSocketFactory> tls = kafka.hasTls() ? Optional.of(tls(kafka)) : Optional.empty();
+    Optional<PathFault> fault = Optional.empty();
+    for (String server : kafka.bootstrapServers().split(",", -1)) {
+      fault = new PathCheck(Endpoint.parse(server.strip()), PortKind.KAFKA, tls).fault();
+      if (fault.isEmpty()) {
+        break;
+      }
+    }
+    return fault;
+  }
+
+  private static SSLSocketFactory tls(KafkaSettings kafka) {
+    try (DefaultSslEngineFactory engines = new DefaultSslEngineFactory()) {
+      engines.configure(AdminClientConfig.configDef().parse(kafka.admin()));
+      return engines.sslContext().getSocketFactory();
+    }
+  }
+}
