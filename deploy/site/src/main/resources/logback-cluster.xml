@@ -25,5 +25,8 @@
   <logger name="io.vertx" level="WARN"/>
   <!-- Logs an error for each client that disconnects early. Other loggers report the real problems. -->
   <logger name="io.vertx.core.net.impl.VertxConnection" level="OFF"/>
+  <!-- For "sealift region logs". -->
+  <appender name="recent" class="io.sealift.site.run.RecentLogAppender"/>
+  <logger name="io.sealift.agent"><appender-ref ref="recent"/></logger>
   <root level="INFO"><appender-ref ref="file"/></root>
 </configuration>

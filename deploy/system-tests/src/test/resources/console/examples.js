@@ -160,7 +160,7 @@
   const remedy = (purpose, command, ...values) => ({ purpose, command, arguments: values });
   const problem = (code, name, age, message, more) => ({ code, subject: name, region: name, severity: 'NEEDS_PERSON', since: ago(age), message, ...more });
   const problems = [
-    problem('NO_AGENT', ZURICH, 3 * HOUR, `Region ${ZURICH} has no running agent that reaches the head office, so its copies wait. If only the link is down, its hosts still read. Otherwise start an agent, or see its log.`),
+    problem('NO_AGENT', ZURICH, 3 * HOUR, `Region ${ZURICH} has no running agent that reaches the head office, so its copies wait. If only the link is down, its hosts still read. Otherwise run 'sealift doctor' on its machine.`),
     problem('KEY_RING_OUTDATED', OSAKA, 2 * DAY, `The key ring of region ${OSAKA} is outdated and lacks keys. Put the newest one back, and start the region's agents. If it is lost, use 'region accept-key-ring'.`,
       { remedy: remedy('to bring it back', 'region', 'add', OSAKA, '--recovery-key', 'KEYFILE') }),
     problem('IMAGES_LOST', DUBLIN, DAY, `In region ${DUBLIN}, account platform has 1 lost image: build-cache:1 (m-3k9s5w1b7r2y6g4j8p0z).`,
@@ -214,10 +214,17 @@
     '/v1/images': (query) => list('images', query.get('owner') === 'others' ? [shared] : images.filter(({ name, sourceImageId }) => name.includes(query.get('search') || '') && (!query.get('sourceImageId') || sourceImageId === query.get('sourceImageId')))),
   };
 
+  const logsOf = (name) => ({ region: name, waiting: false, agents: [{ agentId: `agent-${name}-1`, online: name !== ZURICH, answered: false, at: ago(3 * HOUR),
+    checks: [{ check: 'disk', verdict: 'FAILED', text: '"cannot write to /var/lib/sealift/store: Read-only file system"', remedy: '"look for disk errors with dmesg, repair the file system, and mount it for writing"' },
+      { check: 'clock', verdict: 'NOT_CHECKED', text: '"the head office\'s time is not known"' }, { check: 'port', verdict: 'OK', text: '"Kafka at frankfurt.example:9092 answers"' }],
+    absences: [{ cause: 'POWER_LOST', from: ago(9 * HOUR), until: ago(8 * HOUR), reason: 'the machine restarted without a clean stop, as after a power cut' }],
+    log: [`"${ago(8 * HOUR)} INFO region agent ready region=${name}"`, `"${ago(3 * HOUR)} WARN attempt failed reason=Read-only file system"`] }] });
+
   function answer({ pathname, searchParams }, body) {
     if (pathname in lists) return lists[pathname](searchParams, body);
     const [, , kind, name, part] = pathname.split('/');
     if (kind === 'region-settings' || kind === 'versions') return {};
+    if (part === 'logs') return logsOf(name);
     if (part === 'repair') return { jobIds: [jobs[0].jobId] };
     if (kind === 'images') return [...images, shared].find(({ imageId }) => imageId === name);
     const found = jobs.find(({ jobId }) => jobId === name);

@@ -73,7 +73,7 @@ public final class CommandTree {
               "Clusters", "demo", "up", "server", "join", "login", "context", "status", "console"),
           new CommandHelp.Group(
               "Administration", "region", "agent", "account", "notify", "resource-group"),
-          new CommandHelp.Group("Recovery", "backup", "restore", "confirm-restore", "rebuild"),
+          new CommandHelp.Group("Recovery", "doctor", "backup", "restore", "confirm-restore", "rebuild"),
           new CommandHelp.Group("Services", "init", "kafka", "coordinator", "region-agent"),
           new CommandHelp.Group("More", "request", "completion", "version", "help"));
 
@@ -191,6 +191,7 @@ public final class CommandTree {
     region.add("add", RegionAdd::new);
     region.add("remove", RegionRemove::new);
     region.add("set", RegionSet::new);
+region.add("logs", RegionLogs::new);
     region.add("accept-store", AcceptStoreCommand::new);
     region.add("accept-key-ring", AcceptKeyRingCommand::new);
     return region;

@@ -56,6 +56,16 @@ public final class SiteBudget {
     return new SiteBudget("backups", 16 << 20, 40);
   }
 
+  /** For the logs that administrators ask a site for: about 70 at once, and then 21 MB a month. */
+  public static SiteBudget ofLogs() {
+    return new SiteBudget("requests for logs", 4 << 20, 8);
+  }
+
+  /** For the checks that a site runs and sends unasked: about 12 at once, and then 2 MB a month. */
+  public static SiteBudget ofChecks() {
+    return new SiteBudget("changed checks", 384 << 10, 0.75);
+  }
+
   /**
    * Pays for a record of a region's topic, or returns false if the reader must skip it. The
    * broker's timestamps count, so a reader that catches up skips no more than one that was in time.

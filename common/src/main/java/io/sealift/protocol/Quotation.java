@@ -57,6 +57,11 @@ public record Quotation(@JsonValue String text) {
     return author + " reports: " + quoted(text);
   }
 
+  /** Returns {@code "…"}, for a list under a heading that names the author. */
+  public String inMarks() {
+    return quoted(text);
+  }
+
   /** Returns {@code region north reports: "…", "…"}. */
   public static String allBy(RegionId region, List<Quotation> texts) {
     return texts.stream()

@@ -79,6 +79,11 @@ public final class CoordinatorTime {
     return ahead.map(more -> steady.instant().plus(more)).orElseGet(wallClock::instant);
   }
 
+  /** How far this machine's clock is ahead. Empty until a coordinator is heard. */
+  public Optional<Duration> clockOffset() {
+    return isLive ? Optional.of(Duration.between(now(), wallClock.instant())) : Optional.empty();
+  }
+
   /** Returns the time for the start of a period that must not end early. */
   public synchronized Instant latest() {
     return unconfirmed.isNegative() ? now().minus(unconfirmed) : now();

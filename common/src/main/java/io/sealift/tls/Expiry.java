@@ -14,7 +14,9 @@ public final class Expiry {
   /** Users are warned this long before a certificate expires. */
   public static final Duration WARNING = Duration.ofDays(30);
 
-  private static final DateTimeFormatter DATE =
+  public static final String REMEDY = "replace it, or repeat 'sealift server init' at the server, or 'sealift join' with a new token at a site";
+
+private static final DateTimeFormatter DATE =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm 'UTC'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   private Expiry() {}
@@ -32,8 +34,7 @@ public final class Expiry {
   public static void requireValid(Path file, Instant end, Instant now) throws IOException {
     if (!end.isAfter(now)) {
       throw new IOException(
-          "%s: %s; replace it, or repeat 'sealift server init' at the server, or 'sealift join' with a new token at a site"
-              .formatted(file, words(end, now)));
+          "%s: %s; %s".formatted(file, words(end, now), REMEDY));
     }
   }
 }

@@ -66,6 +66,16 @@ public sealed interface ViewMessage {
     }
   }
 
+  /**
+   * Asks the region's agents for their checks and their log. It has only a number, which the answers repeat. So the head office cannot make a site read a file or call an address.
+   */
+  record DiagnosisWanted(long request) implements ViewMessage {
+    @Override
+    public String key() {
+      return "diagnosis-wanted";
+    }
+  }
+
   /** Asks the region's agents for a backup of their key ring. It is no part of the view. */
   record BackupWanted(RecoveryKeys recoveryKeys) implements ViewMessage {
     @Override

@@ -82,13 +82,21 @@ class GoldenMessageTest {
             of(ViewMessage.class, TestMessages.views()),
             of(AgentMessage.class, TestBackupMessages.agents()),
             of(ViewMessage.class, TestBackupMessages.views()),
+of(AgentMessage.class, List.of(diagnosis())),
+of(ViewMessage.class, List.of(new ViewMessage.DiagnosisWanted(7))),
             of(CopyRequest.class, TestMessages.requests()),
             of(JobEventMessage.class, TestMessages.events()))
         .flatMap(stream -> stream)
         .map(golden -> Arguments.argumentSet(golden.name(), golden));
   }
 
-  private static <M> Stream<Golden<?>> of(Class<M> family, List<M> messages) {
+  private static AgentMessage diagnosis() {
+Instant at = Instant.parse("2026-03-01T12:00:00Z");
+return new AgentMessage.SiteDiagnosed(new AgentId("agent-a"), new RegionId("south"), 7, List.of(CheckResult.failed("disk", "is full", "enlarge it")),
+List.of(new AwayPeriod(AwayPeriod.Cause.LINK_DOWN, at, at.plusSeconds(60), Optional.of(new Quotation("no route")))), List.of(new Quotation("INFO region agent ready")));
+}
+
+private static <M> Stream<Golden<?>> of(Class<M> family, List<M> messages) {
     return messages.stream()
         .map(message -> new Golden<>(name(family, message), message, JsonMessageCodec.of(family)));
   }

@@ -32,6 +32,7 @@ class QuotationTest {
           "StoreStatus.location",
           // One word, by the constructor.
           "Endpoint.host",
+"CheckResult.check",
           "CommittedSnapshot.dataSegments",
           "CommittedSnapshot.manifestDigest",
           "SegmentReceipt.digest",

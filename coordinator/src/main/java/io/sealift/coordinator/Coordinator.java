@@ -174,7 +174,8 @@ public final class Coordinator implements AutoCloseable {
     announcer.stopWhen(() -> engine.failure().isPresent());
     announcer.passOn(agents, clock, () -> engine.isOwner() && !health.isUnreachable());
     KafkaViews views = opened(new KafkaViews(kafka, followed, engine));
-    AgentListener listener = new AgentListener(agents, clock, clock).observedBy(this::heard);
+    opened(agents.diagnoses().keepIn(new CoordinatorFiles(settings.dataDirectory()).diagnoses()));
+AgentListener listener = new AgentListener(agents, clock, clock).observedBy(this::heard);
     listener.observedBy((message, at) -> views.answer(message, at, agents, clock.instant()));
     Supplier<List<String>> topics = () -> regions.get().stream().map(Topics::agents).toList();
     opened(TopicReader.following(Optional.empty(), kafka, topics, health, listener));
@@ -219,7 +220,9 @@ public final class Coordinator implements AutoCloseable {
         .log("coordinator started");
   }
 
-  private void watch(
+  
+
+private void watch(
       KafkaSettings kafka,
       KafkaHealth health,
       Supplier<Set<RegionId>> regions,
@@ -271,6 +274,7 @@ public final class Coordinator implements AutoCloseable {
       backups.heard(message);
     }
     agents.links().heard(message);
+agents.diagnoses().heard(message, at);
     agents.views().heard(message, at);
     lastUses.heard(view, message, at);
   }

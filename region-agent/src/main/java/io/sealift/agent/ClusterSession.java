@@ -77,6 +77,8 @@ final class ClusterSession {
   private final Schedule damage = new Schedule("damage-reports");
   private @Nullable TopicMonitor watch;
   private boolean hasLeft;
+private volatile boolean hasReachedKafka;
+volatile Consumer<ViewMessage> observer = message -> {};
 
   /** The parts that work without Kafka. The agent closes them. */
   record Site(
@@ -154,8 +156,9 @@ final class ClusterSession {
             new ShareGroup(settings.region()).configure(settings.kafka(), status::waiting);
             join();
           } catch (StoreException | KmsException | RuntimeException e) {
-            status.joined().completeExceptionally(e);
+            
             status.failure().complete(String.valueOf(e.getMessage()));
+status.joined().completeExceptionally(e);
           }
         });
   }
@@ -168,6 +171,7 @@ final class ClusterSession {
     // Read the directives topic first: a task of a cancelled target must not start, and a ticket is
     // valid only if its signer's key is known.
     readDirectivesAndAddresses();
+hasReachedKafka = true;
     followAddress();
     address.repeat(AgentEndpoints.PERIOD, AgentEndpoints.PERIOD, this::followAddress);
     awaitRegion();
@@ -215,8 +219,14 @@ final class ClusterSession {
     status.tookTasks();
   }
 
-  private void heard(ViewMessage message) {
+  boolean isCutOff() { return !hasReachedKafka || health.isUnreachable(); }
+
+/** A clone's reports would replace those of the real agent. */
+boolean speaksForAgent() { return !membership.isClone() && !membership.isRemoved(); }
+
+private void heard(ViewMessage message) {
     backups.heard(message);
+observer.accept(message);
     if (message instanceof ViewMessage.ClaimAnswered answer) {
       membership.heard(answer);
     } else if (message instanceof ViewMessage.RollCall) {

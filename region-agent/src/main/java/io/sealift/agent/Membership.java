@@ -48,7 +48,9 @@ final class Membership {
     }
   }
 
-  synchronized boolean hasId() {
+  synchronized boolean isClone() { return heldAt.isPresent(); }
+
+synchronized boolean hasId() {
     return isGranted;
   }
 

@@ -62,14 +62,14 @@ public final class RegionAgent implements AutoCloseable {
   private final KafkaReporter reporter;
   private final HostService hosts;
   private final ClusterSession session;
+private final AgentDoctor doctor;
 
   private RegionAgent(
       RegionAgentSettings settings,
       Telemetry telemetry,
       AuditTrail audit,
       UnaryOperator<Reporter> reports,
-      AgentStatus status)
-      throws StoreException, IOException {
+      AgentStatus status, AgentDoctor doctor) throws StoreException, IOException {
     Clock clock = Clock.systemUTC();
     Optional<OwnCertificate> certificate =
         OwnCertificate.open(settings.kafka().clientCertificate(), CertificateFiles.IGNORE_EXPIRY);
@@ -121,6 +121,8 @@ public final class RegionAgent implements AutoCloseable {
         new ClusterSession.Site(services, entry, keyRing, keyRingWatch, knownKeys, time, hosts);
     this.session =
         new ClusterSession(settings, site, reporter, certificate, status, telemetry.registry());
+this.doctor = doctor;
+doctor.opened(new AgentDoctor.Opened(reporter, session, services, time, this::whyNotReady), telemetry.registry());
   }
 
   private AgentServices servicesOrClose(
@@ -183,7 +185,7 @@ public final class RegionAgent implements AutoCloseable {
       RegionAgentSettings settings, Telemetry telemetry, UnaryOperator<Reporter> reports)
       throws StoreException, KmsException, IOException {
     var status = new AgentStatus(new KafkaHealth(telemetry.registry()), line -> {}, line -> {});
-    return start(settings, telemetry, reports, status, status.joined());
+    return start(settings, telemetry, reports, status, status.joined(), new AgentDoctor(settings, status));
   }
 
   private static RegionAgent start(
@@ -191,8 +193,7 @@ public final class RegionAgent implements AutoCloseable {
       Telemetry telemetry,
       UnaryOperator<Reporter> reports,
       AgentStatus status,
-      CompletableFuture<?> started)
-      throws StoreException, KmsException, IOException {
+      CompletableFuture<?> started, AgentDoctor doctor) throws StoreException, KmsException, IOException {
     telemetry.tagAll("region", settings.region().value());
     AuditTrail audit =
         AuditTrail.open(
@@ -201,9 +202,10 @@ public final class RegionAgent implements AutoCloseable {
             telemetry.registry(),
             new RandomIdSource(),
             Clock.systemUTC());
-    Runnable cleanUp = audit::close;
+    doctor.start();
+Runnable cleanUp = () -> { doctor.close(); audit.close(); };
     try {
-      RegionAgent agent = new RegionAgent(settings, telemetry, audit, reports, status);
+      RegionAgent agent = new RegionAgent(settings, telemetry, audit, reports, status, doctor);
       cleanUp = agent::close;
       agent.run(started);
       cleanUp = () -> {};
@@ -229,7 +231,9 @@ public final class RegionAgent implements AutoCloseable {
     var status = new AgentStatus(new KafkaHealth(telemetry.registry()), waits, serves);
     status.waiting("opening the store and the key ring");
     var started = CompletableFuture.anyOf(status.joined(), status.servesAlone());
-    return start(settings, telemetry, UnaryOperator.identity(), status, started);
+    var doctor = new AgentDoctor(settings, status);
+try { return start(settings, telemetry, UnaryOperator.identity(), status, started, doctor);
+} catch (StoreException | KmsException | IOException | IllegalStateException e) { doctor.couldNotStart(e); throw e; }
   }
 
   private void run(CompletableFuture<?> started) throws StoreException, KmsException {
@@ -288,6 +292,7 @@ public final class RegionAgent implements AutoCloseable {
    */
   @Override
   public void close() {
+doctor.close();
     if (status.health().isUnreachable()) {
       leaveOffline();
     } else {

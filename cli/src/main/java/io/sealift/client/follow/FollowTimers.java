@@ -66,7 +66,14 @@ public final class FollowTimers {
   }
 
   /** Whether a timer has an entry with this id. False for a user who cannot see the timers. */
-  public static boolean has(FollowEntry entry) {
+  /** Reads the variables of an entry's timer, with its login. */
+public static Map<String, String> variables(FollowEntry entry) throws IOException {
+ Map<String, String> variables = ClusterFinder.read(Files.readString(SAVED.resolve(entry.id() + ".sh")).replaceAll("(?m)^export |^exec .*", ""));
+ variables.replaceAll((name, word) -> word.replaceAll("^'|'$", "").replace("'\\''", "'"));
+ return variables;
+}
+
+public static boolean has(FollowEntry entry) {
     return Files.exists(SAVED.resolve(entry.id() + ".json"));
   }
 

@@ -226,7 +226,8 @@ public final class ApiServer implements AutoCloseable {
             services.authenticator().refusals(),
             services.backups())
         .addTo(routes);
-    new RecoveryResource().addTo(routes);
+    new RegionLogsResource(services.agents().diagnoses()).addTo(routes);
+new RecoveryResource().addTo(routes);
     new BackupsResource(services.backups()).addTo(routes);
     new OperationsResource(catalog, services.archive()).addTo(routes);
     new MetaResource(services.health()::whyNotReady).addTo(routes);

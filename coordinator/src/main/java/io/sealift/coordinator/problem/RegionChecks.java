@@ -99,8 +99,7 @@ record RegionChecks(
         add(
             ProblemCode.NO_AGENT,
             "Region %s has no running agent that reaches the head office, so its copies wait. If"
-                + " only the link is down, its hosts still read. Otherwise start an agent, or see"
-                + " its log. A very wrong clock also keeps it out.");
+                + " only the link is down, its hosts still read. Otherwise run 'sealift doctor' on its machine.").remedy(Remedy.of("to see its last checks and log", "region logs", id));
     agents.lastHeard(id).ifPresent(finding::since);
   }
 

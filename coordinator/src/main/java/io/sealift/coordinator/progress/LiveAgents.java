@@ -38,6 +38,7 @@ public final class LiveAgents extends AgentRegistry {
   private final Map<RegionId, Instant> lastHeard = new HashMap<>();
   private final KnownLinks links = new KnownLinks(this);
   private final KnownViews views = new KnownViews(this);
+private final KnownDiagnoses diagnoses = new KnownDiagnoses(this);
   private @Nullable Instant firstHeard;
   private Instant ownedSince = Instant.MIN;
 
@@ -45,7 +46,9 @@ public final class LiveAgents extends AgentRegistry {
     return views;
   }
 
-  public KnownLinks links() {
+  public KnownDiagnoses diagnoses() { return diagnoses; }
+
+public KnownLinks links() {
     return links;
   }
 
@@ -136,6 +139,7 @@ public final class LiveAgents extends AgentRegistry {
   public void follow(Region region, Instant now) {
     if (region.isRemoved()) {
       removed(region.region());
+diagnoses.forget(region.region());
     } else if (region.replacedAt().isPresent()) {
       // The time may be from a clock that was ahead.
       replaced(region.region(), Collections.min(List.of(region.replacedAt().get(), now)));

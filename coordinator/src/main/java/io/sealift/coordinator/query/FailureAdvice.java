@@ -83,7 +83,7 @@ public final class FailureAdvice {
       case BANDWIDTH_OFF -> "Change the region's bandwidth limit, then %s.";
       case NO_DATA -> "If the import has stopped, run it again to continue, or cancel the job.";
       case UNSUPPORTED -> "Upgrade all agents to the coordinator's version, then %s.";
-      case INTERNAL -> "First %s; if it fails again, look for its job id in the agents' logs.";
+      case INTERNAL -> "First %s; if it fails again, look for its job id in 'sealift region logs'.";
     };
   }
 
@@ -102,7 +102,7 @@ public final class FailureAdvice {
           "The copy continues by itself when blocks arrive unchanged: check the network between the"
               + " regions.";
       case NO_TICKET ->
-          "The copy continues by itself when the coordinator hears from this agent: check its log.";
+          "The copy continues by itself when the coordinator hears from this agent: see 'sealift region logs'.";
       case NO_AGENT ->
           "The copy continues by itself when the region has an agent of the coordinators' release.";
       case STALLED ->

@@ -67,7 +67,8 @@ public final class KafkaViews implements ViewPublisher.Journal, AutoCloseable {
         () ->
             read(state -> agents.callNeeded(state, clock.instant()))
                 .forEach(region -> send(region, new ViewMessage.RollCall(clock.instant()))));
-    ViewPublisher publisher = new ViewPublisher(this, policy, sealer, this::send, agents.views());
+    calling.repeat(CALL_STEP, CALL_STEP, () -> agents.diagnoses().sendRequests(this::send));
+ViewPublisher publisher = new ViewPublisher(this, policy, sealer, this::send, agents.views());
     thread.repeat(
         Duration.ZERO,
         STEP,

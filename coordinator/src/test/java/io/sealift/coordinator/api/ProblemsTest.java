@@ -327,7 +327,7 @@ final class ProblemsTest extends ProblemsFixture {
             new ClusterId(ClusterId.PREFIX + "1"),
             empty()));
 
-    assertThat(problem(ADMIN_KEY, ProblemCode.NO_AGENT).has("remedy")).isFalse();
+    assertThat(remedy(ProblemCode.NO_AGENT)).isEqualTo("region logs far");
   }
 
   @Test

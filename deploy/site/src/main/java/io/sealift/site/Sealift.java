@@ -60,7 +60,8 @@ public final class Sealift {
     program.add("region-agent", RegionAgentCommand::new);
     program.add("kafka", KafkaCommand::new);
 
-    program.add("restore", RestoreCommand::new);
+    program.add("doctor", DoctorCommand::new);
+program.add("restore", RestoreCommand::new);
   }
 
   private static CommandGroup server() {

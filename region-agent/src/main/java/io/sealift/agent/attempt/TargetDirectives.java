@@ -58,7 +58,9 @@ public final class TargetDirectives {
     return source.equals(region) ? new RegionLimit() : regionLimit;
   }
 
-  public boolean fetchesFrom(RegionId other) {
+  public Optional<RegionId> hub() { return hub; }
+
+public boolean fetchesFrom(RegionId other) {
     return !other.equals(region) && hub.orElse(other).equals(other);
   }
 

@@ -138,7 +138,7 @@ public record HostDiskKeys(HostAccess access, Kms kms) {
       default ->
           RefusedException.unavailable(
               "",
-              "the keys of region %s cannot be used now; see its agent's log"
+              "the keys of region %s cannot be used now; run 'sealift doctor' on its agent's machine"
                   .formatted(access.region()));
     };
   }

@@ -95,7 +95,7 @@ public record AttemptRunner(
           context.attempt(),
           context.agentId(),
           FailureCode.INTERNAL,
-          new Quotation("internal error: see the log of agent %s".formatted(context.agentId())));
+          new Quotation("internal error in agent %s".formatted(context.agentId())));
     }
   }
 

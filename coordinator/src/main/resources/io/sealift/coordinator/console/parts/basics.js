@@ -50,7 +50,7 @@ export function Heading({ title, facts, back, children }) {
 }
 
 const TONES = {
-  good: ['AVAILABLE', 'SUCCEEDED', 'ACCEPTED', 'ENABLED', 'ALIVE'],
+  good: ['AVAILABLE', 'SUCCEEDED', 'ACCEPTED', 'ENABLED', 'ALIVE', 'OK'],
   busy: ['CREATING', 'RUNNING', 'COMMITTING', 'PREFLIGHT', 'CANDIDATE', 'READY'],
   warn: ['PENDING_DELETION', 'UNREACHABLE', 'KEY_DISABLED', 'HELD', 'WITHDRAWN', 'UNSIGNED'],
   bad: ['CREATE_FAILED', 'LOST', 'KEY_MISSING', 'DAMAGED', 'FAILED', 'DENIED', 'PARTIALLY_SUCCEEDED', 'SILENT'],

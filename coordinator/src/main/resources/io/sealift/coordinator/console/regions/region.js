@@ -12,6 +12,7 @@ import { CopyState, versionsAddress } from '../versions/facts.js';
 import { Backup } from './backups.js';
 import { Behind, Online } from './facts.js';
 import { Links } from './links.js';
+import { Logs } from './logs.js';
 import { PAUSE, useRegions } from './regions.js';
 import { Scrub } from './scrub.js';
 import { Store } from './stores.js';
@@ -35,6 +36,7 @@ export function Region({ view, session }) {
     <${Problems} problems=${problems} />
     ${region.behind.length > 0 && html`<section class="section"><h2>${t('region.lacks')}</h2>
       <${Table} caption=${t('region.lacks')} columns=${BEHIND(session, view.id)} rows=${region.behind} rowKey=${({ named: { owner, name } }) => `${owner}/${name}`} /></section>`}
+    ${mayChange && html`<${Logs} key=${view.id} region=${view.id} />`}
     <${Links} region=${region} hubs=${all.map((each) => each.region).filter((each) => each !== view.id)} mayChange=${mayChange} onChanged=${found.again} />
     <${Store} region=${{ ...region, problems }} />
     ${mayChange && html`<${Backup} region=${view.id} />`}

@@ -77,12 +77,12 @@ public enum Role {
         || environment.containsKey(ConfigKey.variable(setting + ".file"));
   }
 
-  String command() {
+  public String command() {
     return command;
   }
 
   /** All settings of the role. */
-  List<ConfigKey<?>> keys() {
+  public List<ConfigKey<?>> keys() {
     return switch (this) {
       case KAFKA -> BrokerConfig.KEYS;
       case COORDINATOR -> CoordinatorSettings.KEYS;

@@ -94,7 +94,7 @@ public record SystemServices(MachineLayout layout) {
       boolean isAlive = state.equals("running") || state.equals("start");
       if (!isAlive || retries.isOver()) {
         throw CommandFailure.failed(
-            "%1$s %2$s; see why with 'journalctl -u %1$s', then repeat this command"
+            "%1$s %2$s; see why with 'sealift doctor', then repeat this command"
                 .formatted(
                     service,
                     isAlive

@@ -76,6 +76,8 @@ record AccountAttacks(Scene scene) {
       POST /v1/regions {"region":"intruder"}
       POST /v1/regions/{region}/join-tokens {}
       GET /v1/regions/{region}/removal
+      GET /v1/regions/{region}/logs
+      POST /v1/regions/{region}/logs
       DELETE /v1/regions/{region}
       GET /v1/certificates
       POST /v1/regions/{region}/replace-machine

@@ -139,7 +139,12 @@ final class MessageTargets {
       // Coordinators, other agents and the command line call this address.
       var unused = HttpRequest.newBuilder(URI.create("https://" + agent.controlEndpoint()));
     }
-    return FuzzedEngine.agent(message);
+    var diagnoses = new LiveAgents().diagnoses();
+diagnoses.heard(message, Instant.EPOCH);
+for (var shown : diagnoses.of(message.region(), Instant.EPOCH).agents()) {
+assertThat(Stream.concat(shown.log().stream(), shown.checks().stream().map(DiagnosisApi.CheckJson::text))).allMatch(text -> text.matches("\"[^\"]*\"") && ForeignText.isPrintable(text));
+}
+return FuzzedEngine.agent(message);
   }
 
   private static CatalogEntry catalogEntry(byte[] input) throws MessageFormatException {

@@ -1,0 +1,47 @@
+import picocli.CommandLine.Command;
+import io.sealift.api.DiagnosisApi.AbsenceJson;
+import io.sealift.api.DiagnosisApi.AgentLogJson;
+import io.sealift.api.DiagnosisApi.RegionLogsJson;
+/** {@code region logs}: asks a site for its checks and its log. */
+@Command(name = "logs", description = {"Show a site's recent log, its doctor's result, and why it was away.", "For an offline site, shows the last result and its age.", "Administrators only."})
+public final class RegionLogs extends ClientCommand {
+  /** An agent that waits for its keys counts as offline, but it answers. */
+  private static final Duration OFFLINE_WAIT = Duration.ofSeconds(4);
+
+  @Parameters(paramLabel = "REGION", description = "The region to ask.")
+  private String region = "";
+
+  @Override
+  protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+    RegionId id = RegionOption.parse("REGION", region);
+    client.call(DiagnosisApi.REQUEST_REGION_LOGS.of(id));
+    long end = System.nanoTime() + OFFLINE_WAIT.toNanos();
+    Retries retries = new Retries(Backoff.REQUEST, Duration.ofMinutes(1));
+    RegionLogsJson logs;
+    do {
+      retries.pause();
+      logs = client.call(DiagnosisApi.GET_REGION_LOGS.of(id));
+    } while (!retries.isOver() && (logs.waiting() || (end - System.nanoTime() > 0 && logs.agents().stream().noneMatch(AgentLogJson::answered))));
+    if (logs.agents().isEmpty()) {
+      throw CommandFailure.failed("no agent of region %s has reported yet; run 'sealift doctor' on its machine".formatted(id));
+    }
+    printout.result(logs);
+    logs.agents().forEach(this::print);
+  }
+
+  /** The log is first, so that the result stays on the screen. */
+  private void print(AgentLogJson agent) {
+    printout.line("Agent %s of region %s reports this log:".formatted(agent.agentId(), region));
+    agent.log().forEach(printout::line);
+    printout.line("");
+    printout.line("It reports these checks. Text in quotation marks comes from the site.");
+    CheckLines.of(agent.checks()).forEach(printout::line);
+    printout.line("");
+    for (AbsenceJson away : agent.absences()) {
+      printout.line("Away from %s to %s: %s".formatted(away.from(), away.until(), away.reason()));
+    }
+    String state = agent.online() ? "has not answered; its link may be down, or it was asked too often" : "is offline";
+    printout.line(agent.answered() ? "Agent %s has answered just now.".formatted(agent.agentId())
+        : "Agent %s %s. This is its last result, from %s.".formatted(agent.agentId(), state, Amounts.age(agent.at(), Instant.now())));
+  }
+}

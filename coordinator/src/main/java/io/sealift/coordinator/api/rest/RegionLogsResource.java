@@ -1,0 +1,28 @@
+/** The checks and the recent log of a site. Only for administrators, because a log names the images of all accounts. */
+public record RegionLogsResource(KnownDiagnoses diagnoses) {
+  public void addTo(Routes routes) {
+    routes.get(DiagnosisApi.GET_REGION_LOGS, this::getRegionLogs).post(DiagnosisApi.REQUEST_REGION_LOGS, this::requestRegionLogs);
+  }
+
+  /** Shows the last checks and log that each agent of the region has sent, and why it was away. */
+  private Response getRegionLogs(Call call) {
+    return Response.ok(diagnoses.of(region(call), call.now()));
+  }
+
+  /** Asks the region's agents for new checks and their log. They have answered when {@code waiting} is false. */
+  private CompletionStage<Response> requestRegionLogs(Call call) {
+    RegionId region = region(call);
+    call.requireNoBody();
+    diagnoses.request(region, call.now());
+    return CompletableFuture.completedFuture(Response.empty());
+  }
+
+  private static RegionId region(Call call) {
+    call.requireAdministrator();
+    RegionId region = call.id("region", RegionId::new);
+    if (!call.read(state -> state.regions().contains(region))) {
+      throw RefusedException.notFound("region", "there is no region " + region).remedy("to see all regions", "region list");
+    }
+    return region;
+  }
+}

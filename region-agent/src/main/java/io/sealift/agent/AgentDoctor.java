@@ -1,0 +1,128 @@
+/** Runs an agent's diagnosis from before its start until its end, because a failed start needs it most. Thread-safe. */
+final class AgentDoctor implements DiagnosisSender.Patient {
+  /** An agent that has not joined after this time reports what it waits for. */
+  private static final Duration START = Duration.ofSeconds(20);
+  private static final Duration STEP = Duration.ofMillis(500);
+  private static final Duration SAVE = Duration.ofSeconds(5);
+
+  /** The parts of an agent that has opened its store. */
+  record Opened(KafkaReporter reporter, ClusterSession session, AgentServices services, CoordinatorTime time, Supplier<Optional<String>> whyNotReady) {}
+
+  private final RegionAgentSettings settings;
+  private final AgentStatus status;
+  private final AgentChecks checks;
+  private final Notebook notebook;
+  private final DiagnosisSender sender;
+  private final Schedule steps = new Schedule("diagnosis");
+  private final Schedule saves = new Schedule("notes");
+  private volatile Optional<Opened> opened = Optional.empty();
+  private volatile Optional<String> failure = Optional.empty();
+
+  AgentDoctor(RegionAgentSettings settings, AgentStatus status) {
+    this.settings = settings;
+    this.status = status;
+    this.checks = new AgentChecks(settings);
+    Redaction redaction = new Redaction();
+    this.notebook = new Notebook(checks.notesFile(), RecentLog.OF_PROCESS, () -> checks.teach(redaction), Clock.systemUTC());
+    this.sender = new DiagnosisSender(new AgentName(settings.region(), settings.agentId()), this, notebook);
+  }
+
+  void start() {
+    SteadyClock steady = new SteadyClock();
+    Instant late = steady.instant().plus(START);
+    steps.repeat(STEP, STEP, () -> {
+      boolean hasStarted = status.joined().isDone() || steady.instant().isAfter(late);
+      if (hasStarted && opened.map(parts -> parts.session().speaksForAgent()).orElse(true)) {
+        
+        sender.step(steady.instant());
+      }
+    });
+  }
+
+  void opened(Opened parts, MeterRegistry meters) {
+    opened = Optional.of(parts);
+    parts.session().observer = sender::heard;
+    saves.repeat(Duration.ZERO, SAVE, () -> {
+var sources = sources(parts);
+notebook.change(notes -> notes.withSources(sources));
+notebook.save(); });
+    Gauge.builder(MetricNames.AGENT_CLOCK_OFFSET, () -> parts.time().clockOffset().map(ahead -> (double) ahead.plusMillis(500).toSeconds()).orElse(Double.NaN)).baseUnit("seconds").register(meters);
+  }
+
+  /** The hub, or else the head office. Other sites may be behind NAT, which is no fault. */
+  private List<NetworkChecks.AgentAddress> sources(Opened parts) {
+    SourceAgents agents = parts.services().sources();
+    Optional<RegionId> hub = parts.services().directives().hub();
+    return agents.agents().regions().stream()
+        .filter(parts.services().directives()::fetchesFrom)
+        .flatMap(region -> agents.live(region).stream())
+        .filter(agent -> hub.isPresent() || settings.kafka().bootstrapServers().startsWith(agent.controlEndpoint().host() + ":"))
+        .limit(1)
+        .map(agent -> new NetworkChecks.AgentAddress(agent.region(), AgentPorts.of(agent), Optional.of(agent.blockEndpoint().port()), agent.certificateSha256()))
+        .toList();
+  }
+
+  @Override
+  public boolean isCutOff() {
+    return opened.filter(parts -> parts.session().isCutOff()).isPresent();
+  }
+
+  @Override
+  public List<CheckResult> checkMachine() throws InterruptedException {
+    Checklist list = new Checklist();
+    list.add(checks.ready(failure.or(opened.map(Opened::whyNotReady).orElse(status::whyNotReady))));
+    checks.startOnMachine(list);
+    list.add(MachineChecks.clock(opened.flatMap(parts -> parts.time().clockOffset())));
+    return list.results();
+  }
+
+  @Override
+  public List<CheckResult> checkNetwork() throws InterruptedException {
+    Checklist list = new Checklist();
+    checks.startOnNetwork(list, opened.map(this::sources).orElse(List.of()));
+    return list.results();
+  }
+
+  @Override
+  public boolean deliver(AgentMessage.SiteDiagnosed report) throws InterruptedException {
+    Optional<Opened> parts = opened;
+    if (parts.isPresent()) {
+      return parts.get().reporter().deliver(report);
+    }
+    // The producer would wait for a missing Kafka, and so delay the error of a failed start.
+if (checkNetwork().stream().anyMatch(result -> result.verdict() != CheckResult.Verdict.OK)) { return false; }
+try (KafkaReporter own = new KafkaReporter(settings.kafka(), settings.region())) {
+      return own.deliver(report);
+    }
+  }
+
+  /** Notes the agent's end. Must be called while its reporter is open. */
+  void close() {
+    steps.close();
+    saves.close();
+    if (opened.isPresent()) {
+      end(Optional.ofNullable(status.failure().getNow(null)));
+      opened = Optional.empty();
+    }
+  }
+
+  /** A second process with the agent's id, or data of another format, must leave no trace. */
+  void couldNotStart(Exception problem) {
+    if (failure.isEmpty() && !notebook.belongsToOther() && DataFormat.refusalIn(problem).isEmpty()) {
+      end(Optional.of(String.valueOf(problem.getMessage())));
+    }
+  }
+
+  private void end(Optional<String> reason) {
+    failure = reason;
+    try {
+      if (reason.isPresent()) {
+        sender.failed(reason.get());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    notebook.change(notes -> notes.withHasEnded(true));
+    notebook.save();
+  }
+}

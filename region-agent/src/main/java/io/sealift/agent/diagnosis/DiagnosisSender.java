@@ -1,0 +1,113 @@
+import io.sealift.protocol.AgentMessage.SiteDiagnosed;
+/**
+ * Decides when an agent checks itself and tells the head office. Checks of the network and reports cost traffic, so they need a reason and a budget. One thread calls {@link #step}; any thread may call the rest.
+ */
+public final class DiagnosisSender {
+  private static final Duration LOOK = Duration.ofMinutes(1);
+  private static final int UNASKED_LOG_CHARACTERS = 4_000;
+
+  /** About what the handshakes of one check of the network cost. */
+  private static final int NETWORK_BYTES = 24 << 10;
+
+  /** The agent that is diagnosed. */
+  public interface Patient {
+    boolean isCutOff();
+
+    /** The checks that cost no traffic. */
+    List<CheckResult> checkMachine() throws InterruptedException;
+
+    List<CheckResult> checkNetwork() throws InterruptedException;
+
+    /** Returns whether Kafka has taken the report. */
+    boolean deliver(SiteDiagnosed report) throws InterruptedException;
+  }
+
+  private final AgentName name;
+  private final Patient agent;
+  private final Notebook notebook;
+  private final SiteBudget asked = SiteBudget.ofLogs();
+  private final SiteBudget unasked = SiteBudget.ofChecks();
+  private volatile long wanted;
+  private long tried;
+  private Instant nextLook = Instant.MIN;
+  private Optional<List<String>> reportedFailures = Optional.empty();
+  private Optional<Instant> cutOffSince = Optional.empty();
+  private Optional<Quotation> cause = Optional.empty();
+
+  /** The first step reports, so that the head office has a result before anybody asks. */
+  public DiagnosisSender(AgentName name, Patient agent, Notebook notebook) {
+    this.name = name;
+    this.agent = agent;
+    this.notebook = notebook;
+    this.tried = notebook.current().answered();
+    this.wanted = tried;
+  }
+
+  /** Keeps only the last request, so a flood needs no memory. */
+  public void heard(ViewMessage message) {
+    if (message instanceof ViewMessage.DiagnosisWanted request) {
+      wanted = request.request();
+    }
+  }
+
+  /** Does what is due at this time of a steady clock. */
+  public void step(Instant steady) throws InterruptedException {
+    boolean isCutOff = agent.isCutOff();
+    long request = wanted;
+    if (isCutOff == cutOffSince.isPresent() && request == tried && steady.isBefore(nextLook)) {
+      return;
+    }
+    tried = request;
+    nextLook = steady.plus(LOOK);
+    if (isCutOff && cutOffSince.isEmpty()) {
+      cutOffSince = Optional.of(notebook.now());
+      reportedFailures = Optional.empty();
+      cause = pay(unasked, NETWORK_BYTES, steady) ? findCause() : Optional.empty();
+    }
+    cutOffSince.ifPresent(since -> notebook.change(notes -> notes.away(new AwayPeriod(AwayPeriod.Cause.LINK_DOWN, since, notebook.now(), cause))));
+    if (!isCutOff) {
+      cutOffSince = Optional.empty();
+      reportIfDue(request, steady);
+    }
+  }
+
+  private Optional<Quotation> findCause() throws InterruptedException {
+    Stream<CheckResult> own = agent.checkMachine().stream().filter(result -> Set.of("certificate", "clock").contains(result.check()));
+    return Stream.concat(agent.checkNetwork().stream(), own).filter(CheckResult::hasFailed).findFirst().map(result -> notebook.redaction().of(result).text());
+  }
+
+  private void reportIfDue(long request, Instant steady) throws InterruptedException {
+    List<CheckResult> checks = new ArrayList<>(agent.checkMachine());
+    var failures = Optional.of(checks.stream().filter(CheckResult::hasFailed).map(CheckResult::check).toList());
+    boolean isAsked = request != notebook.current().answered() && pay(asked, 0, steady);
+    if (!isAsked && (failures.equals(reportedFailures) || !pay(unasked, 0, steady))) {
+      return;
+    }
+    checks.addAll(agent.checkNetwork());
+    SiteDiagnosed report = report(request, checks, isAsked ? SiteDiagnosed.MAX_LOG_CHARACTERS : UNASKED_LOG_CHARACTERS);
+    if (pay(isAsked ? asked : unasked, NETWORK_BYTES + StrictJson.bytes(report).length, steady) && agent.deliver(report)) {
+      reportedFailures = failures;
+      notebook.change(notes -> notes.withAnswered(request).withReportedFailure(Optional.empty()));
+    }
+  }
+
+  private boolean pay(SiteBudget budget, int bytes, Instant steady) {
+    return budget.take(name.region().value(), bytes, steady.toEpochMilli());
+  }
+
+  private SiteDiagnosed report(long request, List<CheckResult> checks, int logCharacters) {
+    AgentNotes notes = notebook.current();
+    Redaction redaction = notebook.redaction();
+    return new SiteDiagnosed(name.agentId(), name.region(), request, Checklist.withoutConsequences(checks).stream().limit(SiteDiagnosed.MAX_CHECKS).map(redaction::of).toList(), notes.absences(), AgentNotes.tail(notes.log(), logCharacters));
+  }
+
+  /** Reports why the agent ends, because nobody can ask it afterwards. */
+  public void failed(String reason) throws InterruptedException {
+    Optional<Quotation> failure = Optional.of(notebook.redaction().quote(reason));
+    notebook.change(notes -> notes.withFailure(failure));
+    if (!failure.equals(notebook.current().reportedFailure()) && !agent.isCutOff()
+        && agent.deliver(report(wanted, agent.checkMachine(), UNASKED_LOG_CHARACTERS))) {
+      notebook.change(notes -> notes.withReportedFailure(failure));
+    }
+  }
+}

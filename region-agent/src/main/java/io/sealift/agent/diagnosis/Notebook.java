@@ -1,0 +1,69 @@
+/** Keeps an agent's notes in memory, and in their file while the disk allows that. Thread-safe. */
+public final class Notebook {
+  private static final Duration ALIVE = Duration.ofMinutes(1);
+
+  private final Optional<Path> file;
+  private final RecentLog log;
+  private final Supplier<Redaction> secrets;
+  private final InstantSource clock;
+  private final List<Quotation> earlierLog;
+  private List<String> lines = List.of();
+  private AgentNotes notes;
+  private Optional<AgentNotes> saved = Optional.empty();
+
+  /** Reads the notes of the last process, and writes nothing yet. */
+  public Notebook(Optional<Path> file, RecentLog log, Supplier<Redaction> secrets, InstantSource clock) {
+    this.file = file;
+    this.log = log;
+    this.secrets = secrets;
+    this.clock = clock;
+    boolean isWritable = file.map(Directories::of).filter(place -> Files.isWritable(place) && place.toFile().getUsableSpace() > 0).isPresent();
+    Instant now = now();
+    this.notes = file.flatMap(AgentNotes::read).map(last -> last.restarted(now, isWritable)).orElseGet(() -> AgentNotes.first(now));
+    this.earlierLog = notes.log();
+  }
+
+  Instant now() {
+    return clock.instant().truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  Redaction redaction() {
+    return secrets.get();
+  }
+
+  /** True for an agent that somebody starts by hand while its service runs. */
+  public boolean belongsToOther() {
+    return file.flatMap(AgentNotes::read).filter(AgentNotes::belongsToOther).isPresent();
+  }
+
+  public synchronized void change(UnaryOperator<AgentNotes> change) {
+    notes = change.apply(notes);
+  }
+
+  /** Returns the notes with the newest lines of the log. */
+  public synchronized AgentNotes current() {
+    List<String> newest = log.lines();
+    if (!newest.equals(lines)) {
+      lines = newest;
+      List<Quotation> all = Stream.concat(earlierLog.stream(), newest.stream().map(redaction()::quote)).toList();
+      notes = notes.withLog(AgentNotes.tail(all, AgentMessage.SiteDiagnosed.MAX_LOG_CHARACTERS));
+    }
+    return notes;
+  }
+
+  /** Writes the notes if they have changed, and otherwise once a minute. */
+  public synchronized void save() {
+    boolean isRecent = Duration.between(notes.aliveAt(), now()).abs().compareTo(ALIVE) < 0;
+    if (file.isEmpty() || (isRecent && saved.equals(Optional.of(current())))) {
+      return;
+    }
+    notes = current().withAliveAt(now());
+    saved = Optional.of(notes);
+    try {
+      AtomicFile.writePrivate(file.get(), StrictJson.bytes(notes));
+      Owners.inherit(file.get());
+    } catch (IOException e) {
+      // The check of this disk names the cause, and the log in memory still reaches the head office.
+    }
+  }
+}
