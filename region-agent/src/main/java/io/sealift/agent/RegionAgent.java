@@ -152,7 +152,7 @@ doctor.opened(new AgentDoctor.Opened(reporter, session, services, time, this::wh
         new AgentName(settings.region(), settings.agentId()),
         services.admission().identity().storeId(),
         StoreLock.stateDirectory(settings.storeDirectory(), settings.agentId()),
-        services.endpoints()::control);
+        services.endpoints()::ports);
   }
 
   private Kms keyService(RegionAgentSettings settings, Telemetry telemetry) {

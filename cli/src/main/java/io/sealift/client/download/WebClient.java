@@ -1,7 +1,9 @@
 package io.sealift.client.download;
 
+import io.sealift.http.WebRequest;
+import io.sealift.network.ProxyException;
 import io.sealift.client.HttpCall;
-import io.sealift.client.Proxies;
+import io.sealift.network.Proxies;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -159,7 +161,7 @@ public final class WebClient {
     String server;
     try {
       server = current.target().getHost() + proxies.route(current.target());
-      response = new HttpCall("GET", current.target(), all, trust(current), proxies, stall);
+      response = new HttpCall("GET", current.target(), all, WebRequest.Server.of(current.target(), trust(current), proxies), stall);
     } catch (IOException e) {
       throw CommandFailure.usage(reason(e), e);
     }
@@ -172,7 +174,7 @@ public final class WebClient {
       throw e;
     } catch (IOException e) {
       response.close();
-      String reason = "cannot reach %s: %s".formatted(server, reason(e));
+      String reason = e instanceof ProxyException ? reason(e) : "cannot reach %s: %s".formatted(server, reason(e));
       if (isUntrusted(e) || (!wasAnswered && isUnreachable(e))) {
         throw failure(ExitCode.FAILED, address, reason);
       }
@@ -200,7 +202,7 @@ public final class WebClient {
     return problem instanceof UnknownHostException
         || problem instanceof SSLException
         || problem instanceof ConnectException
-        || String.valueOf(problem.getMessage()).startsWith("Unable to tunnel");
+        || problem instanceof ProxyException;
   }
 
   private static String reason(IOException problem) {
@@ -214,10 +216,10 @@ public final class WebClient {
           + AUTHORITIES
           + " can name a PEM file with its authority";
     }
-    // Removes the query, because some messages of the JDK end with the whole URL.
+    
     return problem instanceof UnknownHostException
         ? "unknown host " + text
-        : text.replaceAll("(://[^?\\s]*)\\?\\S*", "$1");
+        : text;
   }
 
   /** Fails for any other status. The message has none of the server's text. */
