@@ -1,5 +1,6 @@
 package io.sealift.connection;
 
+import java.util.concurrent.Executors;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -20,14 +21,18 @@ import io.vertx.core.transport.Transport;
 public final class WatchedTransport {
   private WatchedTransport() {}
 
-  /** Creates a Vert.x. All its servers share these limits. */
+  /** Creates a Vert.x. All its servers share these limits. While it runs, the process keeps its idle connections alive. */
   public static Vertx vertx(VertxOptions options, ConnectionGuard.Limits limits) {
     ConnectionGuard guard = new ConnectionGuard(limits, Ticker.systemTicker());
     Transport wanted = options.getPreferNativeTransport() ? Transport.EPOLL : null;
     boolean isNative = wanted != null && wanted.available();
     Transport transport =
         new TransportInternal("watched", true, null, isNative ? epoll(guard) : nio(guard));
-    return Vertx.builder().withTransport(transport).with(options).build();
+    Vertx vertx = Vertx.builder().withTransport(transport).with(options).build();
+    vertx.setPeriodic(
+        OwnSockets.PERIOD.toMillis(),
+        timer -> vertx.executeBlocking(Executors.callable(OwnSockets::keepAlive), false));
+    return vertx;
   }
 
   private static NioTransport nio(ConnectionGuard guard) {

@@ -1,5 +1,6 @@
 package io.sealift.kafka;
 
+import io.sealift.network.PathFault;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.telemetry.MetricNames;
 import java.time.Duration;
@@ -19,6 +20,8 @@ public final class KafkaHealth {
   private static final long MEMORY_NANOS = Duration.ofSeconds(10).toNanos();
   private static final String KAFKA = "Kafka";
   private final Map<String, Problem> problems = new TreeMap<>();
+
+  private Optional<PathFault> path = Optional.empty();
 
   private record Problem(String reason, long reportedAt, boolean lasts) {}
 
@@ -59,11 +62,20 @@ public final class KafkaHealth {
     problems.remove(part);
   }
 
-  public void unreachable() {
-    report(KAFKA, "does not answer");
+  public synchronized void unreachable() {
+    report(KAFKA, "does not answer" + path.map(fault -> ": " + fault).orElse(""));
   }
 
-  public void reachable() {
+  /** Takes the result of a check of the path, and logs each new fault. */
+  synchronized void pathHas(Optional<PathFault> fault) {
+    if (fault.isPresent() && !fault.equals(path)) {
+      LOGGER.atWarn().addKeyValue("reason", KAFKA + ": " + fault.get()).log("problem with Kafka");
+    }
+    path = fault;
+  }
+
+  public synchronized void reachable() {
+    path = Optional.empty();
     resolved(KAFKA);
   }
 

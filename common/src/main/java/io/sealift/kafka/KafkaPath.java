@@ -1,5 +1,6 @@
 package io.sealift.kafka;
 
+import org.apache.kafka.common.KafkaException;
 import io.sealift.network.PathCheck;
 import io.sealift.network.PathFault;
 import io.sealift.network.PortKind;
@@ -16,7 +17,7 @@ public final class KafkaPath {
   /**
    * Empty if the path to one of the brokers is good.
    *
-   * @throws org.apache.kafka.common.KafkaException if the certificates cannot be read
+   * @throws KafkaException if the certificates cannot be read
    */
   public static Optional<PathFault> fault(KafkaSettings kafka) {
     Optional<SSLSocketFactory> tls = kafka.hasTls() ? Optional.of(tls(kafka)) : Optional.empty();
@@ -28,6 +29,17 @@ public final class KafkaPath {
       }
     }
     return fault;
+  }
+
+  /** Says so if the path has a fault that Kafka's clients would blame on the broker. */
+  public static Optional<String> hidden(KafkaSettings kafka) {
+    try {
+      return fault(kafka)
+          .filter(PathFault::isHidden)
+          .map(fault -> "cannot reach Kafka at %s: %s".formatted(kafka.bootstrapServers(), fault));
+    } catch (KafkaException unreadableCertificate) {
+      return Optional.empty();
+    }
   }
 
   private static SSLSocketFactory tls(KafkaSettings kafka) {

@@ -26,15 +26,20 @@ import org.slf4j.LoggerFactory;
  * Checks the topics of a role every two seconds: whether Kafka answers, and whether the topics
  * exist, are still the same and allow the role's access. Kafka's clients do not report this. If no
  * broker answers, they wait silently. If a topic was deleted and created again, they continue in
- * the middle. Has a thread.
+ * the middle. Has threads.
  */
 public final class TopicMonitor implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TopicMonitor.class);
   private static final Duration INTERVAL = Duration.ofSeconds(2);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** 90 seconds: often enough that a NAT router keeps the connection. */
-  private static final int RESTING_INTERVALS = 45;
+  /** Just under the five minutes after which the client closes an idle connection. */
+  private static final int RESTING_INTERVALS = 140;
+
+  private static final Duration PATH_INTERVAL = Duration.ofSeconds(15);
+
+  /** Five minutes. This monitor's small requests may pass where those of other clients stall. */
+  private static final int GOOD_PATH_INTERVALS = 20;
 
   private final KafkaHealth health;
   private final Supplier<Map<String, Set<AclOperation>>> wanted;
@@ -46,6 +51,8 @@ public final class TopicMonitor implements AutoCloseable {
   private final Schedule repeating = new Schedule("topic-monitor");
   private volatile BooleanSupplier isResting = () -> false;
   private int skipped;
+  private final Schedule pathChecks = new Schedule("kafka-path");
+  private int skippedPaths;
 
   private TopicMonitor(
       KafkaSettings settings,
@@ -76,12 +83,25 @@ public final class TopicMonitor implements AutoCloseable {
         new TopicMonitor(
             settings, health, () -> AccessRules.topicsOf(principal, regions.get()), recreated);
     watch.repeating.repeat(Duration.ZERO, INTERVAL, watch::look);
+    watch.pathChecks.repeat(PATH_INTERVAL, PATH_INTERVAL, () -> watch.checkPath(settings));
     return watch;
   }
 
   /** Checks only rarely while the condition is true. */
   public void restWhen(BooleanSupplier condition) {
     isResting = condition;
+  }
+
+  private void checkPath(KafkaSettings settings) {
+    if (health.isUnreachable()
+        || (!isResting.getAsBoolean() && ++skippedPaths >= GOOD_PATH_INTERVALS)) {
+      skippedPaths = 0;
+      try {
+        health.pathHas(KafkaPath.fault(settings));
+      } catch (KafkaException | IllegalArgumentException e) {
+        LOGGER.atDebug().setCause(e).log("the path to Kafka cannot be checked");
+      }
+    }
   }
 
   private void look() throws InterruptedException {
@@ -152,6 +172,7 @@ public final class TopicMonitor implements AutoCloseable {
   @Override
   public void close() {
     repeating.close();
+    pathChecks.close();
     admin.close(Duration.ofSeconds(1));
   }
 }

@@ -1,5 +1,6 @@
 package io.sealift.agent;
 
+import io.sealift.kafka.KafkaPath;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.backup.SiteBackups;
 import io.sealift.agent.intake.AddressListener;
@@ -255,7 +256,7 @@ final class ClusterSession {
         reader.awaitCaughtUp(CATCH_UP_TIMEOUT);
         return;
       } catch (TimeoutException e) {
-        status.waiting(health.problem().orElse("Kafka does not deliver its topics"));
+        status.waiting(KafkaPath.hidden(kafka).or(health::problem).orElse("Kafka does not deliver its topics"));
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.api;
 
+import io.sealift.connection.OwnSockets;
 import io.sealift.connection.PathAnswer;
 import io.sealift.network.PortKind;
 import io.sealift.config.Loopback;
@@ -304,7 +305,7 @@ public final class ApiServer implements AutoCloseable {
       throws IOException, InterruptedException {
     started.add(listener);
     try {
-      return await(listener.listen(port, host), START_SECONDS).actualPort();
+      return OwnSockets.limitPackets(await(listener.listen(port, host), START_SECONDS).actualPort());
     } catch (ExecutionException | TimeoutException e) {
       throw new IOException("cannot listen on %s:%d: %s".formatted(host, port, reason(e)), e);
     }

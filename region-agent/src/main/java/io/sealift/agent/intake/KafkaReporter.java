@@ -66,6 +66,9 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 10_000);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 10_000);
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 30_000);
+    // Each open connection and each renewal costs an idle site traffic. An error also renews.
+    properties.put(ProducerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG, 2 * AgentMessage.REST.toMillis());
+    properties.put(ProducerConfig.METADATA_MAX_AGE_CONFIG, AgentMessage.RESTING_REPEAT.toMillis());
     this.producer = SteadyClient.lazyProducer(properties);
   }
 

@@ -1,5 +1,6 @@
 package io.sealift.agent.server;
 
+import io.sealift.connection.OwnSockets;
 import io.sealift.connection.ConnectionGuard;
 import io.sealift.connection.WatchedTransport;
 import io.vertx.core.Future;
@@ -87,7 +88,7 @@ public abstract class HttpPort {
 
   /** Returns the port, which is a free one if 0 was given. */
   public Future<Integer> listen(String host, int port) {
-    return server.listen(port, host).map(HttpServer::actualPort);
+    return server.listen(port, host).map(HttpServer::actualPort).map(OwnSockets::limitPackets);
   }
 
   /** Refuses new requests from now on. Running ones may continue for at most {@code grace}. */

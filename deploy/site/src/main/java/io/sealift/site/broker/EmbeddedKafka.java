@@ -1,5 +1,6 @@
 package io.sealift.site.broker;
 
+import io.sealift.connection.OwnSockets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -123,6 +124,7 @@ public final class EmbeddedKafka implements AutoCloseable {
           new KafkaRaftServer(new KafkaConfig(settings, false), new SteadyTime(storage.data()));
       fresh.startup();
       server = fresh;
+      OwnSockets.limitPackets(port);
       KafkaSockets.install(fresh, connections);
       startedAt = System.nanoTime();
     } finally {

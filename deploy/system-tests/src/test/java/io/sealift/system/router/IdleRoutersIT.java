@@ -1,0 +1,65 @@
+package io.sealift.system.router;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Two idle sites: one behind a normal router, and one behind a router that forgets. */
+@EnabledIfSystemProperty(
+    named = "sealift.long",
+    matches = "true",
+    disabledReason = "runs with -Dsealift.long=true")
+class IdleRoutersIT {
+  /** It contains one of the checks that a resting agent makes every five minutes. */
+  private static final Duration WINDOW = Duration.ofMinutes(Long.getLong("sealift.minutes", 5));
+
+  private static final Duration UNTIL_REST = Duration.ofSeconds(150);
+  private static final String NORMAL = "normal";
+  private static final String FORGETFUL = "forgetful";
+
+  @Test
+  @Timeout(2 * 3600)
+  void anIdleSiteIsCheapAndStaysReachable(@TempDir Path work) throws IOException {
+    try (Routers routers = new Routers(work)) {
+      routers.startOffice();
+      routers.publish("web");
+      routers.net("site", NORMAL, 2);
+      routers.net("site", FORGETFUL, 3);
+      routers.net("forget", FORGETFUL, 30);
+      routers.join(NORMAL);
+      routers.join(FORGETFUL);
+      pass(UNTIL_REST);
+
+      int logged = routers.log(FORGETFUL, "region-agent").length();
+      double normal = -megabytesAMonth(routers, NORMAL);
+      double forgetful = -megabytesAMonth(routers, FORGETFUL);
+      pass(WINDOW);
+      normal += megabytesAMonth(routers, NORMAL);
+      forgetful += megabytesAMonth(routers, FORGETFUL);
+      System.out.printf("figure: MB a month: normal %.0f, forgetful %.0f%n", normal, forgetful);
+
+      assertThat(routers.on(Routers.OFFICE, "sealift status --json || true"))
+          .contains("problems")
+          .doesNotContain("NO_AGENT");
+      routers.on(Routers.OFFICE, "time timeout 90 sealift image copy web --to forgetful --wait");
+      assertThat(routers.log(FORGETFUL, "region-agent").substring(logged)).doesNotContain("WARN");
+      // The rest of the 250 and 500 MB is for hourly reports and daily probes.
+      assertThat(normal).isLessThan(220);
+      assertThat(forgetful).isLessThan(450);
+    }
+  }
+
+  private static double megabytesAMonth(Routers routers, String site) {
+    return Double.parseDouble(routers.net("bytes", site)) / 1e6 * Duration.ofDays(30).dividedBy(WINDOW);
+  }
+
+  private static void pass(Duration time) {
+    Awaitility.await().forever().pollDelay(time).until(() -> true);
+  }
+}

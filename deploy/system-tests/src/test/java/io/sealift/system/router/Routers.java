@@ -1,0 +1,126 @@
+package io.sealift.system.router;
+
+import io.sealift.system.process.SealiftProcess;
+import io.sealift.system.process.Shell;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/**
+ * A cluster whose machines are behind real routers. The script {@code routers/net} explains them.
+ * The head office's router forwards its ports, but not from the inside. Belongs to the test's
+ * thread.
+ */
+final class Routers implements AutoCloseable {
+  static final String OFFICE = "north";
+  static final Path FILES = Path.of("src/test/resources/routers").toAbsolutePath();
+  static final Duration TIMEOUT = Duration.ofMinutes(4);
+
+  private final Path work;
+  private final Process holder;
+
+  /** Skips the test where namespaces or nftables are not allowed. */
+  Routers(Path work) throws IOException {
+    assumeTrue(
+        Shell.exitCode("unshare", "--mount", "--net", "sh", "-c", "ip link && nft list tables") == 0,
+        "routers need root, ip and nft");
+    this.work = work;
+    SealiftProcess.install(work);
+    holder =
+        new ProcessBuilder(FILES + "/net", work.toString(), "open")
+            .redirectErrorStream(true)
+            .start();
+    assertThat(holder.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("open");
+  }
+
+  void startOffice() {
+    net("site", OFFICE, 1);
+    net("rule", OFFICE, "pre iifname wan tcp dport { 8080, 9092, 9102, 9103 } dnat to 192.168.1.10");
+    office("server init --host north.example --region north --dir site");
+    List.of("kafka", "coordinator", "region-agent").forEach(role -> start(OFFICE, role));
+    awaitLog(OFFICE, "region-agent", "ready agent");
+  }
+
+  /** Joins a machine as the region of its name, and waits for its agent. */
+  void join(String machine) {
+    on(machine, joinLine(machine));
+    start(machine, "region-agent");
+    awaitLog(machine, "region-agent", "ready agent");
+  }
+
+  String joinLine(String region) {
+    return find("sealift join [^\"]*", office("region add %s --json".formatted(region))) + " --dir site";
+  }
+
+  static String find(String pattern, String text) {
+    assertThat(text).containsPattern(pattern);
+    return Pattern.compile(pattern).matcher(text).results().findFirst().orElseThrow().group();
+  }
+
+  /** The quick compiler halves the processor time of a role that does so little. */
+  void start(String machine, String role) {
+    background(
+        machine,
+        role,
+        "env JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 sealift %1$s --config site/%1$s.properties"
+            .formatted(role));
+  }
+
+  void background(String machine, String name, String command) {
+    on(machine, ": >%2$s.log; %1$s >%2$s.log 2>&1 </dev/null & echo $! >%2$s.pid".formatted(command, name));
+  }
+
+  void awaitLog(String machine, String name, String text) {
+    Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(log(machine, name)).contains(text));
+  }
+
+  String log(String machine, String name) throws IOException {
+    return Files.readString(work.resolve(machine).resolve(name + ".log"));
+  }
+
+  /** Imports 2 MiB of new bytes at the head office. Each machine has them as ../NAME.raw. */
+  void publish(String name) {
+    on(OFFICE, "head -c 2M /dev/urandom >../%s.raw".formatted(name));
+    office("image import ../%1$s.raw --region north --name %1$s".formatted(name));
+  }
+
+  String office(String arguments) {
+    return on(OFFICE, "sealift " + arguments);
+  }
+
+  /** Runs shell commands, which must succeed, and returns their output. */
+  String on(String machine, String commands) {
+    String output = net("on", machine, commands);
+    System.out.printf("%s$ %s%n%s", machine, commands, output);
+    return output;
+  }
+
+  /** The same for a command that must fail. */
+  String failing(String machine, String command) {
+    return on(machine, "! " + command);
+  }
+
+  /** Runs a command of the script. */
+  String net(Object... arguments) {
+    return Shell.run(
+        Map.of(),
+        Stream.concat(Stream.of("timeout", TIMEOUT.toSeconds(), FILES + "/net", work), Stream.of(arguments))
+            .map(Object::toString)
+            .toArray(String[]::new));
+  }
+
+  @Override
+  public void close() throws IOException {
+    holder.getOutputStream().close();
+    holder.onExit().join();
+  }
+}
