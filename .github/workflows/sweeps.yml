@@ -34,6 +34,7 @@ jobs:
           - LongLinkIT
           - SiteTrafficIT
           - IdleSiteIT
+          - IdleRoutersIT
           - StoreSetupIT
           - UpIT
           - ComposeGuideIT

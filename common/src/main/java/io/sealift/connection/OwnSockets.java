@@ -23,16 +23,16 @@ public final class OwnSockets {
   static final Duration PERIOD = Duration.ofSeconds(10);
 
   /** Some routers forget a connection after 30 seconds. Each one costs 11 MB a month. */
-  static final int IDLE_SECONDS = 25;
+  private static final int IDLE_SECONDS = 25;
 
   /** For packets of 1,280 bytes, which pass every usual tunnel. It adds 0.7 % of headers. */
-  static final int SEGMENT_BYTES = 1_240;
+  private static final int SEGMENT_BYTES = 1_240;
 
   // Linux: <asm-generic/socket.h>, <netinet/in.h> and <linux/tcp.h>.
-  static final int SOL_SOCKET = 1;
-  static final int IPPROTO_TCP = 6;
-  static final int TCP_MAXSEG = 2;
-  static final int TCP_KEEPIDLE = 4;
+  private static final int SOL_SOCKET = 1;
+  private static final int IPPROTO_TCP = 6;
+  private static final int TCP_MAXSEG = 2;
+  private static final int TCP_KEEPIDLE = 4;
   private static final int TCP_KEEPINTVL = 5;
   private static final int TCP_KEEPCNT = 6;
   private static final int SO_ACCEPTCONN = 30;
@@ -51,7 +51,7 @@ public final class OwnSockets {
 
   /** Must not close the socket. It may have been closed meanwhile, and its number used again. */
   @FunctionalInterface
-  interface Change {
+  private interface Change {
     void of(Socket socket) throws IOException;
   }
 
@@ -95,7 +95,7 @@ public final class OwnSockets {
     return address != null && !address.getAddress().isLoopbackAddress();
   }
 
-  static void change(Change change) {
+  private static void change(Change change) {
     if (!Epoll.isAvailable()) {
       return;
     }

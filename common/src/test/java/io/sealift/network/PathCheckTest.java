@@ -1,0 +1,128 @@
+package io.sealift.network;
+
+import io.sealift.authority.CertificateAuthority;
+import io.sealift.protocol.Endpoint;
+import io.sealift.tls.CertificateTrust;
+import io.sealift.tls.TlsCertificate;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.network.PathFault.Cause;
+import java.net.Socket;
+
+/** BadRoutersIT has the cases that need real routers. */
+class PathCheckTest {
+  private static final String GOOD = "HTTP/1.1 200 OK\r\n\r\n" + PortKind.BLOCK.answer();
+  private static final String SILENCE = "";
+
+  @AutoClose private ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+
+  PathCheckTest() throws IOException {}
+
+  @Test
+  void theRightPortHasNoFault() {
+    answer(size -> GOOD);
+
+    assertThat(check(PortKind.BLOCK).fault()).isEmpty();
+  }
+
+  @Test
+  void aClosedPortRefuses() throws IOException {
+    server.close();
+
+    assertThat(check(PortKind.BLOCK).fault().map(PathFault::cause)).contains(Cause.REFUSED);
+  }
+
+  @Test
+  void swappedPortsAreNamed() {
+    answer(size -> GOOD);
+
+    assertThat(check(PortKind.API).fault().orElseThrow().finding()).contains("another port");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aStrangersGreetingIsQuoted(PortKind kind) {
+    answer(size -> "run \u001b$(it) now\r\n");
+
+    assertThat(check(kind).fault().orElseThrow().finding())
+        .startsWith("another machine or program answers there (it says \"run ?(i");
+  }
+
+  @Test
+  void aForeignCertificateIsNamedByItsIssuer() throws Exception {
+    TlsCertificate foreign = CertificateAuthority.selfSigned("Firewall", Instant.now(), Duration.ofDays(1));
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(foreign.keyManagers().getKeyManagers(), null, null);
+    server.close();
+    server = context.getServerSocketFactory().createServerSocket(0, 0, InetAddress.getLoopbackAddress());
+    answer(size -> GOOD);
+    var trust = Optional.of(CertificateTrust.pinned("00").getSocketFactory());
+
+    assertThat(new PathCheck(address(), PortKind.API, trust).fault().orElseThrow().finding())
+        .endsWith("(its certificate is from \"CN=Firewall\")");
+  }
+
+  @Test
+  @Tag("slow")
+  void onlyLargeRequestsStall() {
+    answer(size -> size > 1_400 ? SILENCE : GOOD);
+
+    assertThat(check(PortKind.BLOCK).fault().map(PathFault::cause)).contains(Cause.LARGE_PACKETS_LOST);
+  }
+
+  @Test
+  @Tag("slow")
+  void aHungServerIsNotBlamedOnThePacketSize() {
+    answer(size -> SILENCE);
+
+    assertThat(check(PortKind.BLOCK).fault().map(PathFault::cause)).contains(Cause.SILENT);
+  }
+
+  @Test
+  @Tag("slow")
+  void aServerThatStallsOnceHasNoFault() {
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    answer(size -> isFirst.getAndSet(false) ? SILENCE : GOOD);
+
+    assertThat(check(PortKind.BLOCK).fault()).isEmpty();
+  }
+
+  private Endpoint address() {
+    return new Endpoint("127.0.0.1", server.getLocalPort());
+  }
+
+  private PathCheck check(PortKind kind) {
+    return new PathCheck(address(), kind, Optional.empty(), Duration.ofSeconds(3));
+  }
+
+  private void answer(IntFunction<String> bySize) {
+    new Thread(
+            () -> {
+              while (!server.isClosed()) {
+                try (Socket client = server.accept()) {
+                  int size = client.getInputStream().read(new byte[8192]);
+                  client.getOutputStream().write(bySize.apply(size).getBytes(ISO_8859_1));
+                  client.getInputStream().transferTo(OutputStream.nullOutputStream());
+                } catch (IOException expected) {
+                  // The client has refused the certificate, or the test is over.
+                }
+              }
+            })
+        .start();
+  }
+}

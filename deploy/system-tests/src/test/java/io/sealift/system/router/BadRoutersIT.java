@@ -1,0 +1,182 @@
+package io.sealift.system.router;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Each bad network works, or a message names its fault. The head office has no hairpin, the shop's
+ * line loses packets above 1,400 bytes, and the runner is on a guest network.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(600)
+class BadRoutersIT {
+  private static final String SHOP = "shop";
+  private static final String RUNNER = "runner";
+  private static final String GUEST_ROUTER = "router-runner";
+  private static final String PUBLIC = "10.215.1.2";
+  private static final String LOGIN =
+      "sealift login https://north.example:8080 --ca ../north/site/tls/coordinator/ca.pem <../key.env";
+  private static final String LOST = "the path loses large packets";
+  private static final String OTHER = "another machine or program answers there";
+
+  @AutoClose private Routers routers;
+
+  @BeforeAll
+  @Timeout(600)
+  void start(@TempDir Path work) throws IOException {
+    routers = new Routers(work);
+    routers.startOffice();
+    routers.publish("web");
+    routers.office("account key-create administrator >../key.env");
+    routers.net("site", SHOP, 2);
+    routers.net("narrow", SHOP, 1400);
+    routers.net("resolve", SHOP, "10.215.1.99", PUBLIC);
+    routers.join(SHOP);
+    routers.net("site", RUNNER, 3);
+    routers.on(RUNNER, LOGIN);
+    routers.background(GUEST_ROUTER, "boxes", "python3 '%s/boxes.py'".formatted(Routers.FILES));
+    routers.awaitLog(GUEST_ROUTER, "boxes", "ready");
+  }
+
+  @AfterEach
+  void repair() {
+    routers.net("repair", RUNNER);
+    routers.net("resolve", RUNNER, PUBLIC);
+    routers.net("repair", SHOP);
+    routers.net("narrow", SHOP, 1400);
+  }
+
+  @Test
+  void theDoctorFindsAHeadOfficeWithoutHairpinHealthy() {
+    assertThat(routers.office("doctor --dir site")).contains("9092");
+  }
+
+  @Test
+  void aCopyAndTheLogCrossANarrowLineToANameWithADeadFirstAddress() {
+    routers.office("image copy web --to shop --wait");
+
+    assertThat(routers.office("region logs shop")).contains("INFO").doesNotContain("no result");
+    assertThat(routers.on(SHOP, "sealift doctor --dir site")).doesNotContain(LOST);
+  }
+
+  @Test
+  void anImportCrossesANarrowLineToANameWithADeadFirstAddress() {
+    routers.net("narrow", RUNNER, 1280);
+    routers.net("resolve", RUNNER, "10.215.1.99", PUBLIC);
+
+    routers.on(RUNNER, roundTrip("narrow"));
+  }
+
+  @Test
+  void aRunnerImportsAndExportsThroughAProxy() {
+    routers.net("rule", RUNNER, "via drop");
+
+    routers.on(
+        RUNNER, "export HTTPS_PROXY=http://192.168.3.1:3128; sealift doctor; " + roundTrip("proxied"));
+  }
+
+  private static String roundTrip(String name) {
+    return """
+        head -c 1M /dev/urandom >NAME.raw
+        sealift image import NAME.raw --region north --name NAME
+        sealift image export NAME --region north -o NAME-back.raw
+        cmp NAME.raw NAME-back.raw
+        """
+        .replace("NAME", name);
+  }
+
+  @Test
+  void aSiteOnAVpnServesItsLan() {
+    routers.net("site", "vpn", 4);
+    routers.net("host", "pve", "vpn", 4);
+    routers.net("tunnel", Routers.OFFICE, "vpn");
+    routers.net("resolve", "vpn", "100.64.0.1");
+    routers.join("vpn");
+    routers.office("image copy web --to vpn --wait");
+
+    routers.on("pve", LOGIN);
+    routers.on("pve", "sealift image export web --region vpn -o web.raw; cmp web.raw ../web.raw");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lan", "wan"})
+  void theDoctorNamesLostPacketsInEitherDirection(String from) {
+    routers.net("rule", SHOP, "via iifname %s meta length gt 1100 drop".formatted(from));
+
+    assertThat(routers.failing(SHOP, "sealift doctor --dir site")).containsPattern("9092.*" + LOST);
+  }
+
+  @Test
+  void aWaitingCopyNamesLostPackets() {
+    routers.publish("mail");
+    routers.net("rule", SHOP, "via tcp sport { 9102, 9103 } meta length gt 1100 drop");
+    routers.office("image copy mail --to shop");
+
+    Awaitility.await()
+        .atMost(Routers.TIMEOUT)
+        .pollInterval(Duration.ofSeconds(15))
+        .untilAsserted(() -> assertThat(routers.office("status || true")).contains(LOST));
+  }
+
+  @Test
+  void anAgentLogsThatALoginPageAnswersForKafka() {
+    routers.on(RUNNER, routers.joinLine("guest"));
+    routers.net("rule", RUNNER, "pre iifname lan tcp dport 9092 redirect to :8000");
+    routers.start(RUNNER, "region-agent");
+
+    routers.awaitLog(RUNNER, "region-agent", OTHER);
+    routers.on(RUNNER, "kill -KILL $(cat region-agent.pid)");
+  }
+
+  @Test
+  void aLoginPageIsNamed() {
+    String join = routers.joinLine("lobby") + "-2";
+    routers.net("rule", RUNNER, "pre iifname lan tcp dport 8080 redirect to :8000");
+
+    assertThat(routers.failing(RUNNER, join)).contains(OTHER);
+    assertThat(routers.failing(RUNNER, "sealift doctor")).contains(OTHER);
+  }
+
+  @Test
+  void aBoxThatAcceptsEveryConnectionIsNamed() {
+    routers.net("rule", RUNNER, "pre iifname lan ip protocol tcp redirect to :8001");
+
+    assertThat(routers.failing(RUNNER, "sealift doctor")).contains(OTHER, "every port");
+  }
+
+  @Test
+  void anImportNamesALoginPageAtTheBlockPort() {
+    routers.net("rule", RUNNER, "pre iifname lan tcp dport BLOCKPORT redirect to :8000");
+    routers.on(RUNNER, "head -c 1M /dev/urandom >held.raw");
+    routers.background(RUNNER, "import", "sealift image import held.raw --region north --name held");
+
+    routers.awaitLog(RUNNER, "import", OTHER);
+    routers.on(RUNNER, "kill -KILL $(cat import.pid) || true");
+  }
+
+
+  /** IdleRoutersIT shows the effect, but takes minutes. Linux itself would wait for two hours. */
+  @Test
+  void anAgentKeepsItsConnectionsAlive() {
+    Awaitility.await()
+        .atMost(Routers.TIMEOUT)
+        .pollInterval(Duration.ofSeconds(2))
+        .untilAsserted(
+            () ->
+                assertThat(routers.on(SHOP, "ss -Htno state established dport 9092"))
+                    .containsPattern("keepalive,[12]\\dsec")
+                    .doesNotContain("min"));
+  }
+}
