@@ -1,5 +1,6 @@
 package io.sealift.site.broker;
 
+import io.sealift.connection.OwnSockets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -124,6 +125,7 @@ localPort.ifPresent(local -> BrokerSettings.addLocalListener(settings, local));
           new KafkaRaftServer(new KafkaConfig(settings, false), new SteadyTime(storage.data()));
       fresh.startup();
       server = fresh;
+      OwnSockets.limitPackets(port);
       KafkaSockets.install(fresh, connections);
       startedAt = System.nanoTime();
     } finally {
