@@ -1,5 +1,6 @@
 package io.sealift.cli;
 
+import io.sealift.cli.command.region.RegionLogs;
 import static io.sealift.api.AccountApi.REMOVE_WEBHOOK;
 import static io.sealift.api.AccountApi.TEST_WEBHOOK;
 

@@ -143,6 +143,11 @@ public final class ApiClient {
 
   public Proxies proxies() { return proxies; }
 
+public WebRequest.Server server() throws IOException {
+WebRequest.Server server = WebRequest.Server.of(endpoint(), trust, proxies);
+// An anonymous client may trust everybody, so it could not tell whether this machine is meant.
+return settings.authorities().isPresent() ? server.orThisMachine() : server; }
+
 public URI endpoint() {
     return settings.endpoint();
   }
@@ -245,9 +250,7 @@ public URI endpoint() {
             settings.accessKey(),
             date,
             UUID.randomUUID().toString()));
-    WebRequest.Server server = WebRequest.Server.of(uri, trust, proxies);
-// An anonymous client may trust everybody, so it could not tell whether this machine is meant.
-HttpCall call = new HttpCall(method, uri, headers, settings.authorities().isPresent() ? server.orThisMachine() : server, timeout);
+    HttpCall call = new HttpCall(method, uri, headers, server(), timeout);
     if (!outage.isReached()) {
       Duration limit = outage.connectLimit();
       call.reachingWithin(limit).connectingWithin(limit.multipliedBy(Outage.load()));

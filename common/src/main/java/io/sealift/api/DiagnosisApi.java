@@ -1,3 +1,14 @@
+package io.sealift.api;
+
+import io.sealift.model.AgentId;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.AwayPeriod;
+import io.sealift.protocol.CheckResult;
+import io.sealift.protocol.Quotation;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 /** The doctor's results and the logs of sites. A site's own texts are in quotation marks, because it may be hostile. */
 @SuppressWarnings("MissingSummary") // The routes say what each record is for.
 public final class DiagnosisApi {

@@ -1,3 +1,25 @@
+package io.sealift.doctor;
+
+import io.sealift.file.Directories;
+import io.sealift.protocol.CheckResult;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 /** Runs checks at the same time, so that a dead link or disk costs one time limit. Confined to one thread. */
 public final class Checklist {
   private static final Duration LIMIT = Duration.ofSeconds(40);

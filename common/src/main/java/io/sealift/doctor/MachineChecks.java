@@ -1,3 +1,21 @@
+package io.sealift.doctor;
+
+import io.sealift.config.ByteSize;
+import io.sealift.file.DiskReserve;
+import io.sealift.protocol.CheckResult;
+import io.sealift.tls.Expiry;
+import io.sealift.tls.Pem;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.Optional;
 import java.nio.file.AccessMode;
 /** Checks of a machine's disks, certificates and clock. They send and write nothing. */
 public final class MachineChecks {

@@ -1,3 +1,30 @@
+package io.sealift.doctor;
+
+import io.sealift.delta.LinkSpeed.Way;
+import io.sealift.kafka.KafkaPath;
+import io.sealift.kafka.KafkaSettings;
+import io.sealift.model.RegionId;
+import io.sealift.network.AgentPorts;
+import io.sealift.network.Dialed;
+import io.sealift.network.Dialer;
+import io.sealift.network.PathCheck;
+import io.sealift.network.PathFault;
+import io.sealift.network.PortKind;
+import io.sealift.network.ProxyException;
+import io.sealift.protocol.CheckResult;
+import io.sealift.tls.CertificateTrust;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSocketFactory;
 import io.sealift.network.PathFault.Cause;
 import io.sealift.network.Proxies;
 /** Turns the diagnosis of a path into the doctor's lines: name, port and packet size. */
@@ -71,7 +98,7 @@ public final class NetworkChecks {
     return lines(what, path.server().toString(), path.fault().or(() -> Optional.of(new PathFault(Cause.OTHER_MACHINE, String.valueOf(failure.getMessage())))));
   }
 
-  private static CheckResult refusedByProxy(String what, IOException failure) {
+  public static CheckResult refusedByProxy(String what, IOException failure) {
     return CheckResult.failed("port", "cannot reach %s: %s".formatted(what, failure.getMessage()), "check HTTPS_PROXY and NO_PROXY, and the ports that the proxy allows");
   }
 

@@ -1,3 +1,17 @@
+package io.sealift.doctor;
+
+import io.sealift.protocol.CheckResult;
+import io.sealift.protocol.Quotation;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 /**
  * Removes secrets from text that leaves the machine. Sealift logs none, but a library or a server may repeat one in an error. A secret is found by its value if the machine has it, and otherwise by its form. Thread-safe.
  */

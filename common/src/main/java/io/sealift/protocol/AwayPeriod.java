@@ -1,3 +1,8 @@
+package io.sealift.protocol;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
 /** A time in which an agent had no contact with the head office, by the site's clock. */
 public record AwayPeriod(Cause cause, Instant from, Instant until, Optional<Quotation> detail) {
   private static final Instant LAST = Instant.parse("9999-01-01T00:00:00Z");

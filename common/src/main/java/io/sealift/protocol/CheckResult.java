@@ -1,3 +1,6 @@
+package io.sealift.protocol;
+
+import java.util.Optional;
 /**
  * One line of the doctor. Its texts are quotations, because a site sends them to the head office.
  *

@@ -39,10 +39,13 @@ public final class HostApi {
    * @param alone present while no coordinator is heard
    */
   public record Greeting(
-      String certificateSha256, String signature, String challenge, Optional<Alone> alone) {
+      String certificateSha256, String signature, String challenge, Optional<Alone> alone, Optional<Integer> blockPort) {
     private static final String PURPOSE = "sealift/1/agent-certificate";
 
-    public static String sign(TextSigner agent, RegionId region, String certificateSha256) {
+    /** The doctor needs this port before any transfer. */
+public Greeting withBlockPort(int port) { return new Greeting(certificateSha256, signature, challenge, alone, Optional.of(port)); }
+
+public static String sign(TextSigner agent, RegionId region, String certificateSha256) {
       return agent.sign(PURPOSE, region + "\n" + certificateSha256);
     }
 

@@ -1,5 +1,9 @@
 package io.sealift.protocol;
 
+import io.sealift.model.AgentId;
+import io.sealift.model.RegionId;
+import java.time.Instant;
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 

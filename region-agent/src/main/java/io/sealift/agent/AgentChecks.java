@@ -1,3 +1,19 @@
+package io.sealift.agent;
+
+import io.sealift.agent.kms.vault.VaultSettings;
+import io.sealift.agent.store.s3.BucketSettings;
+import io.sealift.doctor.Checklist;
+import io.sealift.doctor.MachineChecks;
+import io.sealift.doctor.NetworkChecks;
+import io.sealift.doctor.Redaction;
+import io.sealift.file.Directories;
+import io.sealift.protocol.CheckResult;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import io.sealift.network.Proxies;
 /** The checks that follow from an agent's settings. The doctor and the agent itself run them. */
 public record AgentChecks(RegionAgentSettings settings) {

@@ -1,3 +1,32 @@
+package io.sealift.agent;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.agent.diagnosis.DiagnosisSender;
+import io.sealift.agent.diagnosis.Notebook;
+import io.sealift.agent.intake.KafkaReporter;
+import io.sealift.agent.transfer.SourceAgents;
+import io.sealift.doctor.Checklist;
+import io.sealift.doctor.MachineChecks;
+import io.sealift.doctor.NetworkChecks;
+import io.sealift.doctor.RecentLog;
+import io.sealift.doctor.Redaction;
+import io.sealift.file.DataFormat;
+import io.sealift.model.AgentName;
+import io.sealift.model.RegionId;
+import io.sealift.network.AgentPorts;
+import io.sealift.protocol.AgentMessage;
+import io.sealift.protocol.CheckResult;
+import io.sealift.schedule.Schedule;
+import io.sealift.schedule.SteadyClock;
+import io.sealift.telemetry.MetricNames;
+import io.sealift.ticket.CoordinatorTime;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 /** Runs an agent's diagnosis from before its start until its end, because a failed start needs it most. Thread-safe. */
 final class AgentDoctor implements DiagnosisSender.Patient {
   /** An agent that has not joined after this time reports what it waits for. */

@@ -1,5 +1,6 @@
 package io.sealift.agent;
 
+import java.util.function.Consumer;
 import io.sealift.kafka.KafkaPath;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.backup.SiteBackups;

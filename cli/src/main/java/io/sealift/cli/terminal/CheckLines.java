@@ -1,3 +1,9 @@
+package io.sealift.cli.terminal;
+
+import io.sealift.api.DiagnosisApi;
+import io.sealift.protocol.CheckResult;
+import java.util.ArrayList;
+import java.util.List;
 /** Prints the doctor's result. It is no table, because a narrow terminal must not cut a cause or a remedy. */
 public final class CheckLines {
   private static final String LINE = "%-11s  %-11s  %s";

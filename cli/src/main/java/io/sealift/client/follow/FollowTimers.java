@@ -1,5 +1,6 @@
 package io.sealift.client.follow;
 
+import io.sealift.client.ClusterFinder;
 import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ShellWord;

@@ -1,5 +1,7 @@
 package io.sealift.client.site;
 
+import io.sealift.client.ApiClient;
+import io.sealift.model.RegionId;
 import io.sealift.network.Proxies;
 import io.sealift.api.ApiRoute;
 import io.sealift.api.ImageJson;
@@ -51,7 +53,11 @@ this.proxies = proxies;
     this.notes = notes;
   }
 
-  public String region() {
+  /** Returns the greeting of an agent that has proved its region. Saves nothing. */
+public static HostApi.Greeting greet(RegionId region, SiteAgentJson agent, ApiClient client) throws IOException, InterruptedException {
+return SiteConnection.greet(region, agent, client.accessKey(), client.proxies()).greeting(); }
+
+public String region() {
     return saved.region().value();
   }
 

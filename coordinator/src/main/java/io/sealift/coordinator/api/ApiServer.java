@@ -1,5 +1,6 @@
 package io.sealift.coordinator.api;
 
+import io.sealift.coordinator.api.rest.RegionLogsResource;
 import io.sealift.connection.OwnSockets;
 import io.sealift.connection.PathAnswer;
 import io.sealift.network.PortKind;

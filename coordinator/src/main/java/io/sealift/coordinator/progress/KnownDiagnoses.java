@@ -1,3 +1,26 @@
+package io.sealift.coordinator.progress;
+
+import io.sealift.api.Open;
+import io.sealift.backup.JsonFile;
+import io.sealift.file.Directories;
+import io.sealift.model.AgentName;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.AgentMessage;
+import io.sealift.protocol.AwayPeriod;
+import io.sealift.protocol.Quotation;
+import io.sealift.schedule.Schedule;
+import io.sealift.view.ViewMessage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import io.sealift.protocol.AgentMessage.SiteDiagnosed;
 import io.sealift.api.DiagnosisApi.AbsenceJson;
 import io.sealift.api.DiagnosisApi.AgentLogJson;

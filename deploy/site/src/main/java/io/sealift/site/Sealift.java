@@ -1,5 +1,6 @@
 package io.sealift.site;
 
+import io.sealift.site.doctor.DoctorCommand;
 import io.sealift.cli.CommandGroup;
 import io.sealift.cli.CommandTree;
 import io.sealift.site.restore.RestoreCommand;

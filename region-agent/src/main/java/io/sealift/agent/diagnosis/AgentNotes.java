@@ -1,3 +1,19 @@
+package io.sealift.agent.diagnosis;
+
+import io.sealift.backup.JsonFile;
+import io.sealift.doctor.NetworkChecks;
+import io.sealift.file.BootId;
+import io.sealift.protocol.AgentMessage;
+import io.sealift.protocol.AwayPeriod;
+import io.sealift.protocol.Quotation;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
 import io.sealift.protocol.AwayPeriod.Cause;
 /**
  * What an agent keeps for its next start and for the doctor. The file has no secret, and may be deleted.

@@ -1,3 +1,21 @@
+package io.sealift.agent.diagnosis;
+
+import io.sealift.doctor.Checklist;
+import io.sealift.doctor.Redaction;
+import io.sealift.kafka.SiteBudget;
+import io.sealift.model.AgentName;
+import io.sealift.protocol.AwayPeriod;
+import io.sealift.protocol.CheckResult;
+import io.sealift.protocol.Quotation;
+import io.sealift.protocol.StrictJson;
+import io.sealift.view.ViewMessage;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import io.sealift.protocol.AgentMessage.SiteDiagnosed;
 /**
  * Decides when an agent checks itself and tells the head office. Checks of the network and reports cost traffic, so they need a reason and a budget. One thread calls {@link #step}; any thread may call the rest.

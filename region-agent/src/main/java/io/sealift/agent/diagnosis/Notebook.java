@@ -1,3 +1,25 @@
+package io.sealift.agent.diagnosis;
+
+import io.sealift.doctor.RecentLog;
+import io.sealift.doctor.Redaction;
+import io.sealift.file.AtomicFile;
+import io.sealift.file.Directories;
+import io.sealift.file.Owners;
+import io.sealift.protocol.AgentMessage;
+import io.sealift.protocol.Quotation;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 /** Keeps an agent's notes in memory, and in their file while the disk allows that. Thread-safe. */
 public final class Notebook {
   private static final Duration ALIVE = Duration.ofMinutes(1);

@@ -109,7 +109,7 @@ public final class ControlServer extends HttpPort {
           request, answers, body -> handlers.keyTrials.handle(request, body, answers.trace()));
 
     } else if (HostHandler.matches(HostApi.GREET, request)) {
-      answers.jsonOf(() -> StrictJson.text(handlers.hosts.greet(certificateSha256)));
+      answers.jsonOf(() -> StrictJson.text(handlers.hosts.greet(certificateSha256).withBlockPort(blockPort.get().port())));
     } else if (HostHandler.isPost(request)) {
       answerShort(
           request,

@@ -1,3 +1,19 @@
+package io.sealift.cli.command.region;
+
+import io.sealift.api.DiagnosisApi;
+import io.sealift.cli.argument.RegionOption;
+import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.CheckLines;
+import io.sealift.client.ApiClient;
+import io.sealift.client.report.Amounts;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.model.RegionId;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Command;
 import io.sealift.api.DiagnosisApi.AbsenceJson;
 import io.sealift.api.DiagnosisApi.AgentLogJson;

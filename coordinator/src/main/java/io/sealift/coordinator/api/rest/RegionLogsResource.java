@@ -1,3 +1,14 @@
+package io.sealift.coordinator.api.rest;
+
+import io.sealift.api.DiagnosisApi;
+import io.sealift.api.RefusedException;
+import io.sealift.coordinator.api.http.Call;
+import io.sealift.coordinator.api.http.Response;
+import io.sealift.coordinator.api.http.Routes;
+import io.sealift.coordinator.progress.KnownDiagnoses;
+import io.sealift.model.RegionId;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 /** The checks and the recent log of a site. Only for administrators, because a log names the images of all accounts. */
 public record RegionLogsResource(KnownDiagnoses diagnoses) {
   public void addTo(Routes routes) {

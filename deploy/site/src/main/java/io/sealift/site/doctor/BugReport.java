@@ -1,3 +1,29 @@
+package io.sealift.site.doctor;
+
+import io.sealift.agent.diagnosis.AgentNotes;
+import io.sealift.cli.help.VersionCommand;
+import io.sealift.config.ConfigKey;
+import io.sealift.config.ConfigType;
+import io.sealift.config.ConfigValues;
+import io.sealift.doctor.Redaction;
+import io.sealift.file.Owners;
+import io.sealift.kafka.KafkaSettings;
+import io.sealift.model.AgentId;
+import io.sealift.network.MachineAddresses;
+import io.sealift.protocol.ForeignText;
+import io.sealift.protocol.Quotation;
+import io.sealift.site.layout.Role;
+import io.sealift.site.layout.TrialLayout;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 /** The text of {@code doctor --report}. It copies no file, and all of it passes the redaction. Confined to one thread. */
 final class BugReport {
   /** Other free text may be a secret, as a command that prints a password. */

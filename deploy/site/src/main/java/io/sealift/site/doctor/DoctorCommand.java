@@ -1,3 +1,36 @@
+package io.sealift.site.doctor;
+
+import io.sealift.cli.command.Subcommand;
+import io.sealift.cli.terminal.CheckLines;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.ClusterFinder;
+import io.sealift.client.SavedContexts;
+import io.sealift.client.follow.FollowTimers;
+import io.sealift.client.follow.LastPass;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.ShellWord;
+import io.sealift.doctor.Checklist;
+import io.sealift.doctor.MachineChecks;
+import io.sealift.file.AtomicFile;
+import io.sealift.file.Directories;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.CheckResult;
+import io.sealift.protocol.Quotation;
+import io.sealift.site.layout.MachineLayout;
+import io.sealift.site.layout.TrialLayout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Command;
 import io.sealift.api.DiagnosisApi.CheckJson;
 /** {@code doctor}: finds the roles, timers and logins of this machine, and checks each. */

@@ -1,3 +1,25 @@
+package io.sealift.site.doctor;
+
+import io.sealift.client.HttpCall;
+import io.sealift.client.report.ShellWord;
+import io.sealift.doctor.NetworkChecks;
+import io.sealift.http.WebRequest;
+import io.sealift.network.PathCheck;
+import io.sealift.network.PathFault;
+import io.sealift.network.PortKind;
+import io.sealift.protocol.CheckResult;
+import io.sealift.protocol.Endpoint;
+import io.sealift.site.layout.MachineLayout;
+import io.sealift.site.layout.Role;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import io.sealift.network.Proxies;
 /**
  * A role on this machine, as its ports show it. So the check also works without systemd.
@@ -20,7 +42,7 @@ record LocalService(Role role, Optional<Path> file, List<PathCheck> ports) {
   /** Asks for a page that needs no login. */
   static HttpCall.Answer get(String bindHost, int port, boolean hasTls, String path) throws IOException, InterruptedException {
     URI url = URI.create((hasTls ? "https://" : "http://") + here(bindHost, port) + path);
-    try (HttpCall call = new HttpCall("GET", url, Map.of(), Optional.of(NetworkChecks.anyCertificate()), Proxies.NONE, TIMEOUT)) {
+    try (HttpCall call = new HttpCall("GET", url, Map.of(), WebRequest.Server.of(url, Optional.of(NetworkChecks.anyCertificate()), Proxies.NONE), TIMEOUT)) {
       return call.send(new byte[0], MAX_ANSWER_BYTES);
     }
   }

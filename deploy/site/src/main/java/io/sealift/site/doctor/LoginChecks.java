@@ -1,4 +1,34 @@
-import io.sealift.network.Proxies;
+package io.sealift.site.doctor;
+
+import io.sealift.api.Reason;
+import io.sealift.api.RegionApi;
+import io.sealift.api.SitesJson;
+import io.sealift.client.ApiClient;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.RestFailure;
+import io.sealift.client.site.SavedSites;
+import io.sealift.client.site.Site;
+import io.sealift.delta.LinkSpeed.Way;
+import io.sealift.doctor.Checklist;
+import io.sealift.doctor.NetworkChecks;
+import io.sealift.http.WebRequest;
+import io.sealift.model.RegionId;
+import io.sealift.network.AgentPorts;
+import io.sealift.network.Dialed;
+import io.sealift.network.Dialer;
+import io.sealift.network.PathCheck;
+import io.sealift.network.PortKind;
+import io.sealift.protocol.CheckResult;
+import io.sealift.view.HostApi;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
 import io.sealift.api.SitesJson.SiteAgentJson;
 /**
  * Checks one login: the API, the access key, and the agents that it may use.
@@ -12,8 +42,8 @@ record LoginChecks(ClientSettings settings, Map<String, String> environment, Opt
     ApiClient client = new ApiClient(settings, TIMEOUT).withProxyOf(environment);
     Map<RegionId, List<SiteAgentJson>> sites = new TreeMap<>();
     new SavedSites(client, environment).known().ifPresent(known -> known.sites().forEach(site -> sites.put(site.region(), site.agents())));
-    List<CheckResult> results = new ArrayList<>(api());
-    List<AgentJson> agents = new ArrayList<>();
+    List<CheckResult> results = new ArrayList<>(api(client.server()));
+    
     String key = "access key " + settings.accessKey().id();
     if (results.stream().anyMatch(CheckResult::hasFailed)) {
       results.add(CheckResult.notChecked("login", key));
@@ -23,9 +53,9 @@ record LoginChecks(ClientSettings settings, Map<String, String> environment, Opt
         sites.clear();
         answer.sites().forEach(site -> sites.put(site.region(), site.agents()));
         results.add(CheckResult.ok("login", "%s works for account %s".formatted(key, answer.session().accountId())));
-        agents.addAll(agents(client));
+        results.add(CheckResult.ok("clock", "is close enough to the API's for signed requests"));
       } catch (IOException e) {
-        results.add(e instanceof RestFailure refusal && refusal.is(Reason.STALE_DATE)
+        results.add(e instanceof RestFailure refusal && refusal.is(Reason.OUT_OF_TIME)
             ? CheckResult.failed("clock", refusal.reason(), "timedatectl set-ntp true")
             : CheckResult.failed("login", key + ": " + e.getMessage(), "check the address and the key, or run: sealift login"));
       }
@@ -36,7 +66,7 @@ record LoginChecks(ClientSettings settings, Map<String, String> environment, Opt
     sites.forEach((region, ofRegion) -> ofRegion.forEach(agent -> {
       boolean isNeeded = agent.endpoint().host().equals(settings.endpoint().getHost()) ? !hasFailed : sites.size() == 1;
       list.startAll("port", region + " at " + agent.endpoint(), () -> {
-        List<CheckResult> lines = site(client, region, agent, agents);
+        List<CheckResult> lines = site(client, region, agent);
         return isNeeded ? lines : optional(lines);
       });
     }));
@@ -44,35 +74,31 @@ record LoginChecks(ClientSettings settings, Map<String, String> environment, Opt
     return results;
   }
 
-  private List<CheckResult> api() throws IOException {
-    URI url = settings.endpoint();
-    Optional<SSLSocketFactory> tls = Optional.empty();
-    if (url.getScheme().equals("https")) {
-      // The call that follows judges the certificate, as every command does.
-      tls = Optional.of(NetworkChecks.anyCertificate());
-    }
-    Dialer dialer = Dialer.of(url, new Proxies(environment));
-    return NetworkChecks.along(dialer.ways().get(0), "the API", PortKind.API, tls);
-  }
+  private List<CheckResult> api(WebRequest.Server server) {
+Dialer dialer = server.dialer();
+Way way;
+try (Dialed dialed = server.trust().isPresent() ? dialer.openTls(server.trust().get(), TIMEOUT, TIMEOUT) : dialer.open(TIMEOUT)) {
+ way = dialed.way();
+} catch (IOException e) {
+ boolean hasProxy = dialer.ways().get(0).proxy().isPresent();
+ if (ApiClient.isUntrusted(e) && (hasProxy || settings.authorities().isEmpty())) {
+  return List.of(CheckResult.failed("certificate", "this machine does not trust the certificate at " + dialer.endpoint(), "name the cluster's ca.pem in SEALIFT_CA, and exempt the address from TLS inspection"));
+ }
+ return hasProxy ? List.of(NetworkChecks.refusedByProxy("the API", e)) : NetworkChecks.explain("the API", new PathCheck(dialer.endpoint(), PortKind.API, server.trust()), e);
+}
+// A proxy for plain HTTP has no tunnel to check. The request that follows tests it.
+return server.forwarder().isPresent() ? List.of() : NetworkChecks.along(way, "the API", PortKind.API, server.trust());
+}
 
-  private static List<AgentJson> agents(ApiClient client) throws IOException, InterruptedException {
+  private List<CheckResult> site(ApiClient client, RegionId region, SiteAgentJson agent) throws InterruptedException {
+    HostApi.Greeting greeting;
     try {
-      return client.callWithin(TIMEOUT, RegionApi.LIST_AGENTS).agents();
-    } catch (RestFailure e) {
-      // A key with a scope may not list them.
-      return List.of();
-    }
-  }
-
-  private List<CheckResult> site(ApiClient client, RegionId region, SiteAgentJson agent, List<AgentJson> listed) throws InterruptedException {
-    String certificate;
-    try {
-      certificate = Site.certificateOf(region, agent, client);
+      greeting = Site.greet(region, agent, client);
     } catch (IOException e) {
       return NetworkChecks.explain("the control port of " + region, new PathCheck(agent.endpoint(), PortKind.CONTROL, Optional.of(NetworkChecks.anyCertificate())), e);
     }
-    Optional<Integer> block = listed.stream().filter(one -> one.certificateSha256().equals(certificate)).findFirst().map(one -> Endpoint.parse(one.blockEndpoint().text()).port());
-    return NetworkChecks.agent(new NetworkChecks.AgentAddress(region, new AgentPorts(agent.endpoint(), agent.others()), block, certificate), new Proxies(environment));
+    
+    return NetworkChecks.agent(new NetworkChecks.AgentAddress(region, new AgentPorts(agent.endpoint(), agent.others()), greeting.blockPort(), greeting.certificateSha256()), client.proxies());
   }
 
   /** Most branches are behind NAT. That is a fault only for a machine that imports or reads there. */

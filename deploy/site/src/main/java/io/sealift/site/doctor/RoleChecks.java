@@ -1,3 +1,44 @@
+package io.sealift.site.doctor;
+
+import io.sealift.agent.AgentChecks;
+import io.sealift.agent.RegionAgentConfig;
+import io.sealift.agent.RegionAgentSettings;
+import io.sealift.agent.diagnosis.AgentNotes;
+import io.sealift.api.SiteApi;
+import io.sealift.authority.RoleCertificate;
+import io.sealift.config.ConfigException;
+import io.sealift.config.ConfigValues;
+import io.sealift.coordinator.CoordinatorSettings;
+import io.sealift.doctor.Checklist;
+import io.sealift.doctor.MachineChecks;
+import io.sealift.doctor.NetworkChecks;
+import io.sealift.model.RegionId;
+import io.sealift.network.PathCheck;
+import io.sealift.network.PortKind;
+import io.sealift.protocol.CheckResult;
+import io.sealift.protocol.Quotation;
+import io.sealift.site.broker.BrokerConfig;
+import io.sealift.site.layout.MachineLayout;
+import io.sealift.site.layout.Role;
+import io.sealift.site.layout.TrialLayout;
+import io.sealift.telemetry.MetricNames;
+import io.sealift.tls.CertificateFiles;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 /** Starts the checks of the roles that a machine has. Confined to one thread. */
 final class RoleChecks {
   private static final Pattern CLOCK_OFFSET = Pattern.compile("(?m)^" + MetricNames.AGENT_CLOCK_OFFSET + "\\S* (-?\\d\\S*)$");

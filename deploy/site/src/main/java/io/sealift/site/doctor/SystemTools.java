@@ -1,3 +1,18 @@
+package io.sealift.site.doctor;
+
+import io.sealift.client.ClusterFinder;
+import io.sealift.protocol.CheckResult;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 /** Asks the programs of the system. A missing program is no error, because the doctor runs everywhere. */
 final class SystemTools {
   private static final int TIMEOUT_SECONDS = 10;

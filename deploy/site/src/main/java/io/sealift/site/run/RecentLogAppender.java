@@ -1,3 +1,9 @@
+package io.sealift.site.run;
+
+import io.sealift.doctor.RecentLog;
+import java.time.temporal.ChronoUnit;
+import java.util.StringJoiner;
+import java.util.stream.Stream;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.AppenderBase;

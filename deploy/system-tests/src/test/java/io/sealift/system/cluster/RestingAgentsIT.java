@@ -1,5 +1,7 @@
 package io.sealift.system.cluster;
 
+import io.sealift.doctor.RecentLog;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.client.RestFailure;
@@ -61,6 +63,13 @@ class RestingAgentsIT {
 
       awaitSouth(cluster, true);
       awaitTakers(before + TAKERS - 1);
+
+RecentLog.OF_PROCESS.add("at rest with token=PLANTED");
+String logs = "/v1/regions/" + InProcessCluster.SOUTH + "/logs";
+client.post(logs, Map.of());
+assertThat(Awaitility.await("the log of a resting agent").atMost(ClusterClient.TIMEOUT).until(() -> client.get(logs).at("/agents/0"), agent -> agent.path("answered").asBoolean()).toString())
+ .contains("at rest with", "packet-size").doesNotContain("PLANTED", "FAILED");
+
       String job =
           client.submit(ClusterClient.copy(image, InProcessCluster.NORTH, InProcessCluster.SOUTH));
       awaitSouth(cluster, false);

@@ -1,5 +1,8 @@
 package io.sealift.system.fuzz;
 
+import io.sealift.api.DiagnosisApi;
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.protocol.ForeignText;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;

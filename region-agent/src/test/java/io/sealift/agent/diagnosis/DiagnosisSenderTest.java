@@ -1,0 +1,139 @@
+package io.sealift.agent.diagnosis;
+
+import io.sealift.doctor.RecentLog;
+import io.sealift.doctor.Redaction;
+import io.sealift.model.AgentId;
+import io.sealift.model.AgentName;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.AwayPeriod;
+import io.sealift.protocol.CheckResult;
+import io.sealift.protocol.Quotation;
+import io.sealift.protocol.StrictJson;
+import io.sealift.view.ViewMessage;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.protocol.AgentMessage.SiteDiagnosed;
+import io.sealift.protocol.AwayPeriod.Cause;
+/** When a site reports, what that costs, and what it remembers. */
+class DiagnosisSenderTest implements DiagnosisSender.Patient {
+  @TempDir Path work;
+  private final List<SiteDiagnosed> sent = new ArrayList<>();
+  private Instant now = Instant.parse("2026-03-01T12:00:00Z");
+  private RecentLog log = new RecentLog();
+  private boolean isCutOff;
+  private boolean isFull;
+  private int networkChecks;
+  private Notebook notebook;
+  private DiagnosisSender sender;
+
+  @Override public boolean isCutOff() { return isCutOff; }
+
+  @Override public List<CheckResult> checkMachine() { return List.of(isFull ? CheckResult.failed("disk", "full", "enlarge it") : CheckResult.ok("disk", "free at " + now)); }
+
+  @Override public List<CheckResult> checkNetwork() {
+    networkChecks++;
+    return isCutOff ? List.of(CheckResult.failed("name", "unknown name", "add it")) : List.of();
+  }
+
+  @Override public boolean deliver(SiteDiagnosed report) { return sent.add(report); }
+
+  @BeforeEach
+  void start() {
+    log = new RecentLog();
+    notebook = new Notebook(Optional.of(work.resolve("notes")), log, Redaction::new, () -> now);
+    sender = new DiagnosisSender(new AgentName(new RegionId("south"), new AgentId("agent-a")), this, notebook);
+  }
+
+  private SiteDiagnosed after(int minutes) throws InterruptedException {
+    now = now.plusSeconds(60L * minutes);
+    sender.step(now);
+    return sent.get(sent.size() - 1);
+  }
+
+  @Test
+  void itReportsAtItsStartOnAChangeAndOnceForEachRequest() throws Exception {
+    after(0);
+    after(600);
+    assertThat(sent).hasSize(1);
+    isFull = true;
+    assertThat(after(1).checks()).allMatch(CheckResult::hasFailed);
+    sender.heard(new ViewMessage.DiagnosisWanted(7));
+    assertThat(after(0).request()).isEqualTo(7);
+    after(600);
+    assertThat(sent).hasSize(3);
+  }
+
+  @Test
+  void aMonthOfFlappingCostsLessThanThreeMegabytes() throws Exception {
+    IntStream.range(0, 500).forEach(i -> log.add("line ".repeat(100)));
+    for (int hour = 0; hour < 720; hour++) {
+      isCutOff = hour % 3 == 1;
+      isFull = !isFull;
+      after(60);
+    }
+    assertThat(StrictJson.bytes(sent).length + networkChecks * 24_000).isLessThan(3_000_000);
+    for (int request = 1; request < 500; request++) {
+      sender.heard(new ViewMessage.DiagnosisWanted(request));
+      after(0);
+    }
+    assertThat(after(0).request()).as("requests have a budget of their own").isBetween(50L, 100L);
+  }
+
+  @Test
+  void aSiteThatReturnsNamesTheFaultOfItsLink() throws Exception {
+    after(0);
+    Instant cut = now;
+    isCutOff = true;
+    after(0);
+    after(30);
+    isCutOff = false;
+    assertThat(after(30).absences()).containsExactly(new AwayPeriod(Cause.LINK_DOWN, cut, now, Optional.of(new Quotation("unknown name"))));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,false,CRASHED", "true,false,STOPPED", "false,true,POWER_LOST", "true,true,SHUT_DOWN"})
+  void aRestartKeepsTheLogWithoutSecretsAndNamesItsCause(boolean hasEnded, boolean hasBooted, Cause cause) throws Exception {
+    log.add("before token=PLANTED");
+    notebook.change(notes -> notes.withHasEnded(hasEnded).withBootId(hasBooted ? "other" : notes.bootId()));
+    notebook.save();
+    Instant end = now;
+    now = now.plusSeconds(900);
+    start();
+    log.add("after");
+    assertThat(after(0).absences()).containsExactly(new AwayPeriod(cause, end, now, Optional.empty()));
+    assertThat(after(0).log()).extracting(Quotation::text).containsExactly("before token=[hidden]", "after");
+    assertThat(work.resolve("notes")).content().doesNotContain("PLANTED");
+  }
+
+  @Test
+  void aRowOfFailedStartsIsOneReportAndOneAbsence() throws Exception {
+    for (int i = 0; i < 9; i++) {
+      sender.failed("wrong store");
+      notebook.save();
+      now = now.plusSeconds(8);
+      start();
+    }
+    assertThat(sent).hasSize(1);
+    assertThat(after(0).absences()).extracting(AwayPeriod::cause).containsExactly(Cause.FAILED);
+  }
+
+  @Test
+  void theLogNeedsNoDisk() throws Exception {
+    Files.delete(work);
+    log.add("disk lost");
+    notebook.save();
+    assertThat(after(0).log()).containsExactly(new Quotation("disk lost"));
+  }
+}
