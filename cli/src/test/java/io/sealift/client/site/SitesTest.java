@@ -123,7 +123,7 @@ class SitesTest {
             exchange,
             200,
             new Greeting(
-                certificate, signature, relayedFrom.orElse(certificate) + challenge, alone));
+                certificate, signature, relayedFrom.orElse(certificate) + challenge, alone, Optional.empty()));
         return;
       }
       exchange.getRequestBody().readAllBytes();
@@ -169,7 +169,7 @@ class SitesTest {
     assertThat(version("db")).isEqualTo(3);
     assertThat(notes).singleElement().asString().contains("since 1970-01-01T00:00:00Z");
 
-    alone = Optional.empty(), Optional.empty();
+    alone = Optional.empty();
     assertThat(version("web")).isEqualTo(7);
     assertThat(notes).hasSize(2).endsWith("region south hears the head office again");
   }

@@ -66,7 +66,7 @@ class RestingAgentsIT {
 
 RecentLog.OF_PROCESS.add("at rest with token=PLANTED");
 String logs = "/v1/regions/" + InProcessCluster.SOUTH + "/logs";
-client.post(logs, Map.of());
+client.post(logs);
 assertThat(Awaitility.await("the log of a resting agent").atMost(ClusterClient.TIMEOUT).until(() -> client.get(logs).at("/agents/0"), agent -> agent.path("answered").asBoolean()).toString())
  .contains("at rest with", "packet-size").doesNotContain("PLANTED", "FAILED");
 
