@@ -1,6 +1,6 @@
 package io.sealift.doctor;
 
-import io.sealift.delta.LinkSpeed.Way;
+import io.sealift.network.Way;
 import io.sealift.kafka.KafkaPath;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.model.RegionId;

@@ -1,5 +1,6 @@
 package io.sealift.doctor;
 
+import java.util.concurrent.ConcurrentSkipListSet;
 import io.sealift.protocol.CheckResult;
 import io.sealift.protocol.Quotation;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.sealift.network;
 
+import java.util.function.IntFunction;
 import io.sealift.authority.CertificateAuthority;
 import io.sealift.protocol.Endpoint;
 import io.sealift.tls.CertificateTrust;

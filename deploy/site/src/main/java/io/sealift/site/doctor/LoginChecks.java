@@ -8,7 +8,7 @@ import io.sealift.client.ClientSettings;
 import io.sealift.client.RestFailure;
 import io.sealift.client.site.SavedSites;
 import io.sealift.client.site.Site;
-import io.sealift.delta.LinkSpeed.Way;
+import io.sealift.network.Way;
 import io.sealift.doctor.Checklist;
 import io.sealift.doctor.NetworkChecks;
 import io.sealift.http.WebRequest;
