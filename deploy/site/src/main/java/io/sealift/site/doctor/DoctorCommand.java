@@ -129,7 +129,7 @@ public final class DoctorCommand extends Subcommand {
         startLogin(FollowTimers.variables(saved.entry()), Optional.of(saved.entry().region()));
       }
     } catch (IOException | IllegalArgumentException e) {
-      list.add(Checklist.unfinished("settings", "the settings of the timers and the image server", e));
+      list.add(Checklist.unfinished("settings", "the settings of the timers and of sealift-serve", e));
     }
   }
 
