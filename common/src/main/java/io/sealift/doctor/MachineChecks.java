@@ -2,6 +2,7 @@ package io.sealift.doctor;
 
 import io.sealift.config.ByteSize;
 import io.sealift.file.DiskReserve;
+import io.sealift.file.Owners;
 import io.sealift.protocol.CheckResult;
 import io.sealift.tls.Expiry;
 import io.sealift.tls.Pem;
@@ -32,7 +33,9 @@ public final class MachineChecks {
     } catch (NoSuchFileException e) {
       return CheckResult.failed("disk", directory + " does not exist", "mount its disk; on a new machine, start the service");
     } catch (AccessDeniedException e) {
-      return CheckResult.notChecked("disk", "this user may not write to " + directory);
+      String user = System.getProperty("user.name");
+String text = "user %s may not write to %s".formatted(user, directory);
+return Owners.SERVICE_USER.equals(user) ? CheckResult.failed("disk", text, "give the directory to this user") : CheckResult.notChecked("disk", text);
     } catch (FileSystemException e) {
       return CheckResult.failed("disk", "cannot write to %s: %s".formatted(directory, e.getReason()), "look for disk errors with dmesg, repair the file system, and mount it for writing");
     }

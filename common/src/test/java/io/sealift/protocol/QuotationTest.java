@@ -33,6 +33,7 @@ class QuotationTest {
           // One word, by the constructor.
           "Endpoint.host",
 "CheckResult.check",
+          "OtherAddresses.hosts",
           "CommittedSnapshot.dataSegments",
           "CommittedSnapshot.manifestDigest",
           "SegmentReceipt.digest",
