@@ -176,7 +176,8 @@ this.certificates = opened(new ClusterCertificates(settings.authority(), forSite
     announcer.stopWhen(() -> engine.failure().isPresent());
     announcer.passOn(agents, clock, () -> engine.isOwner() && !health.isUnreachable());
     KafkaViews views = opened(new KafkaViews(kafka, followed, engine));
-    AgentListener listener = new AgentListener(agents, clock, clock).observedBy(this::heard);
+    opened(agents.diagnoses().keepIn(new CoordinatorFiles(settings.dataDirectory()).diagnoses()));
+AgentListener listener = new AgentListener(agents, clock, clock).observedBy(this::heard);
     listener.observedBy((message, at) -> views.answer(message, at, agents, clock.instant()));
     Supplier<List<String>> topics = () -> regions.get().stream().map(Topics::agents).toList();
     opened(TopicReader.following(Optional.empty(), kafka, topics, health, listener));
@@ -221,7 +222,9 @@ this.certificates = opened(new ClusterCertificates(settings.authority(), forSite
         .log("coordinator started");
   }
 
-  private void watch(
+  
+
+private void watch(
       KafkaSettings kafka,
       KafkaHealth health,
       Supplier<Set<RegionId>> regions,
@@ -273,6 +276,7 @@ this.certificates = opened(new ClusterCertificates(settings.authority(), forSite
       backups.heard(message);
     }
     agents.links().heard(message);
+agents.diagnoses().heard(message, at);
     agents.views().heard(message, at);
     lastUses.heard(view, message, at);
   }

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.api;
 
+import io.sealift.coordinator.api.rest.RegionLogsResource;
 import io.sealift.connection.OwnSockets;
 import io.sealift.connection.PathAnswer;
 import io.sealift.network.PortKind;
@@ -227,7 +228,8 @@ public final class ApiServer implements AutoCloseable {
             services.authenticator().refusals(),
             services.backups())
         .addTo(routes);
-    new RecoveryResource().addTo(routes);
+    new RegionLogsResource(services.agents().diagnoses()).addTo(routes);
+new RecoveryResource().addTo(routes);
     new BackupsResource(services.backups()).addTo(routes);
     new OperationsResource(catalog, services.archive()).addTo(routes);
     new MetaResource(services.health()::whyNotReady).addTo(routes);

@@ -1,5 +1,6 @@
 package io.sealift.site;
 
+import io.sealift.site.doctor.DoctorCommand;
 import io.sealift.cli.CommandGroup;
 import io.sealift.cli.CommandTree;
 import io.sealift.site.restore.RestoreCommand;
@@ -60,7 +61,8 @@ public final class Sealift {
     program.add("region-agent", RegionAgentCommand::new);
     program.add("kafka", KafkaCommand::new);
 
-    program.add("restore", RestoreCommand::new);
+    program.add("doctor", DoctorCommand::new);
+program.add("restore", RestoreCommand::new);
   }
 
   private static CommandGroup server() {

@@ -1,5 +1,8 @@
 package io.sealift.system.fuzz;
 
+import io.sealift.api.DiagnosisApi;
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.protocol.ForeignText;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -139,7 +142,12 @@ final class MessageTargets {
       // Coordinators, other agents and the command line call this address.
       var unused = HttpRequest.newBuilder(URI.create("https://" + agent.controlEndpoint()));
     }
-    return FuzzedEngine.agent(message);
+    var diagnoses = new LiveAgents().diagnoses();
+diagnoses.heard(message, Instant.EPOCH);
+for (var shown : diagnoses.of(message.region(), Instant.EPOCH).agents()) {
+assertThat(Stream.concat(shown.log().stream(), shown.checks().stream().map(DiagnosisApi.CheckJson::text))).allMatch(text -> text.matches("\"[^\"]*\"") && ForeignText.isPrintable(text));
+}
+return FuzzedEngine.agent(message);
   }
 
   private static CatalogEntry catalogEntry(byte[] input) throws MessageFormatException {
