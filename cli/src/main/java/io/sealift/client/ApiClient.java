@@ -262,9 +262,12 @@ public URI endpoint() {
       if (call.isConnected()) {
         outage.reached();
       }
-      throw call.isConnected() || e instanceof SSLException
-          ? unreachable(reason(e), e)
-          : unconnected(e);
+      if (!call.isConnected() && !(e instanceof SSLException)) {
+        throw unconnected(e);
+      }
+      // A caller with its own limit has no time for a check, and a missing --ca is no bad path.
+      boolean checks = timeout.equals(ANSWER_TIMEOUT) && !(isUntrusted(e) && trust.isEmpty());
+      throw unreachable(checks ? ApiPath.fault(server).orElse(reason(e)) : reason(e), e);
     }
     if (answer.status() < FIRST_ERROR) {
       outage.reached();
@@ -312,7 +315,7 @@ if (!proxies.route(settings.endpoint()).isEmpty()) {
   private IOException neverReached(String reason, IOException cause) {
     return new NoCoordinatorException(
         ("no cluster answers at %s (%s): this command needs the head office;"
-                + " check the link, the address and the coordinator")
+                + " check the link, the address and the coordinator, or run 'sealift doctor'")
             .formatted(endpoint(), reason),
         Optional.empty(),
         cause);

@@ -39,7 +39,7 @@ public record PathFault(Cause cause, String finding) {
     return finding + "; " + remedy();
   }
 
-  static PathFault otherMachine(String sign) {
+  public static PathFault otherMachine(String sign) {
     return new PathFault(
         Cause.OTHER_MACHINE, "another machine or program answers there (%s)".formatted(sign));
   }

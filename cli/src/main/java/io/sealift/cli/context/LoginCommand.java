@@ -1,5 +1,6 @@
 package io.sealift.cli.context;
 
+import io.sealift.client.ApiPath;
 import io.sealift.api.AccountApi.SessionJson;
 import io.sealift.api.SiteApi;
 import io.sealift.cli.command.Subcommand;
@@ -120,6 +121,9 @@ public final class LoginCommand extends Subcommand {
               .call(SiteApi.LIVE);
     } catch (RestFailure e) {
       // A server answers. The next request shows whether it accepts the access key.
+    } catch (IOException e) {
+      ApiPath.requireGood(endpoint, environment(), e);
+      throw e;
     }
   }
 

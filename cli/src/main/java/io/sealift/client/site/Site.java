@@ -1,5 +1,11 @@
 package io.sealift.client.site;
 
+import io.sealift.network.Dialer;
+import io.sealift.network.HiddenFaults;
+import io.sealift.network.PathFault;
+import io.sealift.network.PortKind;
+import io.sealift.tls.CertificateTrust;
+import javax.net.ssl.SSLException;
 import io.sealift.client.ApiClient;
 import io.sealift.model.RegionId;
 import io.sealift.network.Proxies;
@@ -191,6 +197,10 @@ public String region() {
   private IOException unusable(SiteAgentJson agent, IOException cause) {
     String reason =
         cause instanceof UnknownHostException ? "unknown host" : String.valueOf(cause.getMessage());
+    if (cause instanceof SSLException) {
+      var anybody = Optional.of(CertificateTrust.context(any -> {}).getSocketFactory());
+      reason = HiddenFaults.of(Dialer.of(agent.endpoint()), PortKind.CONTROL, anybody).map(PathFault::toString).orElse(reason);
+    }
     return new IOException(
         "cannot use the agent of region %s at %s: %s"
             .formatted(region(), agent.endpoint(), ForeignText.of(reason)),

@@ -1,5 +1,8 @@
 package io.sealift.client.transfer;
 
+import io.sealift.network.HiddenFaults;
+import io.sealift.network.PortKind;
+import java.net.SocketTimeoutException;
 import io.sealift.network.Way;
 import io.sealift.http.WebRequest;
 import io.sealift.network.AgentPorts;
@@ -143,13 +146,19 @@ endpoint = ports.first();
       TransferOffer.OfferedDisk disk, String path, Transfer transfer, Conversation work)
       throws IOException, InterruptedException, FailureException {
     byte[] key = new byte[TransferCipher.KEY_LENGTH];
-    try (AgentWire wire = AgentWire.open(announce(disk, path, transfer, key), path, timeouts());
+    Announced ready = announce(disk, path, transfer, key);
+ try (AgentWire wire = AgentWire.open(ready, path, timeouts());
         SealedChannel channel =
             new SealedChannel(
                 wire, TransferCipher.ofClient(key), AgentClient::requireNoInterrupt)) {
       work.on(channel);
     } catch (RefusedByPeerException e) {
       throw refusal(e);
+    } catch (FailureException e) {
+      if (e.code() == FailureCode.SOURCE_UNREACHABLE) {
+        HiddenFaults.requireNone(e, ready.port(), PortKind.BLOCK, Optional.empty());
+      }
+      throw e;
     }
   }
 
@@ -239,6 +248,9 @@ private byte[] send(HttpCall call, byte[] body, int maxBytes) throws IOException
     try {
       answer = call.send(body, maxBytes);
     } catch (IOException e) {
+      if (!(e instanceof ProxyException || e instanceof SocketTimeoutException)) {
+        HiddenFaults.requireNone(e, server.dialer(), PortKind.CONTROL, server.trust());
+      }
       if (call.isConnected() || e instanceof SSLException || e instanceof ProxyException) {
         throw e;
       }

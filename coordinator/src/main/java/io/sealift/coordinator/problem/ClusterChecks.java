@@ -164,7 +164,7 @@ final class ClusterChecks {
 
   private static Finding closedLink(Closed link, Set<AccountId> owners) {
     String message =
-        "Copies wait, because %s. Open that port, or cancel them and copy through a hub."
+        "Copies wait, because %s. Open that port or repair the path, or cancel them and copy through a hub."
             .formatted(link.why());
     return new Finding(ProblemCode.LINK_CLOSED, link.source() + "/" + link.target(), message)
         .in(link.target())

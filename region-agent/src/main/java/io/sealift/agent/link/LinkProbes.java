@@ -86,7 +86,19 @@ public final class LinkProbes implements AutoCloseable {
     timer.repeat(
         CHECK,
         CHECK,
-        () -> check(PortProbe::of, threads, isResting.getAsBoolean()).ifPresent(reporter));
+        () -> {
+          boolean rests = isResting.getAsBoolean();
+          check(agent -> PortProbe.of(agent, !rests || hasBadBlockPort(agent)), threads, rests)
+              .ifPresent(reporter);
+        });
+  }
+
+  /** A cheap probe must not withdraw what a thorough one has found. */
+  private boolean hasBadBlockPort(AgentRegistered agent) {
+    return Optional.ofNullable(results.get(agent.region()))
+        .map(Result::probe)
+        .filter(last -> last.problem().isPresent() && last.address().equals(agent.blockEndpoint()))
+        .isPresent();
   }
 
   /** Starts the probes that are due. Returns a report if there is something new. */

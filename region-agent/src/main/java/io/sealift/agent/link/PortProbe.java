@@ -1,66 +1,75 @@
 package io.sealift.agent.link;
 
+import io.sealift.network.HiddenFaults;
+import io.sealift.network.PathCheck;
+import io.sealift.network.PathFault;
+import io.sealift.network.PortKind;
+import io.sealift.tls.CertificateTrust;
+import javax.net.ssl.SSLException;
 import io.sealift.agent.transfer.BlockClient;
 import io.sealift.network.Dialed;
 import io.sealift.network.Dialer;
-import java.security.cert.CertificateException;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.LinkProbe;
 import io.sealift.protocol.Quotation;
 import java.io.IOException;
-import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Tries both ports of another agent. Sends no ticket and no request. */
+/** Tries both ports of another agent. Sends no ticket. */
 public final class PortProbe {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private PortProbe() {}
 
-  /** Waits up to five seconds for each answer. */
-  public static LinkProbe of(AgentRegistered agent) {
-    Endpoint tried = agent.controlEndpoint();
+  /**
+   * Waits up to five seconds for each answer.
+   *
+   * @param isThorough also sends large packets, which doubles the traffic
+   */
+  public static LinkProbe of(AgentRegistered agent, boolean isThorough) {
+    Dialer blockPort;
     try {
-Dialer blockPort = BlockClient.findBlockPort(agent, TIMEOUT, () -> {});
-// The report names only the first address, by which users and LinkProbes know the agent.
-tried = agent.blockEndpoint();
-Dialed block = blockPort.open(TIMEOUT);
-block.close();
-      return new LinkProbe(
-          agent.region(),
-          agent.certificateSha256(),
-          tried,
-          Optional.empty(),
-          TimeUnit.NANOSECONDS.toMicros(block.roundTripNanos()),
-          Optional.empty());
+      blockPort = BlockClient.findBlockPort(agent, TIMEOUT, () -> {});
     } catch (IOException e) {
-      return new LinkProbe(
-          agent.region(),
-          agent.certificateSha256(),
-          tried,
-          Optional.of(new Quotation(reason(e))),
-          0,
-          Optional.empty());
+      return result(agent, agent.controlEndpoint(), Optional.of(controlFault(agent, e, isThorough)), 0);
+    }
+    // The report names only the first address, by which users and LinkProbes know the agent.
+    try (Dialed block = blockPort.open(TIMEOUT)) {
+      Optional<PathFault> fault =
+          isThorough ? HiddenFaults.of(blockPort, PortKind.BLOCK, Optional.empty()) : Optional.empty();
+      return result(agent, agent.blockEndpoint(), fault, block.roundTripNanos());
+    } catch (IOException e) {
+      return result(agent, agent.blockEndpoint(), Optional.of(PathCheck.unconnected(e)), 0);
     }
   }
 
-  
-
-  private static String reason(IOException problem) {
-    if (problem.getCause() instanceof CertificateException) { return "another server answers there"; }
-if (problem instanceof UnknownHostException) {
-      return "unknown host";
+  private static PathFault controlFault(AgentRegistered agent, IOException e, boolean isThorough) {
+    // Only its message tells a stalled handshake from a connection that nobody has accepted.
+    boolean wasAccepted = e instanceof SSLException || String.valueOf(e.getMessage()).matches("Read.*|.*reset.*");
+    if (!wasAccepted) {
+      return PathCheck.unconnected(e);
     }
-    // Some versions of Java add the failed call, as "(connect failed)".
-    return problem instanceof SocketTimeoutException
-        ? "no answer"
-        : String.valueOf(problem.getMessage())
-            .replace(" (connect failed)", "")
-            .toLowerCase(Locale.ROOT);
+    // All branches may have the same private address, so an idle site must not pay for details.
+    if (!isThorough && e instanceof SSLException) {
+      return PathFault.otherMachine("it lacks the agent's certificate");
+    }
+    var trust = CertificateTrust.pinned(agent.certificateSha256()).getSocketFactory();
+    return new PathCheck(agent.controlEndpoint(), PortKind.CONTROL, Optional.of(trust))
+        .fault()
+        .orElse(new PathFault(PathFault.Cause.SILENT, "no answer"));
+  }
+
+  private static LinkProbe result(
+      AgentRegistered agent, Endpoint tried, Optional<PathFault> fault, long roundTripNanos) {
+    return new LinkProbe(
+        agent.region(),
+        agent.certificateSha256(),
+        tried,
+        fault.map(found -> new Quotation(found.isHidden() ? found.toString() : found.finding())),
+        fault.isPresent() ? 0 : TimeUnit.NANOSECONDS.toMicros(roundTripNanos),
+        Optional.empty());
   }
 }

@@ -138,7 +138,7 @@ class LinkProbesTest {
 
   @Test
   void aClosedPortIsNamed() {
-    LinkProbe probe = PortProbe.of(heard(NORTH, 1, 1));
+    LinkProbe probe = PortProbe.of(heard(NORTH, 1, 1), true);
 
     assertThat(probe.address()).hasToString("127.0.0.1:1");
     assertThat(probe.problem()).contains(new Quotation("connection refused"));

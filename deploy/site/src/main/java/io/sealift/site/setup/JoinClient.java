@@ -1,5 +1,6 @@
 package io.sealift.site.setup;
 
+import io.sealift.client.ApiPath;
 import io.sealift.api.AgentJson;
 import io.sealift.api.Remedy;
 import io.sealift.api.SiteApi;
@@ -60,6 +61,7 @@ record JoinClient(ApiClient server, JoinToken token, TlsCertificate key) {
       if (ApiClient.isUntrusted(e.getCause())) {
         throw anotherAuthority(url);
       }
+      ApiPath.requireGood(url, environment, e);
       throw explained(url, e);
     }
   }
@@ -82,6 +84,7 @@ record JoinClient(ApiClient server, JoinToken token, TlsCertificate key) {
                 .formatted(url),
             e);
       }
+      ApiPath.requireGood(url, environment, e);
       throw explained(url, e);
     }
   }
@@ -98,7 +101,7 @@ record JoinClient(ApiClient server, JoinToken token, TlsCertificate key) {
 
   private static CommandFailure anotherAuthority(URI url) {
     return CommandFailure.refused(
-        "%s has another authority than the token names, so the token was not sent; copy the whole line of 'sealift region add' again"
+        "%s has another authority than the token names, so the token was not sent; copy the whole line of 'sealift region add' again, and let no firewall inspect TLS on this port"
             .formatted(url));
   }
 
