@@ -1,21 +1,22 @@
 package io.sealift.client;
 
-import io.sealift.network.Proxies;
-import io.sealift.http.WebRequest;
-import io.sealift.network.ProxyException;
-import io.sealift.network.Urls;
 import io.sealift.api.ApiRoute;
 import io.sealift.api.ErrorJson;
 import io.sealift.api.ListFilter;
 import io.sealift.api.Reason;
 import io.sealift.api.Remedy;
+import io.sealift.http.WebRequest;
+import io.sealift.network.Proxies;
+import io.sealift.network.ProxyException;
+import io.sealift.network.Urls;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.signature.AccessKey;
 import io.sealift.signature.Acs3Signature;
 import io.sealift.signature.SignedRequest;
 import io.sealift.tls.CertificateProblem;
-import io.sealift.tls.TrustedAuthorities;
+import io.sealift.tls.ClusterSockets;
+import io.sealift.tls.Pem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -34,7 +35,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
@@ -84,14 +84,12 @@ public final class ApiClient {
     this(settings, trust(settings), timeout, new Outage(notes, false), Proxies.NONE, () -> false);
   }
 
-  /**
-   * Creates a client for the paths that need no access key. It trusts the servers that the context
-   * trusts.
-   */
-  public static ApiClient anonymous(URI endpoint, Optional<SSLContext> trust, Duration timeout) {
+  /** Creates a client for the paths that need no access key. */
+  public static ApiClient anonymous(
+      URI endpoint, Optional<SSLSocketFactory> trust, Duration timeout) {
     return new ApiClient(
         new ClientSettings(endpoint, new AccessKey("none", "none")),
-        trust.map(SSLContext::getSocketFactory),
+        trust,
         timeout,
         new Outage(note -> {}, false),
         Proxies.NONE,
@@ -101,7 +99,7 @@ public final class ApiClient {
   private static Optional<SSLSocketFactory> trust(ClientSettings settings) {
     try {
       return settings.authorities().isPresent()
-          ? Optional.of(TrustedAuthorities.context(settings.authorities().get()).getSocketFactory())
+          ? Optional.of(new ClusterSockets(Pem.certificates(settings.authorities().get())))
           : Optional.empty();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -141,7 +139,9 @@ public final class ApiClient {
     return new ApiClient(settings, trust, timeout, outage, new Proxies(environment), isStopped);
   }
 
-  public Proxies proxies() { return proxies; }
+  public Proxies proxies() {
+    return proxies;
+  }
 
 public WebRequest.Server server() throws IOException {
 WebRequest.Server server = WebRequest.Server.of(endpoint(), trust, proxies);
@@ -267,7 +267,7 @@ public URI endpoint() {
       }
       // A caller with its own limit has no time for a check, and a missing --ca is no bad path.
       boolean checks = timeout.equals(ANSWER_TIMEOUT) && !(isUntrusted(e) && trust.isEmpty());
-      throw unreachable(checks ? ApiPath.fault(server).orElse(reason(e)) : reason(e), e);
+      throw unreachable(checks ? ApiPath.fault(server()).orElse(reason(e)) : reason(e), e);
     }
     if (answer.status() < FIRST_ERROR) {
       outage.reached();
@@ -288,14 +288,16 @@ public URI endpoint() {
         : neverReached(String.valueOf(refusal.getMessage()), refusal);
   }
 
-  /** The file with the cluster's own authority, if the JDK's do not sign its certificate. */
+  /** The file with the cluster's own authority, if the machine's do not sign its certificate. */
   public Optional<Path> authorities() {
     return settings.authorities();
   }
 
   private IOException unconnected(IOException cause) throws IOException {
-    if (cause instanceof ProxyException) { return new NoCoordinatorException(reason(cause), Optional.empty(), cause); }
-if (!proxies.route(settings.endpoint()).isEmpty()) {
+    if (cause instanceof ProxyException) {
+      return new NoCoordinatorException(reason(cause), Optional.empty(), cause);
+    }
+    if (!proxies.route(settings.endpoint()).isEmpty()) {
       return unreachable(reason(cause) + "; to connect directly, add the host to NO_PROXY", cause);
     }
     if (outage.isReached()) {
@@ -346,7 +348,8 @@ if (!proxies.route(settings.endpoint()).isEmpty()) {
     }
     if (isUntrusted(e)) {
       return "its certificate is not trusted; name the cluster's ca.pem with 'sealift login --ca'"
-          + " or SEALIFT_CA";
+          + " or SEALIFT_CA"
+          + (trust.isEmpty() ? "" : ", or use neither behind a proxy that ends TLS");
     }
     if (String.valueOf(e.getMessage()).matches("No (subject alternative|name matching).*")) {
       return e.getMessage() + "; use the server's name in its certificate, as given with --host";
@@ -387,6 +390,4 @@ if (!proxies.route(settings.endpoint()).isEmpty()) {
   private static String escape(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
-
-  
 }
