@@ -23,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.network.PathFault.Cause;
 import java.net.Socket;
+import java.util.function.IntFunction;
 
 /** BadRoutersIT has the cases that need real routers. */
 class PathCheckTest {
