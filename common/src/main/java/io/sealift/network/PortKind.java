@@ -1,5 +1,6 @@
 package io.sealift.network;
 
+import java.util.regex.Pattern;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.sealift.protocol.Endpoint;
@@ -27,6 +28,9 @@ public enum PortKind {
   private static final String HTTP_OK = "HTTP/1.1 200";
   private static final int MAX_ANSWER_BYTES = 16 << 10;
   private static final int MAX_SHOWN = 40;
+
+  /** A web page, or another port's answer. Their server may leave the connection open. */
+  private static final Pattern END = Pattern.compile("(?i)<html|<!doctype|\\nSealift \\w+\\n");
 
   private static final short METADATA = 3;
   private static final short METADATA_VERSION = 12;
@@ -59,7 +63,7 @@ public enum PortKind {
         return Optional.empty();
       }
       String start = text.substring(0, Math.min(text.length(), HTTP_OK.length()));
-      if (!HTTP_OK.startsWith(start) || text.indexOf("<") >= 0 || text.length() > buffer.length) {
+      if (!HTTP_OK.startsWith(start) || END.matcher(text).find() || text.length() > buffer.length) {
         break;
       }
     }
