@@ -82,7 +82,8 @@ public final class DiagnosisSender {
       reportedFailures = Optional.empty();
       cause = pay(unasked, NETWORK_BYTES, steady) ? findCause() : Optional.empty();
     }
-    cutOffSince.ifPresent(since -> notebook.change(notes -> notes.away(new AwayPeriod(AwayPeriod.Cause.LINK_DOWN, since, notebook.now(), cause))));
+    // A short silence without a fault is only a slow start or a busy broker.
+cutOffSince.filter(since -> cause.isPresent() || !since.plus(LOOK).isAfter(notebook.now())).ifPresent(since -> notebook.change(notes -> notes.away(new AwayPeriod(AwayPeriod.Cause.LINK_DOWN, since, notebook.now(), cause))));
     if (!isCutOff) {
       cutOffSince = Optional.empty();
       reportIfDue(request, steady);

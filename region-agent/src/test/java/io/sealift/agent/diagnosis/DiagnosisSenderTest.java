@@ -34,6 +34,7 @@ class DiagnosisSenderTest implements DiagnosisSender.Patient {
   private RecentLog log = new RecentLog();
   private boolean isCutOff;
   private boolean isFull;
+private boolean hasFault = true;
   private int networkChecks;
   private Notebook notebook;
   private DiagnosisSender sender;
@@ -44,7 +45,7 @@ class DiagnosisSenderTest implements DiagnosisSender.Patient {
 
   @Override public List<CheckResult> checkNetwork() {
     networkChecks++;
-    return isCutOff ? List.of(CheckResult.failed("name", "unknown name", "add it")) : List.of();
+    return isCutOff && hasFault ? List.of(CheckResult.failed("name", "unknown name", "add it")) : List.of();
   }
 
   @Override public boolean deliver(SiteDiagnosed report) { return sent.add(report); }
@@ -102,7 +103,16 @@ class DiagnosisSenderTest implements DiagnosisSender.Patient {
     assertThat(after(30).absences()).containsExactly(new AwayPeriod(Cause.LINK_DOWN, cut, now, Optional.of(new Quotation("unknown name"))));
   }
 
-  @ParameterizedTest
+  @Test
+void aSlowStartIsNoAbsence() throws Exception {
+hasFault = false;
+isCutOff = true;
+sender.step(now);
+isCutOff = false;
+assertThat(after(0).absences()).isEmpty();
+}
+
+@ParameterizedTest
   @CsvSource({"false,false,CRASHED", "true,false,STOPPED", "false,true,POWER_LOST", "true,true,SHUT_DOWN"})
   void aRestartKeepsTheLogWithoutSecretsAndNamesItsCause(boolean hasEnded, boolean hasBooted, Cause cause) throws Exception {
     log.add("before token=PLANTED");

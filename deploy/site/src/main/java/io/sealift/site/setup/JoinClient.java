@@ -1,5 +1,6 @@
 package io.sealift.site.setup;
 
+import io.sealift.client.ApiPath;
 import io.sealift.api.AgentJson;
 import io.sealift.api.Remedy;
 import io.sealift.api.SiteApi;
@@ -49,6 +50,7 @@ record JoinClient(
       return new JoinClient(
           cluster.server().withTimeout(TIMEOUT), cluster.authorities(), token, key);
     } catch (IOException e) {
+      ApiPath.requireGood(url, environment, e);
       throw explained(url, e);
     }
   }
@@ -70,6 +72,7 @@ record JoinClient(
                 .formatted(url),
             e);
       }
+      ApiPath.requireGood(url, environment, e);
       throw explained(url, e);
     }
   }
@@ -86,7 +89,7 @@ record JoinClient(
 
   private static CommandFailure anotherAuthority(URI url) {
     return CommandFailure.refused(
-        "%s has another authority than the token names, so the token was not sent; copy the whole line of 'sealift region add' again"
+        "%s has another authority than the token names, so the token was not sent; copy the whole line of 'sealift region add' again, and let no firewall inspect TLS on this port"
             .formatted(url));
   }
 
