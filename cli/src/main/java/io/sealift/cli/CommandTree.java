@@ -1,6 +1,5 @@
 package io.sealift.cli;
 
-import io.sealift.cli.command.region.RegionLogs;
 import static io.sealift.api.AccountApi.REMOVE_WEBHOOK;
 import static io.sealift.api.AccountApi.TEST_WEBHOOK;
 
@@ -27,6 +26,7 @@ import io.sealift.cli.command.recovery.AcceptStoreCommand;
 import io.sealift.cli.command.recovery.ConfirmRestoreCommand;
 import io.sealift.cli.command.recovery.RebuildCommand;
 import io.sealift.cli.command.region.RegionAdd;
+import io.sealift.cli.command.region.RegionLogs;
 import io.sealift.cli.command.region.RegionRemove;
 import io.sealift.cli.command.region.RegionSet;
 import io.sealift.cli.context.ConsoleCommand;
@@ -74,7 +74,8 @@ public final class CommandTree {
               "Clusters", "demo", "up", "server", "join", "login", "context", "status", "console"),
           new CommandHelp.Group(
               "Administration", "region", "agent", "account", "notify", "resource-group"),
-          new CommandHelp.Group("Recovery", "doctor", "backup", "restore", "confirm-restore", "rebuild"),
+          new CommandHelp.Group(
+              "Recovery", "doctor", "backup", "restore", "confirm-restore", "rebuild"),
           new CommandHelp.Group("Services", "init", "kafka", "coordinator", "region-agent"),
           new CommandHelp.Group("More", "request", "completion", "version", "help"));
 
@@ -192,7 +193,7 @@ public final class CommandTree {
     region.add("add", RegionAdd::new);
     region.add("remove", RegionRemove::new);
     region.add("set", RegionSet::new);
-region.add("logs", RegionLogs::new);
+    region.add("logs", RegionLogs::new);
     region.add("accept-store", AcceptStoreCommand::new);
     region.add("accept-key-ring", AcceptKeyRingCommand::new);
     return region;

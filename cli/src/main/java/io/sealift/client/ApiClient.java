@@ -143,12 +143,13 @@ public final class ApiClient {
     return proxies;
   }
 
-public WebRequest.Server server() throws IOException {
-WebRequest.Server server = WebRequest.Server.of(endpoint(), trust, proxies);
-// An anonymous client may trust everybody, so it could not tell whether this machine is meant.
-return settings.authorities().isPresent() ? server.orThisMachine() : server; }
+  public WebRequest.Server server() throws IOException {
+    WebRequest.Server server = WebRequest.Server.of(endpoint(), trust, proxies);
+    // An anonymous client may trust everybody, so it could not tell whether this machine is meant.
+    return settings.authorities().isPresent() ? server.orThisMachine() : server;
+  }
 
-public URI endpoint() {
+  public URI endpoint() {
     return settings.endpoint();
   }
 

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.Map;
 import java.util.Optional;
+
 /** Names a bad path to the API. */
 public final class ApiPath {
   private ApiPath() {}

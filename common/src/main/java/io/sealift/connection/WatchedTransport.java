@@ -1,6 +1,5 @@
 package io.sealift.connection;
 
-import java.util.concurrent.Executors;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -13,6 +12,7 @@ import io.vertx.core.impl.transports.NioTransport;
 import io.vertx.core.impl.transports.TransportInternal;
 import io.vertx.core.net.TcpConfig;
 import io.vertx.core.transport.Transport;
+import java.util.concurrent.Executors;
 
 /**
  * Reports each connection to a {@link ConnectionGuard} when it is accepted. Vert.x reports it only
@@ -21,7 +21,10 @@ import io.vertx.core.transport.Transport;
 public final class WatchedTransport {
   private WatchedTransport() {}
 
-  /** Creates a Vert.x. All its servers share these limits. While it runs, the process keeps its idle connections alive. */
+  /**
+   * Creates a Vert.x. All its servers share these limits. While it runs, the process keeps its idle
+   * connections alive.
+   */
   public static Vertx vertx(VertxOptions options, ConnectionGuard.Limits limits) {
     ConnectionGuard guard = new ConnectionGuard(limits, Ticker.systemTicker());
     Transport wanted = options.getPreferNativeTransport() ? Transport.EPOLL : null;

@@ -20,13 +20,22 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-/** Runs checks at the same time, so that a dead link or disk costs one time limit. Confined to one thread. */
+
+/**
+ * Runs checks at the same time, so that a dead link or disk costs one time limit. Confined to one
+ * thread.
+ */
 public final class Checklist {
   private static final Duration LIMIT = Duration.ofSeconds(40);
 
-  private static final Map<String, Set<String>> CAUSES = Map.of("ready", Set.of("service", "certificate", "name", "port", "packet-size"), "certificate", Set.of("clock"));
+  private static final Map<String, Set<String>> CAUSES =
+      Map.of(
+          "ready",
+          Set.of("service", "certificate", "name", "port", "packet-size"),
+          "certificate",
+          Set.of("clock"));
 
-private record Subject(String check, String name) {}
+  private record Subject(String check, String name) {}
 
   private final Map<Subject, Future<List<CheckResult>>> started = new LinkedHashMap<>();
 
@@ -45,7 +54,9 @@ private record Subject(String check, String name) {}
   }
 
   public void add(CheckResult result) {
-    started.put(new Subject(result.check(), result.text().text()), CompletableFuture.completedFuture(List.of(result)));
+    started.put(
+        new Subject(result.check(), result.text().text()),
+        CompletableFuture.completedFuture(List.of(result)));
   }
 
   /** Waits for the results. They have the order of their starts, and equal ones appear once. */
@@ -58,23 +69,48 @@ private record Subject(String check, String name) {}
         results.addAll(entry.getValue().get(end - System.nanoTime(), TimeUnit.NANOSECONDS));
       } catch (TimeoutException e) {
         entry.getValue().cancel(true);
-        results.add(CheckResult.failed(subject.check(), "%s gives no answer in %d seconds".formatted(subject.name(), LIMIT.toSeconds()), "check the disk, mount or server behind it"));
+        results.add(
+            CheckResult.failed(
+                subject.check(),
+                "%s gives no answer in %d seconds".formatted(subject.name(), LIMIT.toSeconds()),
+                "check the disk, mount or server behind it"));
       } catch (ExecutionException e) {
-        results.add(unfinished(subject.check(), subject.name(), Objects.requireNonNullElse(e.getCause(), e)));
+        results.add(
+            unfinished(
+                subject.check(), subject.name(), Objects.requireNonNullElse(e.getCause(), e)));
       }
     }
-    return withoutConsequences(results); }
+    return withoutConsequences(results);
+  }
 
-/** One fault is one failure, so that the user knows where to begin. */
-public static List<CheckResult> withoutConsequences(Collection<CheckResult> results) {
- List<String> failed = results.stream().filter(CheckResult::hasFailed).map(CheckResult::check).toList();
- return results.stream().map(result -> result.hasFailed() && !Collections.disjoint(failed, CAUSES.getOrDefault(result.check(), Set.of()))
-   ? CheckResult.notChecked(result.check(), "fix the other failure first: " + result.text().text()) : result).toList();
-}
+  /** One fault is one failure, so that the user knows where to begin. */
+  public static List<CheckResult> withoutConsequences(Collection<CheckResult> results) {
+    List<String> failed =
+        results.stream().filter(CheckResult::hasFailed).map(CheckResult::check).toList();
+    return results.stream()
+        .map(
+            result ->
+                result.hasFailed()
+                        && !Collections.disjoint(
+                            failed, CAUSES.getOrDefault(result.check(), Set.of()))
+                    ? CheckResult.notChecked(
+                        result.check(), "fix the other failure first: " + result.text().text())
+                    : result)
+        .toList();
+  }
 
   /** The result of a check that ended with an exception. */
-public static CheckResult unfinished(String check, String subject, Throwable cause) {
- return cause instanceof AccessDeniedException
-  ? CheckResult.notChecked(check, "this user may not read %s; run the doctor as root".formatted(subject))
-  : CheckResult.failed(check, subject + ": " + (cause instanceof IOException problem ? Directories.reason(problem) : cause.getMessage()), "correct this, and run the doctor again"); }
+  public static CheckResult unfinished(String check, String subject, Throwable cause) {
+    return cause instanceof AccessDeniedException
+        ? CheckResult.notChecked(
+            check, "this user may not read %s; run the doctor as root".formatted(subject))
+        : CheckResult.failed(
+            check,
+            subject
+                + ": "
+                + (cause instanceof IOException problem
+                    ? Directories.reason(problem)
+                    : cause.getMessage()),
+            "correct this, and run the doctor again");
+  }
 }

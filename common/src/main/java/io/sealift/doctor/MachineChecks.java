@@ -8,6 +8,7 @@ import io.sealift.tls.Expiry;
 import io.sealift.tls.Pem;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -17,12 +18,14 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.Optional;
-import java.nio.file.AccessMode;
+
 /** Checks of a machine's disks, certificates and clock. They send and write nothing. */
 public final class MachineChecks {
   /** Sealift works with more, but then the logs of two machines are hard to compare. */
   private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);
-  private static final String SET_CLOCK = "set the wrong clock, for example with: timedatectl set-ntp true";
+
+  private static final String SET_CLOCK =
+      "set the wrong clock, for example with: timedatectl set-ntp true";
 
   private MachineChecks() {}
 
@@ -31,19 +34,31 @@ public final class MachineChecks {
     try {
       directory.getFileSystem().provider().checkAccess(directory, AccessMode.WRITE);
     } catch (NoSuchFileException e) {
-      return CheckResult.failed("disk", directory + " does not exist", "mount its disk; on a new machine, start the service");
+      return CheckResult.failed(
+          "disk",
+          directory + " does not exist",
+          "mount its disk; on a new machine, start the service");
     } catch (AccessDeniedException e) {
       String user = System.getProperty("user.name");
-String text = "user %s may not write to %s".formatted(user, directory);
-return Owners.SERVICE_USER.equals(user) ? CheckResult.failed("disk", text, "give the directory to this user") : CheckResult.notChecked("disk", text);
+      String text = "user %s may not write to %s".formatted(user, directory);
+      return Owners.SERVICE_USER.equals(user)
+          ? CheckResult.failed("disk", text, "give the directory to this user")
+          : CheckResult.notChecked("disk", text);
     } catch (FileSystemException e) {
-      return CheckResult.failed("disk", "cannot write to %s: %s".formatted(directory, e.getReason()), "look for disk errors with dmesg, repair the file system, and mount it for writing");
+      return CheckResult.failed(
+          "disk",
+          "cannot write to %s: %s".formatted(directory, e.getReason()),
+          "look for disk errors with dmesg, repair the file system, and mount it for writing");
     }
     DiskReserve disk = new DiskReserve(directory, reserve);
     Optional<String> shortage = disk.shortage();
     return shortage.isPresent()
-        ? CheckResult.failed("disk", shortage.get(), "delete old images or other files, or enlarge the disk")
-        : CheckResult.ok("disk", "%s is writable, and %s are free".formatted(directory, ByteSize.rounded(disk.allFreeBytes())));
+        ? CheckResult.failed(
+            "disk", shortage.get(), "delete old images or other files, or enlarge the disk")
+        : CheckResult.ok(
+            "disk",
+            "%s is writable, and %s are free"
+                .formatted(directory, ByteSize.rounded(disk.allFreeBytes())));
   }
 
   /** Checks the first certificate of a PEM file. One that is not valid yet shows a wrong clock. */
@@ -51,12 +66,20 @@ return Owners.SERVICE_USER.equals(user) ? CheckResult.failed("disk", text, "give
     file.getFileSystem().provider().checkAccess(file, AccessMode.READ);
     X509Certificate certificate = Pem.certificates(file).get(0);
     if (certificate.getNotBefore().toInstant().isAfter(now)) {
-      return CheckResult.failed("clock", "the date here is %s, before this machine's certificate was issued".formatted(LocalDate.ofInstant(now, ZoneOffset.UTC)), SET_CLOCK);
+      return CheckResult.failed(
+          "clock",
+          "the date here is %s, before this machine's certificate was issued"
+              .formatted(LocalDate.ofInstant(now, ZoneOffset.UTC)),
+          SET_CLOCK);
     }
     String text = file + " " + Expiry.words(Expiry.of(certificate), now);
     return Expiry.of(certificate).isAfter(now)
         ? CheckResult.ok("certificate", text)
-        : CheckResult.failed("certificate", text, "if today is not %s, set the clock; otherwise %s".formatted(LocalDate.ofInstant(now, ZoneOffset.UTC), Expiry.REMEDY));
+        : CheckResult.failed(
+            "certificate",
+            text,
+            "if today is not %s, set the clock; otherwise %s"
+                .formatted(LocalDate.ofInstant(now, ZoneOffset.UTC), Expiry.REMEDY));
   }
 
   /** Judges how far this machine's clock is ahead of the head office's, if that is known. */
@@ -67,6 +90,12 @@ return Owners.SERVICE_USER.equals(user) ? CheckResult.failed("disk", text, "give
     Duration distance = ahead.get().abs();
     return distance.compareTo(CLOCK_TOLERANCE) < 0
         ? CheckResult.ok("clock", "agrees with the head office's")
-        : CheckResult.failed("clock", "is %d minutes %s the head office's".formatted(distance.plusSeconds(30).toMinutes(), ahead.get().isNegative() ? "behind" : "ahead of"), SET_CLOCK);
+        : CheckResult.failed(
+            "clock",
+            "is %d minutes %s the head office's"
+                .formatted(
+                    distance.plusSeconds(30).toMinutes(),
+                    ahead.get().isNegative() ? "behind" : "ahead of"),
+            SET_CLOCK);
   }
 }

@@ -1,6 +1,5 @@
 package io.sealift.doctor;
 
-import io.sealift.network.Way;
 import io.sealift.kafka.KafkaPath;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.model.RegionId;
@@ -9,8 +8,11 @@ import io.sealift.network.Dialed;
 import io.sealift.network.Dialer;
 import io.sealift.network.PathCheck;
 import io.sealift.network.PathFault;
+import io.sealift.network.PathFault.Cause;
 import io.sealift.network.PortKind;
+import io.sealift.network.Proxies;
 import io.sealift.network.ProxyException;
+import io.sealift.network.Way;
 import io.sealift.protocol.CheckResult;
 import io.sealift.tls.CertificateTrust;
 import java.io.IOException;
@@ -25,14 +27,14 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
-import io.sealift.network.PathFault.Cause;
-import io.sealift.network.Proxies;
+
 /** Turns the diagnosis of a path into the doctor's lines: name, port and packet size. */
 public final class NetworkChecks {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** How to find and recognize an agent. */
-  public record AgentAddress(RegionId region, AgentPorts ports, Optional<Integer> blockPort, String certificateSha256) {}
+  public record AgentAddress(
+      RegionId region, AgentPorts ports, Optional<Integer> blockPort, String certificateSha256) {}
 
   private NetworkChecks() {}
 
@@ -45,7 +47,9 @@ public final class NetworkChecks {
     String servers = kafka.bootstrapServers();
     Optional<Path> unusable = kafka.clientCertificate().filter(file -> !isValid(file));
     return unusable.isPresent()
-        ? List.of(CheckResult.notChecked("port", "Kafka at %s needs the certificate %s".formatted(servers, unusable.get())))
+        ? List.of(
+            CheckResult.notChecked(
+                "port", "Kafka at %s needs the certificate %s".formatted(servers, unusable.get())))
         : lines("Kafka", servers, KafkaPath.fault(kafka));
   }
 
@@ -63,27 +67,40 @@ public final class NetworkChecks {
     String control = "the control port of " + agent.region();
     String block = "the block port of " + agent.region();
     Way way;
-    try (Dialed dialed = agent.ports().control().orThrough(proxies).openTls(trust, TIMEOUT, TIMEOUT)) {
+    try (Dialed dialed =
+        agent.ports().control().orThrough(proxies).openTls(trust, TIMEOUT, TIMEOUT)) {
       way = dialed.way();
     } catch (IOException e) {
-      return explain(control, new PathCheck(agent.ports().first(), PortKind.CONTROL, Optional.of(trust)), e);
+      return explain(
+          control, new PathCheck(agent.ports().first(), PortKind.CONTROL, Optional.of(trust)), e);
     }
-    List<CheckResult> results = new ArrayList<>(along(way, control, PortKind.CONTROL, Optional.of(trust)));
+    List<CheckResult> results =
+        new ArrayList<>(along(way, control, PortKind.CONTROL, Optional.of(trust)));
     if (agent.blockPort().isEmpty() || results.stream().anyMatch(CheckResult::hasFailed)) {
       results.add(CheckResult.notChecked("port", block));
     } else {
-      results.addAll(along(agent.ports().block(way, agent.blockPort().get()).ways().get(0), block, PortKind.BLOCK, Optional.empty()));
+      results.addAll(
+          along(
+              agent.ports().block(way, agent.blockPort().get()).ways().get(0),
+              block,
+              PortKind.BLOCK,
+              Optional.empty()));
     }
     return results;
   }
 
   /** Checks a port on one way, which may lead through a proxy. */
-  public static List<CheckResult> along(Way way, String what, PortKind kind, Optional<SSLSocketFactory> tls) {
+  public static List<CheckResult> along(
+      Way way, String what, PortKind kind, Optional<SSLSocketFactory> tls) {
     if (way.proxy().isEmpty()) {
-      return lines(what, way.endpoint().toString(), new PathCheck(way.endpoint(), kind, tls).fault());
+      return lines(
+          what, way.endpoint().toString(), new PathCheck(way.endpoint(), kind, tls).fault());
     }
     try (Dialed dialed = new Dialer(List.of(way)).open(TIMEOUT)) {
-      return List.of(CheckResult.ok("port", "%s at %s answers through the proxy".formatted(what, dialed.way().endpoint())),
+      return List.of(
+          CheckResult.ok(
+              "port",
+              "%s at %s answers through the proxy".formatted(what, dialed.way().endpoint())),
           CheckResult.notChecked("packet-size", "a proxy hides the path behind it"));
     } catch (IOException e) {
       return List.of(refusedByProxy(what, e));
@@ -92,14 +109,25 @@ public final class NetworkChecks {
 
   /** Names the cause of a connection that has failed. */
   public static List<CheckResult> explain(String what, PathCheck path, IOException failure) {
-    if (Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause).anyMatch(ProxyException.class::isInstance)) {
+    if (Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+        .anyMatch(ProxyException.class::isInstance)) {
       return List.of(refusedByProxy(what, failure));
     }
-    return lines(what, path.server().toString(), path.fault().or(() -> Optional.of(new PathFault(Cause.OTHER_MACHINE, String.valueOf(failure.getMessage())))));
+    return lines(
+        what,
+        path.server().toString(),
+        path.fault()
+            .or(
+                () ->
+                    Optional.of(
+                        new PathFault(Cause.OTHER_MACHINE, String.valueOf(failure.getMessage())))));
   }
 
   public static CheckResult refusedByProxy(String what, IOException failure) {
-    return CheckResult.failed("port", "cannot reach %s: %s".formatted(what, failure.getMessage()), "check HTTPS_PROXY and NO_PROXY, and the ports that the proxy allows");
+    return CheckResult.failed(
+        "port",
+        "cannot reach %s: %s".formatted(what, failure.getMessage()),
+        "check HTTPS_PROXY and NO_PROXY, and the ports that the proxy allows");
   }
 
   private static List<CheckResult> lines(String what, String address, Optional<PathFault> fault) {
@@ -107,14 +135,35 @@ public final class NetworkChecks {
     String port = what + " at " + address;
     String packets = "large packets to and from " + host;
     Predicate<Cause> is = cause -> fault.map(PathFault::cause).equals(Optional.of(cause));
-    Function<String, CheckResult> failed = check -> CheckResult.failed(check, "%s: %s".formatted(check.equals("port") ? "cannot reach " + port : host, fault.orElseThrow().finding()), fault.orElseThrow().remedy());
+    Function<String, CheckResult> failed =
+        check ->
+            CheckResult.failed(
+                check,
+                "%s: %s"
+                    .formatted(
+                        check.equals("port") ? "cannot reach " + port : host,
+                        fault.orElseThrow().finding()),
+                fault.orElseThrow().remedy());
     if (is.test(Cause.UNKNOWN_NAME)) {
-      return List.of(failed.apply("name"), CheckResult.notChecked("port", port), CheckResult.notChecked("packet-size", packets));
+      return List.of(
+          failed.apply("name"),
+          CheckResult.notChecked("port", port),
+          CheckResult.notChecked("packet-size", packets));
     }
-    CheckResult name = CheckResult.ok("name", host + (host.matches("[\\d.]+|\\[.*") ? " needs no lookup" : " is known here"));
+    CheckResult name =
+        CheckResult.ok(
+            "name", host + (host.matches("[\\d.]+|\\[.*") ? " needs no lookup" : " is known here"));
     if (fault.isPresent() && !is.test(Cause.LARGE_PACKETS_LOST)) {
-      return List.of(name, failed.apply(is.test(Cause.CERTIFICATE_DATES) ? "certificate" : "port"), CheckResult.notChecked("packet-size", packets));
+      return List.of(
+          name,
+          failed.apply(is.test(Cause.CERTIFICATE_DATES) ? "certificate" : "port"),
+          CheckResult.notChecked("packet-size", packets));
     }
-    return List.of(name, CheckResult.ok("port", port + " answers"), fault.isPresent() ? failed.apply("packet-size") : CheckResult.ok("packet-size", packets + " arrive"));
+    return List.of(
+        name,
+        CheckResult.ok("port", port + " answers"),
+        fault.isPresent()
+            ? failed.apply("packet-size")
+            : CheckResult.ok("packet-size", packets + " arrive"));
   }
 }

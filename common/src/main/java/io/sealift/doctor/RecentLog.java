@@ -4,6 +4,7 @@ import io.sealift.protocol.AgentMessage;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+
 /** The last lines of this process's log. They are in memory, so they need no disk. Thread-safe. */
 public final class RecentLog {
   public static final RecentLog OF_PROCESS = new RecentLog();

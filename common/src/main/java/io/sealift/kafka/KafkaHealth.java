@@ -1,7 +1,7 @@
 package io.sealift.kafka;
 
-import io.sealift.network.PathFault;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.network.PathFault;
 import io.sealift.telemetry.MetricNames;
 import java.time.Duration;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.sealift.kafka;
 
-import org.apache.kafka.common.KafkaException;
 import io.sealift.network.PathCheck;
 import io.sealift.network.PathFault;
 import io.sealift.network.PortKind;
@@ -8,6 +7,7 @@ import io.sealift.protocol.Endpoint;
 import java.util.Optional;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
 /** Checks the path to Kafka, with the certificates that Kafka's clients use. */

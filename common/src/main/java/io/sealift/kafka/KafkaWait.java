@@ -52,7 +52,11 @@ public record KafkaWait(KafkaSettings kafka, Consumer<String> reasons) {
       } catch (IOException e) {
         reason = String.valueOf(e.getMessage());
       } catch (RetriableException e) {
-        reason = KafkaPath.hidden(kafka).orElse("Kafka does not answer; check its brokers, and the addresses that they advertise");
+        reason =
+            KafkaPath.hidden(kafka)
+                .orElse(
+                    "Kafka does not answer; check its brokers, and the addresses that they"
+                        + " advertise");
       } catch (AuthenticationException e) {
         reason = KafkaPath.hidden(kafka).orElseGet(() -> explain(e));
         retries = refusal;

@@ -1,6 +1,5 @@
 package io.sealift.network;
 
-import javax.net.ssl.SSLException;
 import io.sealift.config.Loopback;
 import io.sealift.protocol.Endpoint;
 import java.io.IOException;
@@ -8,7 +7,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
+
 /**
  * Explains a failed connection whose own error would blame the server. A result counts for a while,
  * because many workers fail together, and then retry. Thread-safe.
@@ -25,7 +26,8 @@ public final class HiddenFaults {
    * Checks the way that has worked last, or else the first. It may take 15 seconds. A proxy hides
    * the path behind it, and nothing lies between two programs of one machine.
    */
-  public static Optional<PathFault> of(Dialer server, PortKind kind, Optional<SSLSocketFactory> tls) {
+  public static Optional<PathFault> of(
+      Dialer server, PortKind kind, Optional<SSLSocketFactory> tls) {
     Way way = server.lastWay().orElse(server.ways().get(0));
     if (way.proxy().isPresent()
         || Loopback.isLoopback(way.endpoint().host())
@@ -35,19 +37,23 @@ public final class HiddenFaults {
     RESULTS.values().removeIf(old -> System.nanoTime() - old.atNanos() > KEPT_NANOS);
     return RESULTS
         .computeIfAbsent(
-            way.endpoint(), port -> new Result(new PathCheck(port, kind, tls).fault(), System.nanoTime()))
+            way.endpoint(),
+            port -> new Result(new PathCheck(port, kind, tls).fault(), System.nanoTime()))
         .fault()
         .filter(PathFault::isHidden);
   }
 
   /** Replaces a failure with one that names the fault of the path, if there is one. */
   public static void requireNone(
-      Exception failure, Dialer server, PortKind kind, Optional<SSLSocketFactory> tls) throws IOException {
+      Exception failure, Dialer server, PortKind kind, Optional<SSLSocketFactory> tls)
+      throws IOException {
     Optional<PathFault> fault = of(server, kind, tls);
     if (fault.isPresent()) {
       String message = "cannot reach %s: %s".formatted(server.endpoint(), fault.get());
       // Callers give up sooner after a failure of TLS.
-      throw failure instanceof SSLException ? new SSLException(message, failure) : new IOException(message, failure);
+      throw failure instanceof SSLException
+          ? new SSLException(message, failure)
+          : new IOException(message, failure);
     }
   }
 }

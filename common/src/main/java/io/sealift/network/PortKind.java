@@ -1,6 +1,5 @@
 package io.sealift.network;
 
-import java.util.regex.Pattern;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.sealift.protocol.Endpoint;
@@ -13,6 +12,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** The ports of Sealift. Each has a harmless request whose answer fills more than one packet. */
 public enum PortKind {

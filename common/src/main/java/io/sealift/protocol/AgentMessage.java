@@ -243,23 +243,33 @@ public sealed interface AgentMessage extends RegionMessage {
     public static final int MAX_BYTES = 720 << 10;
   }
 
-
   /**
-   * The doctor's result and the recent log. Sent on request, at the start, after an absence, and when a verdict changes.
+   * The doctor's result and the recent log. Sent on request, at the start, after an absence, and
+   * when a verdict changes.
    *
    * @param request the last request that the agent has heard, or 0
    * @param absences the oldest first, like the lines of the log
    */
-  record SiteDiagnosed(AgentId agentId, RegionId region, long request, List<CheckResult> checks, List<AwayPeriod> absences, List<Quotation> log) implements AgentMessage {
+  record SiteDiagnosed(
+      AgentId agentId,
+      RegionId region,
+      long request,
+      List<CheckResult> checks,
+      List<AwayPeriod> absences,
+      List<Quotation> log)
+      implements AgentMessage {
     public static final int MAX_CHECKS = 40;
     public static final int MAX_ABSENCES = 5;
     public static final int MAX_LINES = 200;
     public static final int MAX_LOG_CHARACTERS = 32_000;
 
     public SiteDiagnosed {
-      if (checks.size() > MAX_CHECKS || absences.size() > MAX_ABSENCES || log.size() > MAX_LINES
+      if (checks.size() > MAX_CHECKS
+          || absences.size() > MAX_ABSENCES
+          || log.size() > MAX_LINES
           || log.stream().mapToInt(line -> line.text().length()).sum() > MAX_LOG_CHARACTERS) {
-        throw new IllegalArgumentException("a diagnosis has too many checks or absences, or too long a log");
+        throw new IllegalArgumentException(
+            "a diagnosis has too many checks or absences, or too long a log");
       }
     }
   }

@@ -3,6 +3,7 @@ package io.sealift.protocol;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
+
 /** A time in which an agent had no contact with the head office, by the site's clock. */
 public record AwayPeriod(Cause cause, Instant from, Instant until, Optional<Quotation> detail) {
   private static final Instant LAST = Instant.parse("9999-01-01T00:00:00Z");
@@ -29,7 +30,8 @@ public record AwayPeriod(Cause cause, Instant from, Instant until, Optional<Quot
   }
 
   public AwayPeriod {
-    if (Stream.of(from, until).anyMatch(time -> time.isBefore(Instant.EPOCH) || time.isAfter(LAST))) {
+    if (Stream.of(from, until)
+        .anyMatch(time -> time.isBefore(Instant.EPOCH) || time.isAfter(LAST))) {
       throw new IllegalArgumentException("an absence must be between the years 1970 and 9999");
     }
   }

@@ -1,15 +1,21 @@
 package io.sealift.protocol;
 
 import java.util.Optional;
+
 /**
  * One line of the doctor. Its texts are quotations, because a site sends them to the head office.
  *
  * @param check what was checked, as one word such as {@code disk}
  * @param remedy present for a failure
  */
-public record CheckResult(String check, Verdict verdict, Quotation text, Optional<Quotation> remedy) {
+public record CheckResult(
+    String check, Verdict verdict, Quotation text, Optional<Quotation> remedy) {
   /** A check that could not run is neither good nor bad. */
-  public enum Verdict { OK, FAILED, NOT_CHECKED }
+  public enum Verdict {
+    OK,
+    FAILED,
+    NOT_CHECKED
+  }
 
   public CheckResult {
     if (!check.matches("[a-z-]{1,16}")) {
@@ -22,7 +28,8 @@ public record CheckResult(String check, Verdict verdict, Quotation text, Optiona
   }
 
   public static CheckResult failed(String check, String text, String remedy) {
-    return new CheckResult(check, Verdict.FAILED, new Quotation(text), Optional.of(new Quotation(remedy)));
+    return new CheckResult(
+        check, Verdict.FAILED, new Quotation(text), Optional.of(new Quotation(remedy)));
   }
 
   public static CheckResult notChecked(String check, String why) {

@@ -38,8 +38,11 @@ public final class MetricNames {
       meaning = "How long this agent has run without hearing a coordinator; 0 while it hears one.")
   public static final String AGENT_ALONE = "sealift.agent.alone";
 
-@Metric(kind = GAUGE, unit = "seconds", meaning = "How far the agent's clock is ahead of the coordinators'. NaN until it hears one.")
-public static final String AGENT_CLOCK_OFFSET = "sealift.agent.clock.offset";
+  @Metric(
+      kind = GAUGE,
+      unit = "seconds",
+      meaning = "How far the agent's clock is ahead of the coordinators'. NaN until it hears one.")
+  public static final String AGENT_CLOCK_OFFSET = "sealift.agent.clock.offset";
 
   @Metric(
       kind = COUNTER,

@@ -14,9 +14,11 @@ public final class Expiry {
   /** Users are warned this long before a certificate expires. */
   public static final Duration WARNING = Duration.ofDays(30);
 
-  public static final String REMEDY = "replace it, or repeat 'sealift server init' at the server, or 'sealift join' with a new token at a site";
+  public static final String REMEDY =
+      "replace it, or repeat 'sealift server init' at the server, or 'sealift join' with a new"
+          + " token at a site";
 
-private static final DateTimeFormatter DATE =
+  private static final DateTimeFormatter DATE =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm 'UTC'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   private Expiry() {}
@@ -33,8 +35,7 @@ private static final DateTimeFormatter DATE =
   /** Refuses the certificate of a file if it has expired, and says how to get a new one. */
   public static void requireValid(Path file, Instant end, Instant now) throws IOException {
     if (!end.isAfter(now)) {
-      throw new IOException(
-          "%s: %s; %s".formatted(file, words(end, now), REMEDY));
+      throw new IOException("%s: %s; %s".formatted(file, words(end, now), REMEDY));
     }
   }
 }

@@ -39,13 +39,19 @@ public final class HostApi {
    * @param alone present while no coordinator is heard
    */
   public record Greeting(
-      String certificateSha256, String signature, String challenge, Optional<Alone> alone, Optional<Integer> blockPort) {
+      String certificateSha256,
+      String signature,
+      String challenge,
+      Optional<Alone> alone,
+      Optional<Integer> blockPort) {
     private static final String PURPOSE = "sealift/1/agent-certificate";
 
     /** The doctor needs this port before any transfer. */
-public Greeting withBlockPort(int port) { return new Greeting(certificateSha256, signature, challenge, alone, Optional.of(port)); }
+    public Greeting withBlockPort(int port) {
+      return new Greeting(certificateSha256, signature, challenge, alone, Optional.of(port));
+    }
 
-public static String sign(TextSigner agent, RegionId region, String certificateSha256) {
+    public static String sign(TextSigner agent, RegionId region, String certificateSha256) {
       return agent.sign(PURPOSE, region + "\n" + certificateSha256);
     }
 

@@ -67,7 +67,8 @@ public sealed interface ViewMessage {
   }
 
   /**
-   * Asks the region's agents for their checks and their log. It has only a number, which the answers repeat. So the head office cannot make a site read a file or call an address.
+   * Asks the region's agents for their checks and their log. It has only a number, which the
+   * answers repeat. So the head office cannot make a site read a file or call an address.
    */
   record DiagnosisWanted(long request) implements ViewMessage {
     @Override

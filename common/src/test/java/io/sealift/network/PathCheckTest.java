@@ -1,7 +1,10 @@
 package io.sealift.network;
 
-import java.util.function.IntFunction;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.sealift.authority.CertificateAuthority;
+import io.sealift.network.PathFault.Cause;
 import io.sealift.protocol.Endpoint;
 import io.sealift.tls.CertificateTrust;
 import io.sealift.tls.TlsCertificate;
@@ -9,22 +12,18 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.sealift.network.PathFault.Cause;
-import java.net.Socket;
-import java.util.function.IntFunction;
 
 /** BadRoutersIT has the cases that need real routers. */
 class PathCheckTest {
@@ -67,11 +66,13 @@ class PathCheckTest {
 
   @Test
   void aForeignCertificateIsNamedByItsIssuer() throws Exception {
-    TlsCertificate foreign = CertificateAuthority.selfSigned("Firewall", Instant.now(), Duration.ofDays(1));
+    TlsCertificate foreign =
+        CertificateAuthority.selfSigned("Firewall", Instant.now(), Duration.ofDays(1));
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(foreign.keyManagers().getKeyManagers(), null, null);
     server.close();
-    server = context.getServerSocketFactory().createServerSocket(0, 0, InetAddress.getLoopbackAddress());
+    server =
+        context.getServerSocketFactory().createServerSocket(0, 0, InetAddress.getLoopbackAddress());
     answer(size -> GOOD);
     var trust = Optional.of(CertificateTrust.pinned("00").getSocketFactory());
 
@@ -84,7 +85,8 @@ class PathCheckTest {
   void onlyLargeRequestsStall() {
     answer(size -> size > 1_400 ? SILENCE : GOOD);
 
-    assertThat(check(PortKind.BLOCK).fault().map(PathFault::cause)).contains(Cause.LARGE_PACKETS_LOST);
+    assertThat(check(PortKind.BLOCK).fault().map(PathFault::cause))
+        .contains(Cause.LARGE_PACKETS_LOST);
   }
 
   @Test

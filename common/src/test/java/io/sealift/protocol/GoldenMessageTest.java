@@ -1,9 +1,5 @@
 package io.sealift.protocol;
 
-import io.sealift.model.AgentId;
-import io.sealift.model.RegionId;
-import java.time.Instant;
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -11,12 +7,16 @@ import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.model.AgentId;
+import io.sealift.model.RegionId;
 import io.sealift.view.ViewMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -86,8 +86,8 @@ class GoldenMessageTest {
             of(ViewMessage.class, TestMessages.views()),
             of(AgentMessage.class, TestBackupMessages.agents()),
             of(ViewMessage.class, TestBackupMessages.views()),
-of(AgentMessage.class, List.of(diagnosis())),
-of(ViewMessage.class, List.of(new ViewMessage.DiagnosisWanted(7))),
+            of(AgentMessage.class, List.of(diagnosis())),
+            of(ViewMessage.class, List.of(new ViewMessage.DiagnosisWanted(7))),
             of(CopyRequest.class, TestMessages.requests()),
             of(JobEventMessage.class, TestMessages.events()))
         .flatMap(stream -> stream)
@@ -95,12 +95,22 @@ of(ViewMessage.class, List.of(new ViewMessage.DiagnosisWanted(7))),
   }
 
   private static AgentMessage diagnosis() {
-Instant at = Instant.parse("2026-03-01T12:00:00Z");
-return new AgentMessage.SiteDiagnosed(new AgentId("agent-a"), new RegionId("south"), 7, List.of(CheckResult.failed("disk", "is full", "enlarge it")),
-List.of(new AwayPeriod(AwayPeriod.Cause.LINK_DOWN, at, at.plusSeconds(60), Optional.of(new Quotation("no route")))), List.of(new Quotation("INFO region agent ready")));
-}
+    Instant at = Instant.parse("2026-03-01T12:00:00Z");
+    return new AgentMessage.SiteDiagnosed(
+        new AgentId("agent-a"),
+        new RegionId("south"),
+        7,
+        List.of(CheckResult.failed("disk", "is full", "enlarge it")),
+        List.of(
+            new AwayPeriod(
+                AwayPeriod.Cause.LINK_DOWN,
+                at,
+                at.plusSeconds(60),
+                Optional.of(new Quotation("no route")))),
+        List.of(new Quotation("INFO region agent ready")));
+  }
 
-private static <M> Stream<Golden<?>> of(Class<M> family, List<M> messages) {
+  private static <M> Stream<Golden<?>> of(Class<M> family, List<M> messages) {
     return messages.stream()
         .map(message -> new Golden<>(name(family, message), message, JsonMessageCodec.of(family)));
   }

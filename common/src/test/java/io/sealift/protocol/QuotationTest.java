@@ -32,7 +32,7 @@ class QuotationTest {
           "StoreStatus.location",
           // One word, by the constructor.
           "Endpoint.host",
-"CheckResult.check",
+          "CheckResult.check",
           "OtherAddresses.hosts",
           "CommittedSnapshot.dataSegments",
           "CommittedSnapshot.manifestDigest",

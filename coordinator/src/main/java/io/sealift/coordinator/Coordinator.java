@@ -178,7 +178,7 @@ public final class Coordinator implements AutoCloseable {
     announcer.passOn(agents, clock, () -> engine.isOwner() && !health.isUnreachable());
     KafkaViews views = opened(new KafkaViews(kafka, followed, engine));
     opened(agents.diagnoses().keepIn(new CoordinatorFiles(settings.dataDirectory()).diagnoses()));
-AgentListener listener = new AgentListener(agents, clock, clock).observedBy(this::heard);
+    AgentListener listener = new AgentListener(agents, clock, clock).observedBy(this::heard);
     listener.observedBy((message, at) -> views.answer(message, at, agents, clock.instant()));
     Supplier<List<String>> topics = () -> regions.get().stream().map(Topics::agents).toList();
     opened(TopicReader.following(Optional.empty(), kafka, topics, health, listener));
@@ -223,9 +223,7 @@ AgentListener listener = new AgentListener(agents, clock, clock).observedBy(this
         .log("coordinator started");
   }
 
-  
-
-private void watch(
+  private void watch(
       KafkaSettings kafka,
       KafkaHealth health,
       Supplier<Set<RegionId>> regions,
@@ -277,7 +275,7 @@ private void watch(
       backups.heard(message);
     }
     agents.links().heard(message);
-agents.diagnoses().heard(message, at);
+    agents.diagnoses().heard(message, at);
     agents.views().heard(message, at);
     lastUses.heard(view, message, at);
   }

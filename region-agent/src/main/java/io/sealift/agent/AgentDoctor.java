@@ -27,15 +27,25 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-/** Runs an agent's diagnosis from before its start until its end, because a failed start needs it most. Thread-safe. */
+
+/**
+ * Runs an agent's diagnosis from before its start until its end, because a failed start needs it
+ * most. Thread-safe.
+ */
 final class AgentDoctor implements DiagnosisSender.Patient {
   /** An agent that has not joined after this time reports what it waits for. */
   private static final Duration START = Duration.ofSeconds(20);
+
   private static final Duration STEP = Duration.ofMillis(500);
   private static final Duration SAVE = Duration.ofSeconds(5);
 
   /** The parts of an agent that has opened its store. */
-  record Opened(KafkaReporter reporter, ClusterSession session, AgentServices services, CoordinatorTime time, Supplier<Optional<String>> whyNotReady) {}
+  record Opened(
+      KafkaReporter reporter,
+      ClusterSession session,
+      AgentServices services,
+      CoordinatorTime time,
+      Supplier<Optional<String>> whyNotReady) {}
 
   private final RegionAgentSettings settings;
   private final AgentStatus status;
@@ -52,30 +62,52 @@ final class AgentDoctor implements DiagnosisSender.Patient {
     this.status = status;
     this.checks = new AgentChecks(settings);
     Redaction redaction = new Redaction();
-    this.notebook = new Notebook(checks.notesFile(), RecentLog.OF_PROCESS, () -> checks.teach(redaction), Clock.systemUTC());
-    this.sender = new DiagnosisSender(new AgentName(settings.region(), settings.agentId()), this, notebook);
+    this.notebook =
+        new Notebook(
+            checks.notesFile(),
+            RecentLog.OF_PROCESS,
+            () -> checks.teach(redaction),
+            Clock.systemUTC());
+    this.sender =
+        new DiagnosisSender(new AgentName(settings.region(), settings.agentId()), this, notebook);
   }
 
   void start() {
     SteadyClock steady = new SteadyClock();
     Instant late = steady.instant().plus(START);
-    steps.repeat(STEP, STEP, () -> {
-      boolean hasStarted = status.joined().isDone() || steady.instant().isAfter(late);
-      if (hasStarted && opened.map(parts -> parts.session().speaksForAgent()).orElse(true)) {
-        
-        sender.step(steady.instant());
-      }
-    });
+    steps.repeat(
+        STEP,
+        STEP,
+        () -> {
+          boolean hasStarted = status.joined().isDone() || steady.instant().isAfter(late);
+          if (hasStarted && opened.map(parts -> parts.session().speaksForAgent()).orElse(true)) {
+
+            sender.step(steady.instant());
+          }
+        });
   }
 
   void opened(Opened parts, MeterRegistry meters) {
     opened = Optional.of(parts);
     parts.session().observer = sender::heard;
-    saves.repeat(Duration.ZERO, SAVE, () -> {
-var sources = sources(parts);
-notebook.change(notes -> notes.withSources(sources));
-notebook.save(); });
-    Gauge.builder(MetricNames.AGENT_CLOCK_OFFSET, () -> parts.time().clockOffset().map(ahead -> (double) ahead.plusMillis(500).toSeconds()).orElse(Double.NaN)).baseUnit("seconds").register(meters);
+    saves.repeat(
+        Duration.ZERO,
+        SAVE,
+        () -> {
+          var sources = sources(parts);
+          notebook.change(notes -> notes.withSources(sources));
+          notebook.save();
+        });
+    Gauge.builder(
+            MetricNames.AGENT_CLOCK_OFFSET,
+            () ->
+                parts
+                    .time()
+                    .clockOffset()
+                    .map(ahead -> (double) ahead.plusMillis(500).toSeconds())
+                    .orElse(Double.NaN))
+        .baseUnit("seconds")
+        .register(meters);
   }
 
   /** The hub, or else the head office. Other sites may be behind NAT, which is no fault. */
@@ -85,9 +117,21 @@ notebook.save(); });
     return agents.agents().regions().stream()
         .filter(parts.services().directives()::fetchesFrom)
         .flatMap(region -> agents.live(region).stream())
-        .filter(agent -> hub.isPresent() || settings.kafka().bootstrapServers().startsWith(agent.controlEndpoint().host() + ":"))
+        .filter(
+            agent ->
+                hub.isPresent()
+                    || settings
+                        .kafka()
+                        .bootstrapServers()
+                        .startsWith(agent.controlEndpoint().host() + ":"))
         .limit(1)
-        .map(agent -> new NetworkChecks.AgentAddress(agent.region(), AgentPorts.of(agent), Optional.of(agent.blockEndpoint().port()), agent.certificateSha256()))
+        .map(
+            agent ->
+                new NetworkChecks.AgentAddress(
+                    agent.region(),
+                    AgentPorts.of(agent),
+                    Optional.of(agent.blockEndpoint().port()),
+                    agent.certificateSha256()))
         .toList();
   }
 
@@ -119,8 +163,10 @@ notebook.save(); });
       return parts.get().reporter().deliver(report);
     }
     // The producer would wait for a missing Kafka, and so delay the error of a failed start.
-if (checkNetwork().stream().anyMatch(result -> result.verdict() != CheckResult.Verdict.OK)) { return false; }
-try (KafkaReporter own = new KafkaReporter(settings.kafka(), settings.region())) {
+    if (checkNetwork().stream().anyMatch(result -> result.verdict() != CheckResult.Verdict.OK)) {
+      return false;
+    }
+    try (KafkaReporter own = new KafkaReporter(settings.kafka(), settings.region())) {
       return own.deliver(report);
     }
   }
@@ -137,7 +183,9 @@ try (KafkaReporter own = new KafkaReporter(settings.kafka(), settings.region()))
 
   /** A second process with the agent's id, or data of another format, must leave no trace. */
   void couldNotStart(Exception problem) {
-    if (failure.isEmpty() && !notebook.belongsToOther() && DataFormat.refusalIn(problem).isEmpty()) {
+    if (failure.isEmpty()
+        && !notebook.belongsToOther()
+        && DataFormat.refusalIn(problem).isEmpty()) {
       end(Optional.of(String.valueOf(problem.getMessage())));
     }
   }

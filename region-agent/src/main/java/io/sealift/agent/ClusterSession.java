@@ -1,7 +1,5 @@
 package io.sealift.agent;
 
-import java.util.function.Consumer;
-import io.sealift.kafka.KafkaPath;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.backup.SiteBackups;
 import io.sealift.agent.intake.AddressListener;
@@ -21,6 +19,7 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.file.StoreLock;
 import io.sealift.backup.PinnedRecoveryKey;
 import io.sealift.kafka.KafkaHealth;
+import io.sealift.kafka.KafkaPath;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Principals;
 import io.sealift.kafka.RecordHandler;
@@ -45,6 +44,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,8 +79,8 @@ final class ClusterSession {
   private final Schedule damage = new Schedule("damage-reports");
   private @Nullable TopicMonitor watch;
   private boolean hasLeft;
-private volatile boolean hasReachedKafka;
-volatile Consumer<ViewMessage> observer = message -> {};
+  private volatile boolean hasReachedKafka;
+  volatile Consumer<ViewMessage> observer = message -> {};
 
   /** The parts that work without Kafka. The agent closes them. */
   record Site(
@@ -158,9 +158,9 @@ volatile Consumer<ViewMessage> observer = message -> {};
             new ShareGroup(settings.region()).configure(settings.kafka(), status::waiting);
             join();
           } catch (StoreException | KmsException | RuntimeException e) {
-            
+
             status.failure().complete(String.valueOf(e.getMessage()));
-status.joined().completeExceptionally(e);
+            status.joined().completeExceptionally(e);
           }
         });
   }
@@ -173,7 +173,7 @@ status.joined().completeExceptionally(e);
     // Read the directives topic first: a task of a cancelled target must not start, and a ticket is
     // valid only if its signer's key is known.
     readDirectivesAndAddresses();
-hasReachedKafka = true;
+    hasReachedKafka = true;
     followAddress();
     address.repeat(AgentEndpoints.PERIOD, AgentEndpoints.PERIOD, this::followAddress);
     awaitRegion();
@@ -221,14 +221,18 @@ hasReachedKafka = true;
     status.tookTasks();
   }
 
-  boolean isCutOff() { return !hasReachedKafka || health.isUnreachable(); }
+  boolean isCutOff() {
+    return !hasReachedKafka || health.isUnreachable();
+  }
 
-/** A clone's reports would replace those of the real agent. */
-boolean speaksForAgent() { return !membership.isClone() && !membership.isRemoved(); }
+  /** A clone's reports would replace those of the real agent. */
+  boolean speaksForAgent() {
+    return !membership.isClone() && !membership.isRemoved();
+  }
 
-private void heard(ViewMessage message) {
+  private void heard(ViewMessage message) {
     backups.heard(message);
-observer.accept(message);
+    observer.accept(message);
     if (message instanceof ViewMessage.ClaimAnswered answer) {
       membership.heard(answer);
     } else if (message instanceof ViewMessage.RollCall) {
@@ -267,7 +271,10 @@ observer.accept(message);
         reader.awaitCaughtUp(CATCH_UP_TIMEOUT);
         return;
       } catch (TimeoutException e) {
-        status.waiting(KafkaPath.hidden(kafka).or(health::problem).orElse("Kafka does not deliver its topics"));
+        status.waiting(
+            KafkaPath.hidden(kafka)
+                .or(health::problem)
+                .orElse("Kafka does not deliver its topics"));
       }
     }
   }

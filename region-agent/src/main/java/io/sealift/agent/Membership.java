@@ -48,9 +48,11 @@ final class Membership {
     }
   }
 
-  synchronized boolean isClone() { return heldAt.isPresent(); }
+  synchronized boolean isClone() {
+    return heldAt.isPresent();
+  }
 
-synchronized boolean hasId() {
+  synchronized boolean hasId() {
     return isGranted;
   }
 

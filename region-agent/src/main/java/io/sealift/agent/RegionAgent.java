@@ -62,14 +62,16 @@ public final class RegionAgent implements AutoCloseable {
   private final KafkaReporter reporter;
   private final HostService hosts;
   private final ClusterSession session;
-private final AgentDoctor doctor;
+  private final AgentDoctor doctor;
 
   private RegionAgent(
       RegionAgentSettings settings,
       Telemetry telemetry,
       AuditTrail audit,
       UnaryOperator<Reporter> reports,
-      AgentStatus status, AgentDoctor doctor) throws StoreException, IOException {
+      AgentStatus status,
+      AgentDoctor doctor)
+      throws StoreException, IOException {
     Clock clock = Clock.systemUTC();
     Optional<OwnCertificate> certificate =
         OwnCertificate.open(settings.kafka().clientCertificate(), CertificateFiles.IGNORE_EXPIRY);
@@ -121,8 +123,10 @@ private final AgentDoctor doctor;
         new ClusterSession.Site(services, entry, keyRing, keyRingWatch, knownKeys, time, hosts);
     this.session =
         new ClusterSession(settings, site, reporter, certificate, status, telemetry.registry());
-this.doctor = doctor;
-doctor.opened(new AgentDoctor.Opened(reporter, session, services, time, this::whyNotReady), telemetry.registry());
+    this.doctor = doctor;
+    doctor.opened(
+        new AgentDoctor.Opened(reporter, session, services, time, this::whyNotReady),
+        telemetry.registry());
   }
 
   private AgentServices servicesOrClose(
@@ -185,7 +189,8 @@ doctor.opened(new AgentDoctor.Opened(reporter, session, services, time, this::wh
       RegionAgentSettings settings, Telemetry telemetry, UnaryOperator<Reporter> reports)
       throws StoreException, KmsException, IOException {
     var status = new AgentStatus(new KafkaHealth(telemetry.registry()), line -> {}, line -> {});
-    return start(settings, telemetry, reports, status, status.joined(), new AgentDoctor(settings, status));
+    return start(
+        settings, telemetry, reports, status, status.joined(), new AgentDoctor(settings, status));
   }
 
   private static RegionAgent start(
@@ -193,7 +198,9 @@ doctor.opened(new AgentDoctor.Opened(reporter, session, services, time, this::wh
       Telemetry telemetry,
       UnaryOperator<Reporter> reports,
       AgentStatus status,
-      CompletableFuture<?> started, AgentDoctor doctor) throws StoreException, KmsException, IOException {
+      CompletableFuture<?> started,
+      AgentDoctor doctor)
+      throws StoreException, KmsException, IOException {
     telemetry.tagAll("region", settings.region().value());
     AuditTrail audit =
         AuditTrail.open(
@@ -203,7 +210,11 @@ doctor.opened(new AgentDoctor.Opened(reporter, session, services, time, this::wh
             new RandomIdSource(),
             Clock.systemUTC());
     doctor.start();
-Runnable cleanUp = () -> { doctor.close(); audit.close(); };
+    Runnable cleanUp =
+        () -> {
+          doctor.close();
+          audit.close();
+        };
     try {
       RegionAgent agent = new RegionAgent(settings, telemetry, audit, reports, status, doctor);
       cleanUp = agent::close;
@@ -232,8 +243,12 @@ Runnable cleanUp = () -> { doctor.close(); audit.close(); };
     status.waiting("opening the store and the key ring");
     var started = CompletableFuture.anyOf(status.joined(), status.servesAlone());
     var doctor = new AgentDoctor(settings, status);
-try { return start(settings, telemetry, UnaryOperator.identity(), status, started, doctor);
-} catch (StoreException | KmsException | IOException | IllegalStateException e) { doctor.couldNotStart(e); throw e; }
+    try {
+      return start(settings, telemetry, UnaryOperator.identity(), status, started, doctor);
+    } catch (StoreException | KmsException | IOException | IllegalStateException e) {
+      doctor.couldNotStart(e);
+      throw e;
+    }
   }
 
   private void run(CompletableFuture<?> started) throws StoreException, KmsException {
@@ -292,7 +307,7 @@ try { return start(settings, telemetry, UnaryOperator.identity(), status, starte
    */
   @Override
   public void close() {
-doctor.close();
+    doctor.close();
     if (status.health().isUnreachable()) {
       leaveOffline();
     } else {

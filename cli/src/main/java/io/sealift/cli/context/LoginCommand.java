@@ -1,11 +1,11 @@
 package io.sealift.cli.context;
 
-import io.sealift.client.ApiPath;
 import io.sealift.api.AccountApi.SessionJson;
 import io.sealift.api.SiteApi;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiPath;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.RestFailure;

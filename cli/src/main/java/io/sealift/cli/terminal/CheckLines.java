@@ -4,7 +4,11 @@ import io.sealift.api.DiagnosisApi;
 import io.sealift.protocol.CheckResult;
 import java.util.ArrayList;
 import java.util.List;
-/** Prints the doctor's result. It is no table, because a narrow terminal must not cut a cause or a remedy. */
+
+/**
+ * Prints the doctor's result. It is no table, because a narrow terminal must not cut a cause or a
+ * remedy.
+ */
 public final class CheckLines {
   private static final String LINE = "%-11s  %-11s  %s";
 
@@ -14,7 +18,10 @@ public final class CheckLines {
   public static List<String> of(List<DiagnosisApi.CheckJson> checks) {
     List<String> lines = new ArrayList<>();
     for (DiagnosisApi.CheckJson check : checks) {
-      String verdict = check.verdict().is(CheckResult.Verdict.FAILED) ? "FAILED" : Wording.constant(check.verdict());
+      String verdict =
+          check.verdict().is(CheckResult.Verdict.FAILED)
+              ? "FAILED"
+              : Wording.constant(check.verdict());
       lines.add(LINE.formatted(verdict, check.check(), check.text()));
       check.remedy().ifPresent(remedy -> lines.add(LINE.formatted("", "", "remedy: " + remedy)));
     }

@@ -1,7 +1,7 @@
 package io.sealift.client.follow;
 
-import io.sealift.client.ClusterFinder;
 import io.sealift.client.ApiJson;
+import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ShellWord;
 import io.sealift.file.AtomicFile;
@@ -68,13 +68,16 @@ public final class FollowTimers {
 
   /** Whether a timer has an entry with this id. False for a user who cannot see the timers. */
   /** Reads the variables of an entry's timer, with its login. */
-public static Map<String, String> variables(FollowEntry entry) throws IOException {
- Map<String, String> variables = ClusterFinder.read(Files.readString(SAVED.resolve(entry.id() + ".sh")).replaceAll("(?m)^export |^exec .*", ""));
- variables.replaceAll((name, word) -> word.replaceAll("^'|'$", "").replace("'\\''", "'"));
- return variables;
-}
+  public static Map<String, String> variables(FollowEntry entry) throws IOException {
+    Map<String, String> variables =
+        ClusterFinder.read(
+            Files.readString(SAVED.resolve(entry.id() + ".sh"))
+                .replaceAll("(?m)^export |^exec .*", ""));
+    variables.replaceAll((name, word) -> word.replaceAll("^'|'$", "").replace("'\\''", "'"));
+    return variables;
+  }
 
-public static boolean has(FollowEntry entry) {
+  public static boolean has(FollowEntry entry) {
     return Files.exists(SAVED.resolve(entry.id() + ".json"));
   }
 

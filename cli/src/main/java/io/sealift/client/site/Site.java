@@ -1,28 +1,26 @@
 package io.sealift.client.site;
 
-import io.sealift.network.Dialer;
-import io.sealift.network.HiddenFaults;
-import io.sealift.network.PathFault;
-import io.sealift.network.PortKind;
-import io.sealift.tls.CertificateTrust;
-import javax.net.ssl.SSLException;
-import io.sealift.client.ApiClient;
-import io.sealift.model.RegionId;
-import io.sealift.network.Proxies;
 import io.sealift.api.ApiRoute;
 import io.sealift.api.ImageJson;
 import io.sealift.api.SitesJson.SiteAgentJson;
 import io.sealift.api.TransferApi.DownloadDiskJson;
 import io.sealift.api.TransferApi.DownloadJson;
 import io.sealift.api.VersionApi.ImageFound;
+import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.Notes;
 import io.sealift.client.site.SavedSites.SavedSite;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
+import io.sealift.model.RegionId;
+import io.sealift.network.Dialer;
+import io.sealift.network.HiddenFaults;
+import io.sealift.network.PathFault;
+import io.sealift.network.PortKind;
 import io.sealift.network.Proxies;
 import io.sealift.protocol.ForeignText;
 import io.sealift.signature.AccessKey;
+import io.sealift.tls.CertificateTrust;
 import io.sealift.view.HostApi;
 import io.sealift.view.HostApi.Alone;
 import io.sealift.view.HostApi.ImageChoice;
@@ -36,6 +34,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLException;
 
 /**
  * The agents of one region, as a host uses them. A {@link RestFailure} is the site's answer; any
@@ -61,10 +60,12 @@ public final class Site {
   }
 
   /** Returns the greeting of an agent that has proved its region. Saves nothing. */
-public static HostApi.Greeting greet(RegionId region, SiteAgentJson agent, ApiClient client) throws IOException, InterruptedException {
-return SiteConnection.greet(region, agent, client.accessKey(), client.proxies()).greeting(); }
+  public static HostApi.Greeting greet(RegionId region, SiteAgentJson agent, ApiClient client)
+      throws IOException, InterruptedException {
+    return SiteConnection.greet(region, agent, client.accessKey(), client.proxies()).greeting();
+  }
 
-public String region() {
+  public String region() {
     return saved.region().value();
   }
 
@@ -201,7 +202,10 @@ public String region() {
         cause instanceof UnknownHostException ? "unknown host" : String.valueOf(cause.getMessage());
     if (cause instanceof SSLException) {
       var anybody = Optional.of(CertificateTrust.context(any -> {}).getSocketFactory());
-      reason = HiddenFaults.of(Dialer.of(agent.endpoint()), PortKind.CONTROL, anybody).map(PathFault::toString).orElse(reason);
+      reason =
+          HiddenFaults.of(Dialer.of(agent.endpoint()), PortKind.CONTROL, anybody)
+              .map(PathFault::toString)
+              .orElse(reason);
     }
     return new IOException(
         "cannot use the agent of region %s at %s: %s"

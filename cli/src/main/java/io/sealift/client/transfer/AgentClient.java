@@ -1,13 +1,5 @@
 package io.sealift.client.transfer;
 
-import io.sealift.network.HiddenFaults;
-import io.sealift.network.PortKind;
-import java.net.SocketTimeoutException;
-import io.sealift.network.Way;
-import io.sealift.http.WebRequest;
-import io.sealift.network.AgentPorts;
-import io.sealift.network.Dialer;
-import io.sealift.network.ProxyException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.api.Open;
@@ -26,6 +18,8 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.network.AgentPorts;
 import io.sealift.network.Dialer;
+import io.sealift.network.HiddenFaults;
+import io.sealift.network.PortKind;
 import io.sealift.network.ProxyException;
 import io.sealift.network.Way;
 import io.sealift.protocol.Endpoint;
@@ -35,6 +29,7 @@ import io.sealift.protocol.SegmentTransfer;
 import io.sealift.protocol.Transfer;
 import io.sealift.tls.CertificateTrust;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.security.SecureRandom;
@@ -157,7 +152,7 @@ public final class AgentClient {
       throws IOException, InterruptedException, FailureException {
     byte[] key = new byte[TransferCipher.KEY_LENGTH];
     Announced ready = announce(disk, path, transfer, key);
- try (AgentWire wire = AgentWire.open(ready, path, timeouts());
+    try (AgentWire wire = AgentWire.open(ready, path, timeouts());
         SealedChannel channel =
             new SealedChannel(
                 wire, TransferCipher.ofClient(key), AgentClient::requireNoInterrupt)) {

@@ -123,7 +123,11 @@ class SitesTest {
             exchange,
             200,
             new Greeting(
-                certificate, signature, relayedFrom.orElse(certificate) + challenge, alone, Optional.empty()));
+                certificate,
+                signature,
+                relayedFrom.orElse(certificate) + challenge,
+                alone,
+                Optional.empty()));
         return;
       }
       exchange.getRequestBody().readAllBytes();

@@ -77,6 +77,8 @@ public record CoordinatorFiles(Path directory) {
     return Files.readString(path);
   }
 
-/** The last checks and log of each site. No backup has them. */
-public Path diagnoses() { return directory.resolve("diagnoses"); }
+  /** The last checks and log of each site. No backup has them. */
+  public Path diagnoses() {
+    return directory.resolve("diagnoses");
+  }
 }

@@ -1,11 +1,9 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.coordinator.api.rest.RegionLogsResource;
-import io.sealift.connection.OwnSockets;
-import io.sealift.connection.PathAnswer;
-import io.sealift.network.PortKind;
 import io.sealift.config.Loopback;
 import io.sealift.connection.ConnectionGuard;
+import io.sealift.connection.OwnSockets;
+import io.sealift.connection.PathAnswer;
 import io.sealift.connection.WatchedTransport;
 import io.sealift.coordinator.alibaba.ecs.EcsServices;
 import io.sealift.coordinator.alibaba.kms.KmsServices;
@@ -36,6 +34,7 @@ import io.sealift.coordinator.api.rest.OperationsResource;
 import io.sealift.coordinator.api.rest.QuotasResource;
 import io.sealift.coordinator.api.rest.RecoveryResource;
 import io.sealift.coordinator.api.rest.RegionChangesResource;
+import io.sealift.coordinator.api.rest.RegionLogsResource;
 import io.sealift.coordinator.api.rest.RegionsResource;
 import io.sealift.coordinator.api.rest.ResourceGroupsResource;
 import io.sealift.coordinator.api.rest.SessionsResource;
@@ -50,6 +49,7 @@ import io.sealift.coordinator.query.JobLookup;
 import io.sealift.coordinator.query.JobReader;
 import io.sealift.coordinator.query.NameReader;
 import io.sealift.coordinator.query.RegionReader;
+import io.sealift.network.PortKind;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -166,7 +166,8 @@ public final class ApiServer implements AutoCloseable {
       if (ConsoleServer.serves(String.valueOf(request.path()))) {
         console.handle(request);
       } else {
-        (RPC_PATH.equals(request.path()) ? rpc : new PathAnswer(PortKind.API, others)).handle(request);
+        (RPC_PATH.equals(request.path()) ? rpc : new PathAnswer(PortKind.API, others))
+            .handle(request);
       }
     };
   }
@@ -228,7 +229,7 @@ public final class ApiServer implements AutoCloseable {
             services.backups())
         .addTo(routes);
     new RegionLogsResource(services.agents().diagnoses()).addTo(routes);
-new RecoveryResource().addTo(routes);
+    new RecoveryResource().addTo(routes);
     new BackupsResource(services.backups()).addTo(routes);
     new OperationsResource(catalog, services.archive()).addTo(routes);
     new MetaResource(services.health()::whyNotReady).addTo(routes);
@@ -288,7 +289,8 @@ new RecoveryResource().addTo(routes);
       throws IOException, InterruptedException {
     started.add(listener);
     try {
-      return OwnSockets.limitPackets(await(listener.listen(port, host), START_SECONDS).actualPort());
+      return OwnSockets.limitPackets(
+          await(listener.listen(port, host), START_SECONDS).actualPort());
     } catch (ExecutionException | TimeoutException e) {
       throw new IOException("cannot listen on %s:%d: %s".formatted(host, port, reason(e)), e);
     }

@@ -60,10 +60,13 @@ public final class CoordinatorHealth {
       found.removeIf(finding -> finding.code == ProblemCode.NO_AGENT);
       String message =
           "Kafka does not answer, so nothing can change and no agent is heard. Hosts still read at"
-              + " their sites. Check that Kafka runs and that its disk has space: run 'sealift doctor' on its machine.";
+              + " their sites. Check that Kafka runs and that its disk has space: run 'sealift"
+              + " doctor' on its machine.";
       found.add(0, finding(ProblemCode.KAFKA_UNAVAILABLE, message));
     } else if (notReadySince.orElse(now).plus(DISTURBANCE).isBefore(now)) {
-      String message = "This coordinator is not ready: %s. Run 'sealift doctor' on its machine.".formatted(reason.get());
+      String message =
+          "This coordinator is not ready: %s. Run 'sealift doctor' on its machine."
+              .formatted(reason.get());
       found.add(0, finding(ProblemCode.COORDINATOR_NOT_READY, message).since(notReadySince.get()));
     }
     shortage

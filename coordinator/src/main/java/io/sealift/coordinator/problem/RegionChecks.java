@@ -97,9 +97,11 @@ record RegionChecks(
     }
     Finding finding =
         add(
-            ProblemCode.NO_AGENT,
-            "Region %s has no running agent that reaches the head office, so its copies wait. If"
-                + " only the link is down, its hosts still read. Otherwise run 'sealift doctor' on its machine.").remedy(Remedy.of("to see its last checks and log", "region logs", id));
+                ProblemCode.NO_AGENT,
+                "Region %s has no running agent that reaches the head office, so its copies wait."
+                    + " If only the link is down, its hosts still read. Otherwise run 'sealift"
+                    + " doctor' on its machine.")
+            .remedy(Remedy.of("to see its last checks and log", "region logs", id));
     agents.lastHeard(id).ifPresent(finding::since);
   }
 

@@ -1,11 +1,16 @@
 package io.sealift.coordinator.progress;
 
+import io.sealift.api.DiagnosisApi.AbsenceJson;
+import io.sealift.api.DiagnosisApi.AgentLogJson;
+import io.sealift.api.DiagnosisApi.CheckJson;
+import io.sealift.api.DiagnosisApi.RegionLogsJson;
 import io.sealift.api.Open;
 import io.sealift.backup.JsonFile;
 import io.sealift.file.Directories;
 import io.sealift.model.AgentName;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.AgentMessage;
+import io.sealift.protocol.AgentMessage.SiteDiagnosed;
 import io.sealift.protocol.AwayPeriod;
 import io.sealift.protocol.Quotation;
 import io.sealift.schedule.Schedule;
@@ -21,15 +26,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
-import io.sealift.protocol.AgentMessage.SiteDiagnosed;
-import io.sealift.api.DiagnosisApi.AbsenceJson;
-import io.sealift.api.DiagnosisApi.AgentLogJson;
-import io.sealift.api.DiagnosisApi.CheckJson;
-import io.sealift.api.DiagnosisApi.RegionLogsJson;
-/** The last diagnosis of each agent. It is also in a file, because Kafka forgets an offline site's after a day. Thread-safe. */
+
+/**
+ * The last diagnosis of each agent. It is also in a file, because Kafka forgets an offline site's
+ * after a day. Thread-safe.
+ */
 public final class KnownDiagnoses {
   /** A site can invent agents, and can report without a pause. */
   private static final int MOST_AGENTS = 8;
+
   private static final Duration SAVE_EVERY = Duration.ofSeconds(10);
   private static final Duration ANSWER_TIME = Duration.ofMinutes(1);
 
@@ -50,8 +55,16 @@ public final class KnownDiagnoses {
   /** Takes every message of an agent, and ignores all but diagnoses. */
   public void heard(AgentMessage message, Instant at) {
     if (message instanceof SiteDiagnosed report && agents.admits(report.region(), at)) {
-      known.merge(report.region(), List.of(new Received(report, at)), (old, added) ->
-          Stream.concat(added.stream(), old.stream().filter(other -> !other.report().agentId().equals(report.agentId()))).limit(MOST_AGENTS).toList());
+      known.merge(
+          report.region(),
+          List.of(new Received(report, at)),
+          (old, added) ->
+              Stream.concat(
+                      added.stream(),
+                      old.stream()
+                          .filter(other -> !other.report().agentId().equals(report.agentId())))
+                  .limit(MOST_AGENTS)
+                  .toList());
       unsaved.add(report.region());
     }
   }
@@ -70,24 +83,32 @@ public final class KnownDiagnoses {
   public void sendRequests(BiConsumer<RegionId, ViewMessage> sites) {
     for (RegionId region : unsent) {
       unsent.remove(region);
-      sites.accept(region, new ViewMessage.DiagnosisWanted(requests.getOrDefault(region, Instant.EPOCH).toEpochMilli()));
+      sites.accept(
+          region,
+          new ViewMessage.DiagnosisWanted(
+              requests.getOrDefault(region, Instant.EPOCH).toEpochMilli()));
     }
   }
 
   /** Returns what is known now, and asks nobody. */
   public RegionLogsJson of(RegionId region, Instant now) {
     Instant asked = requests.getOrDefault(region, Instant.EPOCH);
-    List<AgentLogJson> results = known.getOrDefault(region, List.of()).stream()
-        .map(one -> json(one, asked, now)).toList();
+    List<AgentLogJson> results =
+        known.getOrDefault(region, List.of()).stream().map(one -> json(one, asked, now)).toList();
     long answers = results.stream().filter(AgentLogJson::answered).count();
-    boolean isWaiting = asked.plus(ANSWER_TIME).isAfter(now) && answers < Math.min(MOST_AGENTS, agents.aliveIn(region, now).size());
+    boolean isWaiting =
+        asked.plus(ANSWER_TIME).isAfter(now)
+            && answers < Math.min(MOST_AGENTS, agents.aliveIn(region, now).size());
     return new RegionLogsJson(region, isWaiting, results);
   }
 
   private AgentLogJson json(Received received, Instant asked, Instant now) {
     SiteDiagnosed report = received.report();
-    return new AgentLogJson(report.agentId(), agents.isAlive(new AgentName(report.region(), report.agentId()), now),
-        report.request() != 0 && report.request() == asked.toEpochMilli(), received.at(),
+    return new AgentLogJson(
+        report.agentId(),
+        agents.isAlive(new AgentName(report.region(), report.agentId()), now),
+        report.request() != 0 && report.request() == asked.toEpochMilli(),
+        received.at(),
         report.checks().stream().map(check -> CheckJson.of(check, Quotation::inMarks)).toList(),
         report.absences().stream().map(away -> json(away, report.region())).toList(),
         report.log().stream().map(Quotation::inMarks).toList());
@@ -95,21 +116,27 @@ public final class KnownDiagnoses {
 
   private static AbsenceJson json(AwayPeriod away, RegionId region) {
     String detail = away.detail().map(text -> "; " + text.by(region)).orElse("");
-    return new AbsenceJson(Open.of(away.cause()), away.from(), away.until(), away.cause().words() + detail);
+    return new AbsenceJson(
+        Open.of(away.cause()), away.from(), away.until(), away.cause().words() + detail);
   }
 
   /** Must be called after the journal is read, and before the first message. */
   public AutoCloseable keepIn(Path directory) throws IOException {
     for (Path file : Directories.list(directory)) {
       try {
-        JsonFile.read(file, OfRegion.class).filter(saved -> !agents.isRemoved(saved.region())).ifPresent(saved -> known.put(saved.region(), saved.agents()));
+        JsonFile.read(file, OfRegion.class)
+            .filter(saved -> !agents.isRemoved(saved.region()))
+            .ifPresent(saved -> known.put(saved.region(), saved.agents()));
       } catch (IOException e) {
         // The site's next report replaces the file.
       }
     }
-Schedule saving = new Schedule("diagnoses");
-saving.repeat(SAVE_EVERY, SAVE_EVERY, () -> save(directory));
-return () -> { saving.close(); save(directory); };
+    Schedule saving = new Schedule("diagnoses");
+    saving.repeat(SAVE_EVERY, SAVE_EVERY, () -> save(directory));
+    return () -> {
+      saving.close();
+      save(directory);
+    };
   }
 
   /** Writes the regions that have changed, and deletes the files of removed ones. */

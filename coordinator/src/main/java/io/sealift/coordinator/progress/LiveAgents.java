@@ -38,7 +38,7 @@ public final class LiveAgents extends AgentRegistry {
   private final Map<RegionId, Instant> lastHeard = new HashMap<>();
   private final KnownLinks links = new KnownLinks(this);
   private final KnownViews views = new KnownViews(this);
-private final KnownDiagnoses diagnoses = new KnownDiagnoses(this);
+  private final KnownDiagnoses diagnoses = new KnownDiagnoses(this);
   private @Nullable Instant firstHeard;
   private Instant ownedSince = Instant.MIN;
 
@@ -46,9 +46,11 @@ private final KnownDiagnoses diagnoses = new KnownDiagnoses(this);
     return views;
   }
 
-  public KnownDiagnoses diagnoses() { return diagnoses; }
+  public KnownDiagnoses diagnoses() {
+    return diagnoses;
+  }
 
-public KnownLinks links() {
+  public KnownLinks links() {
     return links;
   }
 
@@ -139,7 +141,7 @@ public KnownLinks links() {
   public void follow(Region region, Instant now) {
     if (region.isRemoved()) {
       removed(region.region());
-diagnoses.forget(region.region());
+      diagnoses.forget(region.region());
     } else if (region.replacedAt().isPresent()) {
       // The time may be from a clock that was ahead.
       replaced(region.region(), Collections.min(List.of(region.replacedAt().get(), now)));

@@ -102,7 +102,8 @@ public final class FailureAdvice {
           "The copy continues by itself when blocks arrive unchanged: check the network between the"
               + " regions.";
       case NO_TICKET ->
-          "The copy continues by itself when the coordinator hears from this agent: see 'sealift region logs'.";
+          "The copy continues by itself when the coordinator hears from this agent: see 'sealift"
+              + " region logs'.";
       case NO_AGENT ->
           "The copy continues by itself when the region has an agent of the coordinators' release.";
       case STALLED ->

@@ -68,7 +68,7 @@ public final class KafkaViews implements ViewPublisher.Journal, AutoCloseable {
             read(state -> agents.callNeeded(state, clock.instant()))
                 .forEach(region -> send(region, new ViewMessage.RollCall(clock.instant()))));
     calling.repeat(CALL_STEP, CALL_STEP, () -> agents.diagnoses().sendRequests(this::send));
-ViewPublisher publisher = new ViewPublisher(this, policy, sealer, this::send, agents.views());
+    ViewPublisher publisher = new ViewPublisher(this, policy, sealer, this::send, agents.views());
     thread.repeat(
         Duration.ZERO,
         STEP,

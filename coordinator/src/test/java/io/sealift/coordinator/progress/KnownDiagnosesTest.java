@@ -1,5 +1,7 @@
 package io.sealift.coordinator.progress;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
@@ -10,7 +12,6 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The head office keeps a bounded last result of each site, until the site is removed. */
 class KnownDiagnosesTest {
@@ -21,17 +22,28 @@ class KnownDiagnosesTest {
   void resultsOutliveTheCoordinatorButNotTheirRegion(@TempDir Path work) throws Exception {
     KnownDiagnoses first = new LiveAgents().diagnoses();
     for (int i = 0; i < 20; i++) {
-      first.heard(new AgentMessage.SiteDiagnosed(new AgentId("agent-" + i), SOUTH, 0, List.of(), List.of(), List.of(new Quotation("full\"\nrun $(this)"))), NOW);
+      first.heard(
+          new AgentMessage.SiteDiagnosed(
+              new AgentId("agent-" + i),
+              SOUTH,
+              0,
+              List.of(),
+              List.of(),
+              List.of(new Quotation("full\"\nrun $(this)"))),
+          NOW);
     }
     first.keepIn(work).close();
 
     LiveAgents next = new LiveAgents();
     AutoCloseable saving = next.diagnoses().keepIn(work);
-    assertThat(next.diagnoses().of(SOUTH, NOW.plusSeconds(999_999)).agents()).hasSize(8).allSatisfy(agent -> {
-      assertThat(agent.at()).isEqualTo(NOW);
-      assertThat(agent.online()).isFalse();
-      assertThat(agent.log()).containsExactly("\"full?run (this)\"");
-    });
+    assertThat(next.diagnoses().of(SOUTH, NOW.plusSeconds(999_999)).agents())
+        .hasSize(8)
+        .allSatisfy(
+            agent -> {
+              assertThat(agent.at()).isEqualTo(NOW);
+              assertThat(agent.online()).isFalse();
+              assertThat(agent.log()).containsExactly("\"full?run (this)\"");
+            });
 
     next.follow(Region.configured(SOUTH).removed(), NOW);
     saving.close();

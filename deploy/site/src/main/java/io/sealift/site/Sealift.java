@@ -1,8 +1,8 @@
 package io.sealift.site;
 
-import io.sealift.site.doctor.DoctorCommand;
 import io.sealift.cli.CommandGroup;
 import io.sealift.cli.CommandTree;
+import io.sealift.site.doctor.DoctorCommand;
 import io.sealift.site.restore.RestoreCommand;
 import io.sealift.site.run.CoordinatorCommand;
 import io.sealift.site.run.KafkaCommand;
@@ -62,7 +62,7 @@ public final class Sealift {
     program.add("kafka", KafkaCommand::new);
 
     program.add("doctor", DoctorCommand::new);
-program.add("restore", RestoreCommand::new);
+    program.add("restore", RestoreCommand::new);
   }
 
   private static CommandGroup server() {

@@ -58,9 +58,11 @@ public final class TargetDirectives {
     return source.equals(region) ? new RegionLimit() : regionLimit;
   }
 
-  public Optional<RegionId> hub() { return hub; }
+  public Optional<RegionId> hub() {
+    return hub;
+  }
 
-public boolean fetchesFrom(RegionId other) {
+  public boolean fetchesFrom(RegionId other) {
     return !other.equals(region) && hub.orElse(other).equals(other);
   }
 

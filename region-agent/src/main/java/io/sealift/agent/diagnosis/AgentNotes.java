@@ -5,6 +5,7 @@ import io.sealift.doctor.NetworkChecks;
 import io.sealift.file.BootId;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.AwayPeriod;
+import io.sealift.protocol.AwayPeriod.Cause;
 import io.sealift.protocol.Quotation;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.io.IOException;
@@ -14,9 +15,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import io.sealift.protocol.AwayPeriod.Cause;
+
 /**
- * What an agent keeps for its next start and for the doctor. The file has no secret, and may be deleted.
+ * What an agent keeps for its next start and for the doctor. The file has no secret, and may be
+ * deleted.
  *
  * @param aliveAt renewed each minute, so it dates a crash
  * @param failure why the agent could not continue
@@ -25,8 +27,18 @@ import io.sealift.protocol.AwayPeriod.Cause;
  * @param sources the agents that this site must reach
  */
 @RecordBuilder
-public record AgentNotes(String bootId, long pid, Instant aliveAt, boolean hasEnded, Optional<Quotation> failure, Optional<Quotation> reportedFailure, long answered, List<NetworkChecks.AgentAddress> sources, List<AwayPeriod> absences, List<Quotation> log) implements AgentNotesBuilder.With {
-  
+public record AgentNotes(
+    String bootId,
+    long pid,
+    Instant aliveAt,
+    boolean hasEnded,
+    Optional<Quotation> failure,
+    Optional<Quotation> reportedFailure,
+    long answered,
+    List<NetworkChecks.AgentAddress> sources,
+    List<AwayPeriod> absences,
+    List<Quotation> log)
+    implements AgentNotesBuilder.With {
 
   /** Empty if the file is missing or damaged. */
   public static Optional<AgentNotes> read(Path file) {
@@ -38,12 +50,30 @@ public record AgentNotes(String bootId, long pid, Instant aliveAt, boolean hasEn
   }
 
   static AgentNotes first(Instant now) {
-    return new AgentNotes(BootId.OWN, ProcessHandle.current().pid(), now, false, Optional.empty(), Optional.empty(), 0, List.of(), List.of(), List.of());
+    return new AgentNotes(
+        BootId.OWN,
+        ProcessHandle.current().pid(),
+        now,
+        false,
+        Optional.empty(),
+        Optional.empty(),
+        0,
+        List.of(),
+        List.of(),
+        List.of());
   }
 
-  /** Returns the notes of the next process. Notes that it cannot write may be older than the last process. */
+  /**
+   * Returns the notes of the next process. Notes that it cannot write may be older than the last
+   * process.
+   */
   AgentNotes restarted(Instant now, boolean isWritable) {
-    return first(now).withReportedFailure(reportedFailure).withAnswered(answered).withSources(sources).withAbsences(absences).withLog(log)
+    return first(now)
+        .withReportedFailure(reportedFailure)
+        .withAnswered(answered)
+        .withSources(sources)
+        .withAbsences(absences)
+        .withLog(log)
         .away(new AwayPeriod(isWritable ? cause() : Cause.UNKNOWN, aliveAt, now, failure));
   }
 
@@ -61,23 +91,35 @@ public record AgentNotes(String bootId, long pid, Instant aliveAt, boolean hasEn
   AgentNotes away(AwayPeriod period) {
     Deque<AwayPeriod> all = new ArrayDeque<>(absences);
     AwayPeriod last = all.peekLast();
-    boolean continues = last != null && last.cause() == period.cause()
-        && (last.from().equals(period.from()) || (last.cause() == Cause.FAILED && last.until().plusSeconds(60).isAfter(period.from())));
+    boolean continues =
+        last != null
+            && last.cause() == period.cause()
+            && (last.from().equals(period.from())
+                || (last.cause() == Cause.FAILED
+                    && last.until().plusSeconds(60).isAfter(period.from())));
     Instant from = continues ? all.removeLast().from() : period.from();
     all.add(new AwayPeriod(period.cause(), from, period.until(), period.detail()));
-    return withAbsences(all.stream().skip(Math.max(0, all.size() - AgentMessage.SiteDiagnosed.MAX_ABSENCES)).toList());
+    return withAbsences(
+        all.stream()
+            .skip(Math.max(0, all.size() - AgentMessage.SiteDiagnosed.MAX_ABSENCES))
+            .toList());
   }
 
   /** Whether another process still writes these notes. */
   boolean belongsToOther() {
-    return !hasEnded && bootId.equals(BootId.OWN) && pid != ProcessHandle.current().pid() && ProcessHandle.of(pid).isPresent();
+    return !hasEnded
+        && bootId.equals(BootId.OWN)
+        && pid != ProcessHandle.current().pid()
+        && ProcessHandle.of(pid).isPresent();
   }
 
   /** Returns the newest lines that fit. */
   static List<Quotation> tail(List<Quotation> lines, int characters) {
     int first = lines.size();
     int left = characters;
-    while (first > 0 && lines.size() - first < AgentMessage.SiteDiagnosed.MAX_LINES && lines.get(first - 1).text().length() <= left) {
+    while (first > 0
+        && lines.size() - first < AgentMessage.SiteDiagnosed.MAX_LINES
+        && lines.get(first - 1).text().length() <= left) {
       first--;
       left -= lines.get(first).text().length();
     }

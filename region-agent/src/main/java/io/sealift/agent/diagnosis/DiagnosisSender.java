@@ -4,6 +4,7 @@ import io.sealift.doctor.Checklist;
 import io.sealift.doctor.Redaction;
 import io.sealift.kafka.SiteBudget;
 import io.sealift.model.AgentName;
+import io.sealift.protocol.AgentMessage.SiteDiagnosed;
 import io.sealift.protocol.AwayPeriod;
 import io.sealift.protocol.CheckResult;
 import io.sealift.protocol.Quotation;
@@ -16,9 +17,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import io.sealift.protocol.AgentMessage.SiteDiagnosed;
+
 /**
- * Decides when an agent checks itself and tells the head office. Checks of the network and reports cost traffic, so they need a reason and a budget. One thread calls {@link #step}; any thread may call the rest.
+ * Decides when an agent checks itself and tells the head office. Checks of the network and reports
+ * cost traffic, so they need a reason and a budget. One thread calls {@link #step}; any thread may
+ * call the rest.
  */
 public final class DiagnosisSender {
   private static final Duration LOOK = Duration.ofMinutes(1);
@@ -83,7 +86,15 @@ public final class DiagnosisSender {
       cause = pay(unasked, NETWORK_BYTES, steady) ? findCause() : Optional.empty();
     }
     // A short silence without a fault is only a slow start or a busy broker.
-cutOffSince.filter(since -> cause.isPresent() || !since.plus(LOOK).isAfter(notebook.now())).ifPresent(since -> notebook.change(notes -> notes.away(new AwayPeriod(AwayPeriod.Cause.LINK_DOWN, since, notebook.now(), cause))));
+    cutOffSince
+        .filter(since -> cause.isPresent() || !since.plus(LOOK).isAfter(notebook.now()))
+        .ifPresent(
+            since ->
+                notebook.change(
+                    notes ->
+                        notes.away(
+                            new AwayPeriod(
+                                AwayPeriod.Cause.LINK_DOWN, since, notebook.now(), cause))));
     if (!isCutOff) {
       cutOffSince = Optional.empty();
       reportIfDue(request, steady);
@@ -91,20 +102,30 @@ cutOffSince.filter(since -> cause.isPresent() || !since.plus(LOOK).isAfter(noteb
   }
 
   private Optional<Quotation> findCause() throws InterruptedException {
-    Stream<CheckResult> own = agent.checkMachine().stream().filter(result -> Set.of("certificate", "clock").contains(result.check()));
-    return Stream.concat(agent.checkNetwork().stream(), own).filter(CheckResult::hasFailed).findFirst().map(result -> notebook.redaction().of(result).text());
+    Stream<CheckResult> own =
+        agent.checkMachine().stream()
+            .filter(result -> Set.of("certificate", "clock").contains(result.check()));
+    return Stream.concat(agent.checkNetwork().stream(), own)
+        .filter(CheckResult::hasFailed)
+        .findFirst()
+        .map(result -> notebook.redaction().of(result).text());
   }
 
   private void reportIfDue(long request, Instant steady) throws InterruptedException {
     List<CheckResult> checks = new ArrayList<>(agent.checkMachine());
-    var failures = Optional.of(checks.stream().filter(CheckResult::hasFailed).map(CheckResult::check).toList());
+    var failures =
+        Optional.of(
+            checks.stream().filter(CheckResult::hasFailed).map(CheckResult::check).toList());
     boolean isAsked = request != notebook.current().answered() && pay(asked, 0, steady);
     if (!isAsked && (failures.equals(reportedFailures) || !pay(unasked, 0, steady))) {
       return;
     }
     checks.addAll(agent.checkNetwork());
-    SiteDiagnosed report = report(request, checks, isAsked ? SiteDiagnosed.MAX_LOG_CHARACTERS : UNASKED_LOG_CHARACTERS);
-    if (pay(isAsked ? asked : unasked, NETWORK_BYTES + StrictJson.bytes(report).length, steady) && agent.deliver(report)) {
+    SiteDiagnosed report =
+        report(
+            request, checks, isAsked ? SiteDiagnosed.MAX_LOG_CHARACTERS : UNASKED_LOG_CHARACTERS);
+    if (pay(isAsked ? asked : unasked, NETWORK_BYTES + StrictJson.bytes(report).length, steady)
+        && agent.deliver(report)) {
       reportedFailures = failures;
       notebook.change(notes -> notes.withAnswered(request).withReportedFailure(Optional.empty()));
     }
@@ -117,14 +138,24 @@ cutOffSince.filter(since -> cause.isPresent() || !since.plus(LOOK).isAfter(noteb
   private SiteDiagnosed report(long request, List<CheckResult> checks, int logCharacters) {
     AgentNotes notes = notebook.current();
     Redaction redaction = notebook.redaction();
-    return new SiteDiagnosed(name.agentId(), name.region(), request, Checklist.withoutConsequences(checks).stream().limit(SiteDiagnosed.MAX_CHECKS).map(redaction::of).toList(), notes.absences(), AgentNotes.tail(notes.log(), logCharacters));
+    return new SiteDiagnosed(
+        name.agentId(),
+        name.region(),
+        request,
+        Checklist.withoutConsequences(checks).stream()
+            .limit(SiteDiagnosed.MAX_CHECKS)
+            .map(redaction::of)
+            .toList(),
+        notes.absences(),
+        AgentNotes.tail(notes.log(), logCharacters));
   }
 
   /** Reports why the agent ends, because nobody can ask it afterwards. */
   public void failed(String reason) throws InterruptedException {
     Optional<Quotation> failure = Optional.of(notebook.redaction().quote(reason));
     notebook.change(notes -> notes.withFailure(failure));
-    if (!failure.equals(notebook.current().reportedFailure()) && !agent.isCutOff()
+    if (!failure.equals(notebook.current().reportedFailure())
+        && !agent.isCutOff()
         && agent.deliver(report(wanted, agent.checkMachine(), UNASKED_LOG_CHARACTERS))) {
       notebook.change(notes -> notes.withReportedFailure(failure));
     }

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+
 /** Keeps an agent's notes in memory, and in their file while the disk allows that. Thread-safe. */
 public final class Notebook {
   private static final Duration ALIVE = Duration.ofMinutes(1);
@@ -34,14 +35,21 @@ public final class Notebook {
   private Optional<AgentNotes> saved = Optional.empty();
 
   /** Reads the notes of the last process, and writes nothing yet. */
-  public Notebook(Optional<Path> file, RecentLog log, Supplier<Redaction> secrets, InstantSource clock) {
+  public Notebook(
+      Optional<Path> file, RecentLog log, Supplier<Redaction> secrets, InstantSource clock) {
     this.file = file;
     this.log = log;
     this.secrets = secrets;
     this.clock = clock;
-    boolean isWritable = file.map(Directories::of).filter(place -> Files.isWritable(place) && place.toFile().getUsableSpace() > 0).isPresent();
+    boolean isWritable =
+        file.map(Directories::of)
+            .filter(place -> Files.isWritable(place) && place.toFile().getUsableSpace() > 0)
+            .isPresent();
     Instant now = now();
-    this.notes = file.flatMap(AgentNotes::read).map(last -> last.restarted(now, isWritable)).orElseGet(() -> AgentNotes.first(now));
+    this.notes =
+        file.flatMap(AgentNotes::read)
+            .map(last -> last.restarted(now, isWritable))
+            .orElseGet(() -> AgentNotes.first(now));
     this.earlierLog = notes.log();
   }
 
@@ -67,7 +75,8 @@ public final class Notebook {
     List<String> newest = log.lines();
     if (!newest.equals(lines)) {
       lines = newest;
-      List<Quotation> all = Stream.concat(earlierLog.stream(), newest.stream().map(redaction()::quote)).toList();
+      List<Quotation> all =
+          Stream.concat(earlierLog.stream(), newest.stream().map(redaction()::quote)).toList();
       notes = notes.withLog(AgentNotes.tail(all, AgentMessage.SiteDiagnosed.MAX_LOG_CHARACTERS));
     }
     return notes;
@@ -85,7 +94,8 @@ public final class Notebook {
       AtomicFile.writePrivate(file.get(), StrictJson.bytes(notes));
       Owners.inherit(file.get());
     } catch (IOException e) {
-      // The check of this disk names the cause, and the log in memory still reaches the head office.
+      // The check of this disk names the cause, and the log in memory still reaches the head
+      // office.
     }
   }
 }

@@ -148,9 +148,13 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     replace(StrictJson.nameOf(message.getClass()) + "/" + message.region(), message);
   }
 
-  /** Replaces the agent's last diagnosis, and returns whether Kafka has it. A resting agent rests on. */
+  /**
+   * Replaces the agent's last diagnosis, and returns whether Kafka has it. A resting agent rests
+   * on.
+   */
   public boolean deliver(AgentMessage.SiteDiagnosed report) throws InterruptedException {
-    var record = new ProducerRecord<>(agentsTopic, "diagnosis/" + report.agentId(), agents.encode(report));
+    var record =
+        new ProducerRecord<>(agentsTopic, "diagnosis/" + report.agentId(), agents.encode(report));
     try {
       producer.get().send(record).get(PUBLISH_SECONDS, TimeUnit.SECONDS);
       return true;

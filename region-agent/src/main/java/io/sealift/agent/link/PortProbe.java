@@ -1,22 +1,22 @@
 package io.sealift.agent.link;
 
+import io.sealift.agent.transfer.BlockClient;
+import io.sealift.network.Dialed;
+import io.sealift.network.Dialer;
 import io.sealift.network.HiddenFaults;
 import io.sealift.network.PathCheck;
 import io.sealift.network.PathFault;
 import io.sealift.network.PortKind;
-import io.sealift.tls.CertificateTrust;
-import javax.net.ssl.SSLException;
-import io.sealift.agent.transfer.BlockClient;
-import io.sealift.network.Dialed;
-import io.sealift.network.Dialer;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.LinkProbe;
 import io.sealift.protocol.Quotation;
+import io.sealift.tls.CertificateTrust;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 
 /** Tries both ports of another agent. Sends no ticket. */
 public final class PortProbe {
@@ -34,12 +34,15 @@ public final class PortProbe {
     try {
       blockPort = BlockClient.findBlockPort(agent, TIMEOUT, () -> {});
     } catch (IOException e) {
-      return result(agent, agent.controlEndpoint(), Optional.of(controlFault(agent, e, isThorough)), 0);
+      return result(
+          agent, agent.controlEndpoint(), Optional.of(controlFault(agent, e, isThorough)), 0);
     }
     // The report names only the first address, by which users and LinkProbes know the agent.
     try (Dialed block = blockPort.open(TIMEOUT)) {
       Optional<PathFault> fault =
-          isThorough ? HiddenFaults.of(blockPort, PortKind.BLOCK, Optional.empty()) : Optional.empty();
+          isThorough
+              ? HiddenFaults.of(blockPort, PortKind.BLOCK, Optional.empty())
+              : Optional.empty();
       return result(agent, agent.blockEndpoint(), fault, block.roundTripNanos());
     } catch (IOException e) {
       return result(agent, agent.blockEndpoint(), Optional.of(PathCheck.unconnected(e)), 0);
@@ -48,7 +51,8 @@ public final class PortProbe {
 
   private static PathFault controlFault(AgentRegistered agent, IOException e, boolean isThorough) {
     // Only its message tells a stalled handshake from a connection that nobody has accepted.
-    boolean wasAccepted = e instanceof SSLException || String.valueOf(e.getMessage()).matches("Read.*|.*reset.*");
+    boolean wasAccepted =
+        e instanceof SSLException || String.valueOf(e.getMessage()).matches("Read.*|.*reset.*");
     if (!wasAccepted) {
       return PathCheck.unconnected(e);
     }

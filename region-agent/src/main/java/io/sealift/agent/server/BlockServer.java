@@ -1,7 +1,5 @@
 package io.sealift.agent.server;
 
-import io.sealift.connection.PathAnswer;
-import io.sealift.network.PortKind;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.kms.KmsException;
@@ -14,10 +12,12 @@ import io.sealift.agent.transfer.BlockPath;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.PatchPendingException;
 import io.sealift.agent.transfer.TicketGate;
+import io.sealift.connection.PathAnswer;
 import io.sealift.http.ByteRange;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
+import io.sealift.network.PortKind;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.telemetry.MetricNames;
 import io.sealift.ticket.TransferTicket;

@@ -1,7 +1,5 @@
 package io.sealift.agent.server;
 
-import io.sealift.connection.PathAnswer;
-import io.sealift.network.PortKind;
 import io.sealift.agent.certificate.ClientCertificates;
 import io.sealift.agent.grant.SourceClient;
 import io.sealift.agent.kms.Kms;
@@ -10,7 +8,9 @@ import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.SurveyReply;
 import io.sealift.agent.transfer.TicketGate;
+import io.sealift.connection.PathAnswer;
 import io.sealift.model.TraceParent;
+import io.sealift.network.PortKind;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.KeyTrial;
 import io.sealift.protocol.StrictJson;
@@ -109,7 +109,10 @@ public final class ControlServer extends HttpPort {
           request, answers, body -> handlers.keyTrials.handle(request, body, answers.trace()));
 
     } else if (HostHandler.matches(HostApi.GREET, request)) {
-      answers.jsonOf(() -> StrictJson.text(handlers.hosts.greet(certificateSha256).withBlockPort(blockPort.get().port())));
+      answers.jsonOf(
+          () ->
+              StrictJson.text(
+                  handlers.hosts.greet(certificateSha256).withBlockPort(blockPort.get().port())));
     } else if (HostHandler.isPost(request)) {
       answerShort(
           request,

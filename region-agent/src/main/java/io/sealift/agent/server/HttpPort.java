@@ -1,7 +1,7 @@
 package io.sealift.agent.server;
 
-import io.sealift.connection.OwnSockets;
 import io.sealift.connection.ConnectionGuard;
+import io.sealift.connection.OwnSockets;
 import io.sealift.connection.WatchedTransport;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;

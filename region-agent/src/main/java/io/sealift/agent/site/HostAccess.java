@@ -70,7 +70,12 @@ public final class HostAccess {
 
   public Greeting greet(String certificateSha256) {
     String signature = Greeting.sign(signer.orElseThrow(this::noView), region, certificateSha256);
-    return new Greeting(certificateSha256, signature, challenges.next(certificateSha256), alone(), Optional.empty());
+    return new Greeting(
+        certificateSha256,
+        signature,
+        challenges.next(certificateSha256),
+        alone(),
+        Optional.empty());
   }
 
   /** Returns the access key that has signed the proof. {@link #require} checks its rights. */

@@ -1,11 +1,15 @@
 package io.sealift.agent.diagnosis;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.sealift.doctor.RecentLog;
 import io.sealift.doctor.Redaction;
 import io.sealift.model.AgentId;
 import io.sealift.model.AgentName;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.AgentMessage.SiteDiagnosed;
 import io.sealift.protocol.AwayPeriod;
+import io.sealift.protocol.AwayPeriod.Cause;
 import io.sealift.protocol.CheckResult;
 import io.sealift.protocol.Quotation;
 import io.sealift.protocol.StrictJson;
@@ -22,10 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.protocol.AgentMessage.SiteDiagnosed;
-import io.sealift.protocol.AwayPeriod.Cause;
 /** When a site reports, what that costs, and what it remembers. */
 class DiagnosisSenderTest implements DiagnosisSender.Patient {
   @TempDir Path work;
@@ -34,27 +35,44 @@ class DiagnosisSenderTest implements DiagnosisSender.Patient {
   private RecentLog log = new RecentLog();
   private boolean isCutOff;
   private boolean isFull;
-private boolean hasFault = true;
+  private boolean hasFault = true;
   private int networkChecks;
   private Notebook notebook;
   private DiagnosisSender sender;
 
-  @Override public boolean isCutOff() { return isCutOff; }
-
-  @Override public List<CheckResult> checkMachine() { return List.of(isFull ? CheckResult.failed("disk", "full", "enlarge it") : CheckResult.ok("disk", "free at " + now)); }
-
-  @Override public List<CheckResult> checkNetwork() {
-    networkChecks++;
-    return isCutOff && hasFault ? List.of(CheckResult.failed("name", "unknown name", "add it")) : List.of();
+  @Override
+  public boolean isCutOff() {
+    return isCutOff;
   }
 
-  @Override public boolean deliver(SiteDiagnosed report) { return sent.add(report); }
+  @Override
+  public List<CheckResult> checkMachine() {
+    return List.of(
+        isFull
+            ? CheckResult.failed("disk", "full", "enlarge it")
+            : CheckResult.ok("disk", "free at " + now));
+  }
+
+  @Override
+  public List<CheckResult> checkNetwork() {
+    networkChecks++;
+    return isCutOff && hasFault
+        ? List.of(CheckResult.failed("name", "unknown name", "add it"))
+        : List.of();
+  }
+
+  @Override
+  public boolean deliver(SiteDiagnosed report) {
+    return sent.add(report);
+  }
 
   @BeforeEach
   void start() {
     log = new RecentLog();
     notebook = new Notebook(Optional.of(work.resolve("notes")), log, Redaction::new, () -> now);
-    sender = new DiagnosisSender(new AgentName(new RegionId("south"), new AgentId("agent-a")), this, notebook);
+    sender =
+        new DiagnosisSender(
+            new AgentName(new RegionId("south"), new AgentId("agent-a")), this, notebook);
   }
 
   private SiteDiagnosed after(int minutes) throws InterruptedException {
@@ -100,30 +118,42 @@ private boolean hasFault = true;
     after(0);
     after(30);
     isCutOff = false;
-    assertThat(after(30).absences()).containsExactly(new AwayPeriod(Cause.LINK_DOWN, cut, now, Optional.of(new Quotation("unknown name"))));
+    assertThat(after(30).absences())
+        .containsExactly(
+            new AwayPeriod(Cause.LINK_DOWN, cut, now, Optional.of(new Quotation("unknown name"))));
   }
 
   @Test
-void aSlowStartIsNoAbsence() throws Exception {
-hasFault = false;
-isCutOff = true;
-sender.step(now);
-isCutOff = false;
-assertThat(after(0).absences()).isEmpty();
-}
+  void aSlowStartIsNoAbsence() throws Exception {
+    hasFault = false;
+    isCutOff = true;
+    sender.step(now);
+    isCutOff = false;
+    assertThat(after(0).absences()).isEmpty();
+  }
 
-@ParameterizedTest
-  @CsvSource({"false,false,CRASHED", "true,false,STOPPED", "false,true,POWER_LOST", "true,true,SHUT_DOWN"})
-  void aRestartKeepsTheLogWithoutSecretsAndNamesItsCause(boolean hasEnded, boolean hasBooted, Cause cause) throws Exception {
+  @ParameterizedTest
+  @CsvSource({
+    "false,false,CRASHED",
+    "true,false,STOPPED",
+    "false,true,POWER_LOST",
+    "true,true,SHUT_DOWN"
+  })
+  void aRestartKeepsTheLogWithoutSecretsAndNamesItsCause(
+      boolean hasEnded, boolean hasBooted, Cause cause) throws Exception {
     log.add("before token=PLANTED");
-    notebook.change(notes -> notes.withHasEnded(hasEnded).withBootId(hasBooted ? "other" : notes.bootId()));
+    notebook.change(
+        notes -> notes.withHasEnded(hasEnded).withBootId(hasBooted ? "other" : notes.bootId()));
     notebook.save();
     Instant end = now;
     now = now.plusSeconds(900);
     start();
     log.add("after");
-    assertThat(after(0).absences()).containsExactly(new AwayPeriod(cause, end, now, Optional.empty()));
-    assertThat(after(0).log()).extracting(Quotation::text).containsExactly("before token=[hidden]", "after");
+    assertThat(after(0).absences())
+        .containsExactly(new AwayPeriod(cause, end, now, Optional.empty()));
+    assertThat(after(0).log())
+        .extracting(Quotation::text)
+        .containsExactly("before token=[hidden]", "after");
     assertThat(work.resolve("notes")).content().doesNotContain("PLANTED");
   }
 

@@ -1,6 +1,9 @@
 package io.sealift.cli.command.region;
 
 import io.sealift.api.DiagnosisApi;
+import io.sealift.api.DiagnosisApi.AbsenceJson;
+import io.sealift.api.DiagnosisApi.AgentLogJson;
+import io.sealift.api.DiagnosisApi.RegionLogsJson;
 import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.CheckLines;
@@ -13,13 +16,17 @@ import io.sealift.schedule.Retries;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Command;
-import io.sealift.api.DiagnosisApi.AbsenceJson;
-import io.sealift.api.DiagnosisApi.AgentLogJson;
-import io.sealift.api.DiagnosisApi.RegionLogsJson;
+import picocli.CommandLine.Parameters;
+
 /** {@code region logs}: asks a site for its checks and its log. */
-@Command(name = "logs", description = {"Show a site's recent log, its doctor's result, and why it was away.", "For an offline site, shows the last result and its age.", "Administrators only."})
+@Command(
+    name = "logs",
+    description = {
+      "Show a site's recent log, its doctor's result, and why it was away.",
+      "For an offline site, shows the last result and its age.",
+      "Administrators only."
+    })
 public final class RegionLogs extends ClientCommand {
   /** An agent that waits for its keys counts as offline, but it answers. */
   private static final Duration OFFLINE_WAIT = Duration.ofSeconds(4);
@@ -37,9 +44,14 @@ public final class RegionLogs extends ClientCommand {
     do {
       retries.pause();
       logs = client.call(DiagnosisApi.GET_REGION_LOGS.of(id));
-    } while (!retries.isOver() && (logs.waiting() || (end - System.nanoTime() > 0 && logs.agents().stream().noneMatch(AgentLogJson::answered))));
+    } while (!retries.isOver()
+        && (logs.waiting()
+            || (end - System.nanoTime() > 0
+                && logs.agents().stream().noneMatch(AgentLogJson::answered))));
     if (logs.agents().isEmpty()) {
-      throw CommandFailure.failed("no agent of region %s has reported yet; run 'sealift doctor' on its machine".formatted(id));
+      throw CommandFailure.failed(
+          "no agent of region %s has reported yet; run 'sealift doctor' on its machine"
+              .formatted(id));
     }
     printout.result(logs);
     logs.agents().forEach(this::print);
@@ -56,8 +68,14 @@ public final class RegionLogs extends ClientCommand {
     for (AbsenceJson away : agent.absences()) {
       printout.line("Away from %s to %s: %s".formatted(away.from(), away.until(), away.reason()));
     }
-    String state = agent.online() ? "has not answered; its link may be down, or it was asked too often" : "is offline";
-    printout.line(agent.answered() ? "Agent %s has answered just now.".formatted(agent.agentId())
-        : "Agent %s %s. This is its last result, from %s.".formatted(agent.agentId(), state, Amounts.age(agent.at(), Instant.now())));
+    String state =
+        agent.online()
+            ? "has not answered; its link may be down, or it was asked too often"
+            : "is offline";
+    printout.line(
+        agent.answered()
+            ? "Agent %s has answered just now.".formatted(agent.agentId())
+            : "Agent %s %s. This is its last result, from %s."
+                .formatted(agent.agentId(), state, Amounts.age(agent.at(), Instant.now())));
   }
 }

@@ -78,7 +78,7 @@ final class ConsoleFiles {
           "parts/watched.js",
           "regions/add.js",
           "regions/backups.js",
-"regions/logs.js",
+          "regions/logs.js",
           "regions/facts.js",
           "regions/links.js",
           "regions/region.js",

@@ -9,10 +9,16 @@ import io.sealift.coordinator.progress.KnownDiagnoses;
 import io.sealift.model.RegionId;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-/** The checks and the recent log of a site. Only for administrators, because a log names the images of all accounts. */
+
+/**
+ * The checks and the recent log of a site. Only for administrators, because a log names the images
+ * of all accounts.
+ */
 public record RegionLogsResource(KnownDiagnoses diagnoses) {
   public void addTo(Routes routes) {
-    routes.get(DiagnosisApi.GET_REGION_LOGS, this::getRegionLogs).post(DiagnosisApi.REQUEST_REGION_LOGS, this::requestRegionLogs);
+    routes
+        .get(DiagnosisApi.GET_REGION_LOGS, this::getRegionLogs)
+        .post(DiagnosisApi.REQUEST_REGION_LOGS, this::requestRegionLogs);
   }
 
   /** Shows the last checks and log that each agent of the region has sent, and why it was away. */
@@ -20,7 +26,10 @@ public record RegionLogsResource(KnownDiagnoses diagnoses) {
     return Response.ok(diagnoses.of(region(call), call.now()));
   }
 
-  /** Asks the region's agents for new checks and their log. They have answered when {@code waiting} is false. */
+  /**
+   * Asks the region's agents for new checks and their log. They have answered when {@code waiting}
+   * is false.
+   */
   private CompletionStage<Response> requestRegionLogs(Call call) {
     RegionId region = region(call);
     call.requireNoBody();
@@ -32,7 +41,8 @@ public record RegionLogsResource(KnownDiagnoses diagnoses) {
     call.requireAdministrator();
     RegionId region = call.id("region", RegionId::new);
     if (!call.read(state -> state.regions().contains(region))) {
-      throw RefusedException.notFound("region", "there is no region " + region).remedy("to see all regions", "region list");
+      throw RefusedException.notFound("region", "there is no region " + region)
+          .remedy("to see all regions", "region list");
     }
     return region;
   }

@@ -1,5 +1,6 @@
 package io.sealift.site.doctor;
 
+import io.sealift.api.DiagnosisApi.CheckJson;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.terminal.CheckLines;
 import io.sealift.client.ClientSettings;
@@ -30,12 +31,17 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Command;
-import io.sealift.api.DiagnosisApi.CheckJson;
+import picocli.CommandLine.Option;
+
 /** {@code doctor}: finds the roles, timers and logins of this machine, and checks each. */
-@Command(name = "doctor", description = {"Check this machine, and say how to fix each failure.",
-  "Checks services, settings, disks, clock, certificates, names, ports and packet size.", "Changes nothing. The exit code is 1 if a check fails."})
+@Command(
+    name = "doctor",
+    description = {
+      "Check this machine, and say how to fix each failure.",
+      "Checks services, settings, disks, clock, certificates, names, ports and packet size.",
+      "Changes nothing. The exit code is 1 if a check fails."
+    })
 public final class DoctorCommand extends Subcommand {
   private static final Path SERVE = MachineLayout.PACKAGE.settings().resolve("serve.env");
 
@@ -43,10 +49,16 @@ public final class DoctorCommand extends Subcommand {
   private final BugReport report = new BugReport();
   private Optional<TrialLayout> trial = Optional.empty();
 
-  @Option(names = "--dir", paramLabel = "DIR", description = "Check only the site or the trial in this directory.")
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description = "Check only the site or the trial in this directory.")
   private @Nullable Path directory;
 
-  @Option(names = "--report", paramLabel = "FILE", description = "Also write a file for a bug report. It has no secrets.")
+  @Option(
+      names = "--report",
+      paramLabel = "FILE",
+      description = "Also write a file for a bug report. It has no secrets.")
   private @Nullable Path reportFile;
 
   @Override
@@ -54,29 +66,46 @@ public final class DoctorCommand extends Subcommand {
     if (directory != null && Files.notExists(directory)) {
       throw CommandFailure.usage("--dir: %s does not exist".formatted(directory));
     }
-    if (reportFile != null && Files.exists(reportFile) && !Files.isRegularFile(reportFile, LinkOption.NOFOLLOW_LINKS)) {
+    if (reportFile != null
+        && Files.exists(reportFile)
+        && !Files.isRegularFile(reportFile, LinkOption.NOFOLLOW_LINKS)) {
       throw CommandFailure.usage("--report: %s is not a regular file".formatted(reportFile));
     }
     report.redaction().learn(environment());
     startChecks();
     List<CheckResult> results = new ArrayList<>(list.results());
     if (results.isEmpty()) {
-      results.add(CheckResult.failed("settings", "found no site, no timer and no login", "name a site's directory with --dir, or run 'sealift login', 'sealift join' or 'sealift server init'"));
+      results.add(
+          CheckResult.failed(
+              "settings",
+              "found no site, no timer and no login",
+              "name a site's directory with --dir, or run 'sealift login', 'sealift join' or"
+                  + " 'sealift server init'"));
     } else if (results.stream().noneMatch(result -> result.check().equals("clock"))) {
       results.add(SystemTools.clock());
     }
-    List<CheckJson> checks = results.stream().map(result -> CheckJson.of(report.redaction().of(result), Quotation::text)).toList();
+    List<CheckJson> checks =
+        results.stream()
+            .map(result -> CheckJson.of(report.redaction().of(result), Quotation::text))
+            .toList();
     long failed = results.stream().filter(CheckResult::hasFailed).count();
-    long good = results.stream().filter(result -> result.verdict() == CheckResult.Verdict.OK).count();
+    long good =
+        results.stream().filter(result -> result.verdict() == CheckResult.Verdict.OK).count();
     CheckLines.of(checks).forEach(printout::line);
-    printout.line("%d ok, %d failed, %d not checked.".formatted(good, failed, results.size() - good - failed));
+    printout.line(
+        "%d ok, %d failed, %d not checked."
+            .formatted(good, failed, results.size() - good - failed));
     if (reportFile != null) {
       try {
-        AtomicFile.writePrivate(reportFile, report.text(CheckLines.of(checks), environment(), trial));
+        AtomicFile.writePrivate(
+            reportFile, report.text(CheckLines.of(checks), environment(), trial));
       } catch (IOException e) {
-        throw CommandFailure.failed("cannot write %s: %s".formatted(reportFile, Directories.reason(e)), e);
+        throw CommandFailure.failed(
+            "cannot write %s: %s".formatted(reportFile, Directories.reason(e)), e);
       }
-      printout.line("Wrote %s. It has no secrets, but it names your machines and images.".formatted(reportFile));
+      printout.line(
+          "Wrote %s. It has no secrets, but it names your machines and images."
+              .formatted(reportFile));
     }
     printout.result(Map.of("failed", failed), Map.of("checks", checks));
     exitWith(failed == 0 ? ExitCode.DONE : ExitCode.FAILED);
@@ -102,7 +131,9 @@ public final class DoctorCommand extends Subcommand {
 
   private boolean hasLogin() {
     try {
-      return Stream.of(ClientSettings.DIRECTORY, ClientSettings.ENDPOINT, ClientSettings.ACCESS_KEY_ID).anyMatch(name -> !environment().getOrDefault(name, "").isBlank())
+      return Stream.of(
+                  ClientSettings.DIRECTORY, ClientSettings.ENDPOINT, ClientSettings.ACCESS_KEY_ID)
+              .anyMatch(name -> !environment().getOrDefault(name, "").isBlank())
           || SavedContexts.of(environment()).current().isPresent();
     } catch (CommandFailure e) {
       // The check of the login names the damage.
@@ -116,39 +147,70 @@ public final class DoctorCommand extends Subcommand {
       Optional<CheckResult> server = SystemTools.unit("sealift-serve");
       if (server.isPresent()) {
         list.add(server.get());
-        Map<String, String> variables = ClusterFinder.read(Files.readString(SERVE).replaceAll("[\"']", ""));
+        Map<String, String> variables =
+            ClusterFinder.read(Files.readString(SERVE).replaceAll("[\"']", ""));
         variables.putIfAbsent("XDG_CONFIG_HOME", "/var/lib/sealift-serve");
-        startLogin(variables, Pattern.compile("--region[ =]([a-z0-9-]+)").matcher(variables.getOrDefault("SERVE_OPTIONS", "")).results().findFirst().map(found -> new RegionId(found.group(1))));
+        startLogin(
+            variables,
+            Pattern.compile("--region[ =]([a-z0-9-]+)")
+                .matcher(variables.getOrDefault("SERVE_OPTIONS", ""))
+                .results()
+                .findFirst()
+                .map(found -> new RegionId(found.group(1))));
       }
       for (FollowTimers.Saved saved : FollowTimers.all()) {
         String unit = FollowTimers.unit(saved.entry());
         Path cache = Path.of(saved.directory());
-        list.add(SystemTools.unit(unit + ".timer").orElseGet(() -> SystemTools.stopped(unit + ".timer")));
-        LastPass.in(cache).flatMap(pass -> pass.report().error()).ifPresent(error -> list.add(CheckResult.failed("ready", "the last run of %s has failed: %s".formatted(unit, error), "fix this cause; the timer tries again")));
+        list.add(
+            SystemTools.unit(unit + ".timer")
+                .orElseGet(() -> SystemTools.stopped(unit + ".timer")));
+        LastPass.in(cache)
+            .flatMap(pass -> pass.report().error())
+            .ifPresent(
+                error ->
+                    list.add(
+                        CheckResult.failed(
+                            "ready",
+                            "the last run of %s has failed: %s".formatted(unit, error),
+                            "fix this cause; the timer tries again")));
         list.start("disk", cache, () -> MachineChecks.disk(cache, 0));
         startLogin(FollowTimers.variables(saved.entry()), Optional.of(saved.entry().region()));
       }
     } catch (IOException | IllegalArgumentException e) {
-      list.add(Checklist.unfinished("settings", "the settings of the timers and of sealift-serve", e));
+      list.add(
+          Checklist.unfinished("settings", "the settings of the timers and of sealift-serve", e));
     }
   }
 
-  private void startLogin(Map<String, String> variables, Optional<RegionId> region) throws InterruptedException {
+  private void startLogin(Map<String, String> variables, Optional<RegionId> region)
+      throws InterruptedException {
     report.redaction().learn(variables);
     try {
-      ClusterFinder.Cluster cluster = new ClusterFinder(variables).find(Optional.ofNullable(directory), Optional.empty());
+      ClusterFinder.Cluster cluster =
+          new ClusterFinder(variables).find(Optional.ofNullable(directory), Optional.empty());
       ClientSettings settings = cluster.settings();
       report.redaction().learn(settings.accessKey().secret());
       trial = trial.or(() -> cluster.trial().map(TrialLayout::new));
       if (cluster.isStopped().getAsBoolean()) {
-        list.add(CheckResult.failed("service", "the trial does not run", "sealift up --dir " + ShellWord.quoted(cluster.trial().orElseThrow().toString())));
+        list.add(
+            CheckResult.failed(
+                "service",
+                "the trial does not run",
+                "sealift up --dir " + ShellWord.quoted(cluster.trial().orElseThrow().toString())));
         return;
       }
       Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
       list.start("disk", temporary, () -> MachineChecks.disk(temporary, 0));
-      list.startAll("login", settings.accessKey().id() + region.map(own -> " at " + own).orElse(""), new LoginChecks(settings, variables, region)::run);
+      list.startAll(
+          "login",
+          settings.accessKey().id() + region.map(own -> " at " + own).orElse(""),
+          new LoginChecks(settings, variables, region)::run);
     } catch (CommandFailure e) {
-      list.add(CheckResult.failed("login", e.reason().replace("\n", "; "), "correct the variables, or run: sealift login"));
+      list.add(
+          CheckResult.failed(
+              "login",
+              e.reason().replace("\n", "; "),
+              "correct the variables, or run: sealift login"));
     }
   }
 }

@@ -7,6 +7,7 @@ import io.sealift.http.WebRequest;
 import io.sealift.network.PathCheck;
 import io.sealift.network.PathFault;
 import io.sealift.network.PortKind;
+import io.sealift.network.Proxies;
 import io.sealift.protocol.CheckResult;
 import io.sealift.protocol.Endpoint;
 import io.sealift.site.layout.MachineLayout;
@@ -20,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import io.sealift.network.Proxies;
+
 /**
  * A role on this machine, as its ports show it. So the check also works without systemd.
  *
@@ -36,27 +37,48 @@ record LocalService(Role role, Optional<Path> file, List<PathCheck> ports) {
 
   /** Empty for the port 0, which the role chooses anew at each start. */
   static Stream<PathCheck> port(String bindHost, int port, PortKind kind, boolean hasTls) {
-    return port == 0 ? Stream.empty() : Stream.of(new PathCheck(here(bindHost, port), kind, hasTls ? Optional.of(NetworkChecks.anyCertificate()) : Optional.empty()));
+    return port == 0
+        ? Stream.empty()
+        : Stream.of(
+            new PathCheck(
+                here(bindHost, port),
+                kind,
+                hasTls ? Optional.of(NetworkChecks.anyCertificate()) : Optional.empty()));
   }
 
   /** Asks for a page that needs no login. */
-  static HttpCall.Answer get(String bindHost, int port, boolean hasTls, String path) throws IOException, InterruptedException {
+  static HttpCall.Answer get(String bindHost, int port, boolean hasTls, String path)
+      throws IOException, InterruptedException {
     URI url = URI.create((hasTls ? "https://" : "http://") + here(bindHost, port) + path);
-    try (HttpCall call = new HttpCall("GET", url, Map.of(), WebRequest.Server.of(url, Optional.of(NetworkChecks.anyCertificate()), Proxies.NONE), TIMEOUT)) {
+    try (HttpCall call =
+        new HttpCall(
+            "GET",
+            url,
+            Map.of(),
+            WebRequest.Server.of(url, Optional.of(NetworkChecks.anyCertificate()), Proxies.NONE),
+            TIMEOUT)) {
       return call.send(new byte[0], MAX_ANSWER_BYTES);
     }
   }
 
   /** Returns one line. The failure is the one that the role's last process has noted. */
   CheckResult check(Optional<String> failure) {
-    boolean isUnit = SystemTools.hasSystemd() && file.equals(Optional.of(role.fileIn(MachineLayout.PACKAGE.settings())));
-    Optional<CheckResult> unit = isUnit ? SystemTools.unit(role.service()).filter(CheckResult::hasFailed) : Optional.empty();
+    boolean isUnit =
+        SystemTools.hasSystemd()
+            && file.equals(Optional.of(role.fileIn(MachineLayout.PACKAGE.settings())));
+    Optional<CheckResult> unit =
+        isUnit ? SystemTools.unit(role.service()).filter(CheckResult::hasFailed) : Optional.empty();
     boolean isClosed = false;
     for (PathCheck port : ports) {
       Optional<PathFault> fault = port.fault();
       if (fault.filter(found -> found.cause() != PathFault.Cause.REFUSED).isPresent()) {
-        return CheckResult.failed("service", "%s does not answer at its port %s: %s".formatted(role.service(), port.server(), fault.get().finding()),
-            "stop any other program on this port, and restart the service; to find it: ss -ltnp sport = :" + port.server().port());
+        return CheckResult.failed(
+            "service",
+            "%s does not answer at its port %s: %s"
+                .formatted(role.service(), port.server(), fault.get().finding()),
+            "stop any other program on this port, and restart the service; to find it: ss -ltnp"
+                + " sport = :"
+                + port.server().port());
       }
       isClosed |= fault.isPresent();
     }
@@ -64,11 +86,25 @@ record LocalService(Role role, Optional<Path> file, List<PathCheck> ports) {
       return unit.get();
     }
     if (isClosed) {
-      return isUnit ? SystemTools.stopped(role.service())
-          : CheckResult.failed("service", role.service() + " does not listen" + failure.map(reason -> "; it ended with: " + reason).orElse(""),
-              "start it: sealift " + role.command() + file.map(path -> " --config " + ShellWord.quoted(path.toString())).orElse(""));
+      return isUnit
+          ? SystemTools.stopped(role.service())
+          : CheckResult.failed(
+              "service",
+              role.service()
+                  + " does not listen"
+                  + failure.map(reason -> "; it ended with: " + reason).orElse(""),
+              "start it: sealift "
+                  + role.command()
+                  + file.map(path -> " --config " + ShellWord.quoted(path.toString())).orElse(""));
     }
-    return ports.isEmpty() ? CheckResult.notChecked("service", role.service() + " has no fixed port")
-        : CheckResult.ok("service", role.service() + " answers at port " + ports.stream().map(port -> String.valueOf(port.server().port())).collect(Collectors.joining(" and ")));
+    return ports.isEmpty()
+        ? CheckResult.notChecked("service", role.service() + " has no fixed port")
+        : CheckResult.ok(
+            "service",
+            role.service()
+                + " answers at port "
+                + ports.stream()
+                    .map(port -> String.valueOf(port.server().port()))
+                    .collect(Collectors.joining(" and ")));
   }
 }

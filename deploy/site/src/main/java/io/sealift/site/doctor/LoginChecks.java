@@ -3,12 +3,12 @@ package io.sealift.site.doctor;
 import io.sealift.api.Reason;
 import io.sealift.api.RegionApi;
 import io.sealift.api.SitesJson;
+import io.sealift.api.SitesJson.SiteAgentJson;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.RestFailure;
 import io.sealift.client.site.SavedSites;
 import io.sealift.client.site.Site;
-import io.sealift.network.Way;
 import io.sealift.doctor.Checklist;
 import io.sealift.doctor.NetworkChecks;
 import io.sealift.http.WebRequest;
@@ -18,6 +18,7 @@ import io.sealift.network.Dialed;
 import io.sealift.network.Dialer;
 import io.sealift.network.PathCheck;
 import io.sealift.network.PortKind;
+import io.sealift.network.Way;
 import io.sealift.protocol.CheckResult;
 import io.sealift.view.HostApi;
 import java.io.IOException;
@@ -29,21 +30,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-import io.sealift.api.SitesJson.SiteAgentJson;
 /**
  * Checks one login: the API, the access key, and the agents that it may use.
  *
  * @param followed the region that this login must reach, if that is known
  */
-record LoginChecks(ClientSettings settings, Map<String, String> environment, Optional<RegionId> followed) {
+record LoginChecks(
+    ClientSettings settings, Map<String, String> environment, Optional<RegionId> followed) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   List<CheckResult> run() throws IOException, InterruptedException {
     ApiClient client = new ApiClient(settings, TIMEOUT).withProxyOf(environment);
     Map<RegionId, List<SiteAgentJson>> sites = new TreeMap<>();
-    new SavedSites(client, environment).known().ifPresent(known -> known.sites().forEach(site -> sites.put(site.region(), site.agents())));
+    new SavedSites(client, environment)
+        .known()
+        .ifPresent(known -> known.sites().forEach(site -> sites.put(site.region(), site.agents())));
     List<CheckResult> results = new ArrayList<>(api(client.server()));
-    
+
     String key = "access key " + settings.accessKey().id();
     if (results.stream().anyMatch(CheckResult::hasFailed)) {
       results.add(CheckResult.notChecked("login", key));
@@ -52,58 +55,110 @@ record LoginChecks(ClientSettings settings, Map<String, String> environment, Opt
         SitesJson answer = client.callWithin(TIMEOUT.multipliedBy(2), RegionApi.LIST_SITES);
         sites.clear();
         answer.sites().forEach(site -> sites.put(site.region(), site.agents()));
-        results.add(CheckResult.ok("login", "%s works for account %s".formatted(key, answer.session().accountId())));
+        results.add(
+            CheckResult.ok(
+                "login", "%s works for account %s".formatted(key, answer.session().accountId())));
         results.add(CheckResult.ok("clock", "is close enough to the API's for signed requests"));
       } catch (IOException e) {
-        results.add(e instanceof RestFailure refusal && refusal.is(Reason.OUT_OF_TIME)
-            ? CheckResult.failed("clock", refusal.reason(), "timedatectl set-ntp true")
-            : CheckResult.failed("login", key + ": " + e.getMessage(), "check the address and the key, or run: sealift login"));
+        results.add(
+            e instanceof RestFailure refusal && refusal.is(Reason.OUT_OF_TIME)
+                ? CheckResult.failed("clock", refusal.reason(), "timedatectl set-ntp true")
+                : CheckResult.failed(
+                    "login",
+                    key + ": " + e.getMessage(),
+                    "check the address and the key, or run: sealift login"));
       }
     }
     boolean hasFailed = results.stream().anyMatch(CheckResult::hasFailed);
     Checklist list = new Checklist();
     followed.ifPresent(region -> sites.keySet().retainAll(Set.of(region)));
-    sites.forEach((region, ofRegion) -> ofRegion.forEach(agent -> {
-      boolean isNeeded = agent.endpoint().host().equals(settings.endpoint().getHost()) ? !hasFailed : sites.size() == 1;
-      list.startAll("port", region + " at " + agent.endpoint(), () -> {
-        List<CheckResult> lines = site(client, region, agent);
-        return isNeeded ? lines : optional(lines);
-      });
-    }));
+    sites.forEach(
+        (region, ofRegion) ->
+            ofRegion.forEach(
+                agent -> {
+                  boolean isNeeded =
+                      agent.endpoint().host().equals(settings.endpoint().getHost())
+                          ? !hasFailed
+                          : sites.size() == 1;
+                  list.startAll(
+                      "port",
+                      region + " at " + agent.endpoint(),
+                      () -> {
+                        List<CheckResult> lines = site(client, region, agent);
+                        return isNeeded ? lines : optional(lines);
+                      });
+                }));
     results.addAll(list.results());
     return results;
   }
 
   private List<CheckResult> api(WebRequest.Server server) {
-Dialer dialer = server.dialer();
-Way way;
-try (Dialed dialed = server.trust().isPresent() ? dialer.openTls(server.trust().get(), TIMEOUT, TIMEOUT) : dialer.open(TIMEOUT)) {
- way = dialed.way();
-} catch (IOException e) {
- boolean hasProxy = dialer.ways().get(0).proxy().isPresent();
- if (ApiClient.isUntrusted(e) && (hasProxy || settings.authorities().isEmpty())) {
-  return List.of(CheckResult.failed("certificate", "this machine does not trust the certificate at " + dialer.endpoint(), "name the cluster's ca.pem in SEALIFT_CA, and exempt the address from TLS inspection"));
- }
- return hasProxy ? List.of(NetworkChecks.refusedByProxy("the API", e)) : NetworkChecks.explain("the API", new PathCheck(dialer.endpoint(), PortKind.API, server.trust()), e);
-}
-// A proxy for plain HTTP has no tunnel to check. The request that follows tests it.
-return server.forwarder().isPresent() ? List.of() : NetworkChecks.along(way, "the API", PortKind.API, server.trust());
-}
+    Dialer dialer = server.dialer();
+    Way way;
+    try (Dialed dialed =
+        server.trust().isPresent()
+            ? dialer.openTls(server.trust().get(), TIMEOUT, TIMEOUT)
+            : dialer.open(TIMEOUT)) {
+      way = dialed.way();
+    } catch (IOException e) {
+      boolean hasProxy = dialer.ways().get(0).proxy().isPresent();
+      if (ApiClient.isUntrusted(e) && (hasProxy || settings.authorities().isEmpty())) {
+        return List.of(
+            CheckResult.failed(
+                "certificate",
+                "this machine does not trust the certificate at " + dialer.endpoint(),
+                "name the cluster's ca.pem in SEALIFT_CA, and exempt the address from TLS"
+                    + " inspection"));
+      }
+      return hasProxy
+          ? List.of(NetworkChecks.refusedByProxy("the API", e))
+          : NetworkChecks.explain(
+              "the API", new PathCheck(dialer.endpoint(), PortKind.API, server.trust()), e);
+    }
+    // A proxy for plain HTTP has no tunnel to check. The request that follows tests it.
+    return server.forwarder().isPresent()
+        ? List.of()
+        : NetworkChecks.along(way, "the API", PortKind.API, server.trust());
+  }
 
-  private List<CheckResult> site(ApiClient client, RegionId region, SiteAgentJson agent) throws InterruptedException {
+  private List<CheckResult> site(ApiClient client, RegionId region, SiteAgentJson agent)
+      throws InterruptedException {
     HostApi.Greeting greeting;
     try {
       greeting = Site.greet(region, agent, client);
     } catch (IOException e) {
-      return NetworkChecks.explain("the control port of " + region, new PathCheck(agent.endpoint(), PortKind.CONTROL, Optional.of(NetworkChecks.anyCertificate())), e);
+      return NetworkChecks.explain(
+          "the control port of " + region,
+          new PathCheck(
+              agent.endpoint(), PortKind.CONTROL, Optional.of(NetworkChecks.anyCertificate())),
+          e);
     }
-    
-    return NetworkChecks.agent(new NetworkChecks.AgentAddress(region, new AgentPorts(agent.endpoint(), agent.others()), greeting.blockPort(), greeting.certificateSha256()), client.proxies());
+
+    return NetworkChecks.agent(
+        new NetworkChecks.AgentAddress(
+            region,
+            new AgentPorts(agent.endpoint(), agent.others()),
+            greeting.blockPort(),
+            greeting.certificateSha256()),
+        client.proxies());
   }
 
-  /** Most branches are behind NAT. That is a fault only for a machine that imports or reads there. */
+  /**
+   * Most branches are behind NAT. That is a fault only for a machine that imports or reads there.
+   */
   private static List<CheckResult> optional(List<CheckResult> lines) {
-    boolean isReached = lines.stream().anyMatch(line -> line.check().equals("port") && line.verdict() == CheckResult.Verdict.OK);
-    return isReached ? lines : lines.stream().filter(CheckResult::hasFailed).map(line -> CheckResult.notChecked("port", "needed only to import or read there: " + line.text().text())).toList();
+    boolean isReached =
+        lines.stream()
+            .anyMatch(
+                line -> line.check().equals("port") && line.verdict() == CheckResult.Verdict.OK);
+    return isReached
+        ? lines
+        : lines.stream()
+            .filter(CheckResult::hasFailed)
+            .map(
+                line ->
+                    CheckResult.notChecked(
+                        "port", "needed only to import or read there: " + line.text().text()))
+            .toList();
   }
 }

@@ -39,14 +39,16 @@ import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+
 /** Starts the checks of the roles that a machine has. Confined to one thread. */
 final class RoleChecks {
-  private static final Pattern CLOCK_OFFSET = Pattern.compile("(?m)^" + MetricNames.AGENT_CLOCK_OFFSET + "\\S* (-?\\d\\S*)$");
+  private static final Pattern CLOCK_OFFSET =
+      Pattern.compile("(?m)^" + MetricNames.AGENT_CLOCK_OFFSET + "\\S* (-?\\d\\S*)$");
 
   private final Checklist list;
   private final BugReport report;
   private final Map<String, String> environment;
-  
+
   private boolean isHeadOffice;
   private boolean isServerDown;
   private boolean isKafkaDown;
@@ -57,8 +59,6 @@ final class RoleChecks {
     this.report = report;
     this.environment = environment;
   }
-
-  
 
   /** Then the login of this machine cannot work either. */
   boolean isServerDown() {
@@ -75,16 +75,22 @@ final class RoleChecks {
 
   void startIn(MachineLayout layout) {
     for (Role role : Role.values()) {
-      Optional<Path> file = Optional.of(role.fileIn(layout.settings())).filter(path -> !Files.notExists(path));
+      Optional<Path> file =
+          Optional.of(role.fileIn(layout.settings())).filter(path -> !Files.notExists(path));
       String source = file.map(Path::toString).orElse("the environment of " + role.service());
       try {
         Properties given = file.isPresent() ? Role.read(file.get()) : new Properties();
         report.learn(given);
         // The package has a file for each role, which names no Kafka until it is set up.
-        if (!role.isSetIn(given) && !role.isSetIn(environment) && !given.containsKey("kafka.bootstrap-servers")) {
+        if (!role.isSetIn(given)
+            && !role.isSetIn(environment)
+            && !given.containsKey("kafka.bootstrap-servers")) {
           continue;
         }
-        ConfigValues values = role == Role.AGENT ? RegionAgentConfig.readWithAnyCertificate(file, environment) : role.settings(file, environment);
+        ConfigValues values =
+            role == Role.AGENT
+                ? RegionAgentConfig.readWithAnyCertificate(file, environment)
+                : role.settings(file, environment);
         list.add(CheckResult.ok("settings", source));
         report.addSettings(source, role.keys(), values);
         switch (role) {
@@ -100,13 +106,20 @@ final class RoleChecks {
       } catch (IOException | IllegalArgumentException e) {
         invalid(role, source, List.of("cannot be read: " + e.getMessage()));
       }
-      
     }
   }
 
   private void invalid(Role role, String source, List<String> problems) {
-    problems.forEach(problem -> list.add(CheckResult.failed("settings", source + ": " + problem, "correct it, and restart " + role.service())));
-    list.add(CheckResult.notChecked("service", role.service() + " with its disks, certificates and ports"));
+    problems.forEach(
+        problem ->
+            list.add(
+                CheckResult.failed(
+                    "settings",
+                    source + ": " + problem,
+                    "correct it, and restart " + role.service())));
+    list.add(
+        CheckResult.notChecked(
+            "service", role.service() + " with its disks, certificates and ports"));
   }
 
   private boolean runs(LocalService service, Optional<String> failure) {
@@ -127,7 +140,14 @@ final class RoleChecks {
     disk(broker.data(), 0);
     certificate(broker.certificate().resolve(RoleCertificate.BOTH));
     String host = broker.host().startsWith("127.") ? broker.host() : "localhost";
-    isKafkaDown = !isTrial && !runs(new LocalService(Role.KAFKA, file, LocalService.port(host, broker.port(), PortKind.KAFKA, true).toList()), Optional.empty());
+    isKafkaDown =
+        !isTrial
+            && !runs(
+                new LocalService(
+                    Role.KAFKA,
+                    file,
+                    LocalService.port(host, broker.port(), PortKind.KAFKA, true).toList()),
+                Optional.empty());
   }
 
   private void coordinator(Optional<Path> file, CoordinatorSettings settings) {
@@ -144,12 +164,26 @@ final class RoleChecks {
       list.add(CheckResult.notChecked("service", "sealift-coordinator needs Kafka"));
       return;
     }
-    isServerDown = !runs(new LocalService(Role.COORDINATOR, file, LocalService.port(settings.bindHost(), settings.port(), PortKind.API, hasTls).toList()), Optional.empty());
+    isServerDown =
+        !runs(
+            new LocalService(
+                Role.COORDINATOR,
+                file,
+                LocalService.port(settings.bindHost(), settings.port(), PortKind.API, hasTls)
+                    .toList()),
+            Optional.empty());
     list.startAll("port", "Kafka", () -> NetworkChecks.kafka(settings.kafka()));
     if (!isServerDown && settings.port() != 0) {
-      list.start("ready", "the coordinator", () -> LocalService.get(settings.bindHost(), settings.port(), hasTls, SiteApi.READY.path()).status() == HttpURLConnection.HTTP_OK
-          ? CheckResult.ok("ready", "the coordinator takes requests")
-          : CheckResult.failed("ready", "the coordinator takes no requests", "to see why: sealift status"));
+      list.start(
+          "ready",
+          "the coordinator",
+          () ->
+              LocalService.get(settings.bindHost(), settings.port(), hasTls, SiteApi.READY.path())
+                          .status()
+                      == HttpURLConnection.HTTP_OK
+                  ? CheckResult.ok("ready", "the coordinator takes requests")
+                  : CheckResult.failed(
+                      "ready", "the coordinator takes no requests", "to see why: sealift status"));
     }
   }
 
@@ -162,9 +196,17 @@ final class RoleChecks {
     if (isTrial) {
       return;
     }
-    List<PathCheck> ports = Stream.concat(LocalService.port(settings.bindHost(), settings.ports().control(), PortKind.CONTROL, true),
-        LocalService.port(settings.bindHost(), settings.ports().block(), PortKind.BLOCK, false)).toList();
-    boolean runs = runs(new LocalService(Role.AGENT, file, ports), notes.flatMap(AgentNotes::failure).map(Quotation::text));
+    List<PathCheck> ports =
+        Stream.concat(
+                LocalService.port(
+                    settings.bindHost(), settings.ports().control(), PortKind.CONTROL, true),
+                LocalService.port(
+                    settings.bindHost(), settings.ports().block(), PortKind.BLOCK, false))
+            .toList();
+    boolean runs =
+        runs(
+            new LocalService(Role.AGENT, file, ports),
+            notes.flatMap(AgentNotes::failure).map(Quotation::text));
     if (runs && settings.ports().management() != 0) {
       boolean comparesClock = !isHeadOffice;
       list.startAll("ready", "the agent's management port", () -> ask(checks, comparesClock));
@@ -177,23 +219,40 @@ final class RoleChecks {
       checks.startOnNetwork(list, sources);
     }
     if (sources.isEmpty() && !isHeadOffice) {
-      list.add(CheckResult.notChecked("port", "the agent knows no hub and no agent at the head office now"));
+      list.add(
+          CheckResult.notChecked(
+              "port", "the agent knows no hub and no agent at the head office now"));
     }
   }
 
-  private static List<CheckResult> ask(AgentChecks checks, boolean comparesClock) throws IOException, InterruptedException {
+  private static List<CheckResult> ask(AgentChecks checks, boolean comparesClock)
+      throws IOException, InterruptedException {
     String ready = page(checks.settings(), "/health/ready");
     List<CheckResult> results = new ArrayList<>();
-    results.add(checks.ready(Optional.of(ready.replaceFirst("^not ready: ", "")).filter(any -> !ready.equals("ready"))));
+    results.add(
+        checks.ready(
+            Optional.of(ready.replaceFirst("^not ready: ", ""))
+                .filter(any -> !ready.equals("ready"))));
     Matcher offset = CLOCK_OFFSET.matcher(page(checks.settings(), "/metrics"));
     if (comparesClock && offset.find()) {
-      results.add(MachineChecks.clock(Optional.of(Duration.ofSeconds((long) Double.parseDouble(offset.group(1))))));
+      results.add(
+          MachineChecks.clock(
+              Optional.of(Duration.ofSeconds((long) Double.parseDouble(offset.group(1))))));
     }
     return results;
   }
 
-  private static String page(RegionAgentSettings agent, String path) throws IOException, InterruptedException {
+  private static String page(RegionAgentSettings agent, String path)
+      throws IOException, InterruptedException {
     var port = agent.management();
-    return new String(LocalService.get(port.bindHost(), agent.ports().management(), port.certificate().isPresent(), path).body(), StandardCharsets.UTF_8).strip();
+    return new String(
+            LocalService.get(
+                    port.bindHost(),
+                    agent.ports().management(),
+                    port.certificate().isPresent(),
+                    path)
+                .body(),
+            StandardCharsets.UTF_8)
+        .strip();
   }
 }

@@ -13,7 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-/** Asks the programs of the system. A missing program is no error, because the doctor runs everywhere. */
+
+/**
+ * Asks the programs of the system. A missing program is no error, because the doctor runs
+ * everywhere.
+ */
 final class SystemTools {
   private static final int TIMEOUT_SECONDS = 10;
   private static final int MAX_BYTES = 1 << 20;
@@ -27,8 +31,10 @@ final class SystemTools {
   /** Returns the program's output, or nothing. */
   static String output(String... command) {
     try {
-      Process process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-      CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS, Runnable::run).execute(process::destroyForcibly);
+      Process process =
+          new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+      CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS, Runnable::run)
+          .execute(process::destroyForcibly);
       try (InputStream output = process.getInputStream()) {
         return new String(output.readNBytes(MAX_BYTES), StandardCharsets.UTF_8).strip();
       }
@@ -39,19 +45,41 @@ final class SystemTools {
 
   /** Empty if systemd does not know the unit, or neither runs nor enables it. */
   static Optional<CheckResult> unit(String name) {
-    Map<String, String> unit = ClusterFinder.read(hasSystemd() ? output("systemctl", "show", "-p", "ActiveState,SubState,UnitFileState,StatusText", name) : "");
+    Map<String, String> unit =
+        ClusterFinder.read(
+            hasSystemd()
+                ? output(
+                    "systemctl",
+                    "show",
+                    "-p",
+                    "ActiveState,SubState,UnitFileState,StatusText",
+                    name)
+                : "");
     String state = unit.getOrDefault("ActiveState", "inactive");
     if (state.equals("active")) {
       return Optional.of(CheckResult.ok("service", name + " runs"));
     }
     if ("start".equals(unit.get("SubState"))) {
-      return Optional.of(CheckResult.failed("ready", "%s is still starting: %s".formatted(name, unit.get("StatusText")), "fix this cause; the service then continues by itself"));
+      return Optional.of(
+          CheckResult.failed(
+              "ready",
+              "%s is still starting: %s".formatted(name, unit.get("StatusText")),
+              "fix this cause; the service then continues by itself"));
     }
     if (state.equals("inactive")) {
       return Optional.of(stopped(name)).filter(any -> "enabled".equals(unit.get("UnitFileState")));
     }
-    String reason = output("journalctl", "-q", "-o", "cat", "-n", "50", "-u", name).lines().filter(line -> line.startsWith("sealift: ")).reduce((earlier, later) -> later).orElse("");
-    return Optional.of(CheckResult.failed("service", name + " has failed" + reason.replaceFirst("sealift", ""), "fix the cause, then run: systemctl restart " + name));
+    String reason =
+        output("journalctl", "-q", "-o", "cat", "-n", "50", "-u", name)
+            .lines()
+            .filter(line -> line.startsWith("sealift: "))
+            .reduce((earlier, later) -> later)
+            .orElse("");
+    return Optional.of(
+        CheckResult.failed(
+            "service",
+            name + " has failed" + reason.replaceFirst("sealift", ""),
+            "fix the cause, then run: systemctl restart " + name));
   }
 
   static CheckResult stopped(String unit) {
@@ -60,8 +88,12 @@ final class SystemTools {
 
   /** For a machine that cannot compare its clock with another of the cluster. */
   static CheckResult clock() {
-    return hasSystemd() && output("timedatectl", "show", "--value", "-p", "NTPSynchronized").equals("yes")
+    return hasSystemd()
+            && output("timedatectl", "show", "--value", "-p", "NTPSynchronized").equals("yes")
         ? CheckResult.ok("clock", "follows a time server")
-        : CheckResult.notChecked("clock", "neither a time server nor another machine confirms " + Instant.now().truncatedTo(ChronoUnit.SECONDS));
+        : CheckResult.notChecked(
+            "clock",
+            "neither a time server nor another machine confirms "
+                + Instant.now().truncatedTo(ChronoUnit.SECONDS));
   }
 }

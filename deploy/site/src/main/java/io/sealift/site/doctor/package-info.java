@@ -1,4 +1,7 @@
-/** {@code sealift doctor}: finds what this machine does, checks it, and writes the report. It changes nothing else. */
+/**
+ * {@code sealift doctor}: finds what this machine does, checks it, and writes the report. It
+ * changes nothing else.
+ */
 @NullMarked
 package io.sealift.site.doctor;
 

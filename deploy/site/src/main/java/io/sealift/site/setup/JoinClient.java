@@ -1,6 +1,5 @@
 package io.sealift.site.setup;
 
-import io.sealift.client.ApiPath;
 import io.sealift.api.AgentJson;
 import io.sealift.api.Remedy;
 import io.sealift.api.SiteApi;
@@ -11,6 +10,7 @@ import io.sealift.backup.RecoveryKey;
 import io.sealift.backup.RecoveryKeys;
 import io.sealift.backup.SealedBackup;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiPath;
 import io.sealift.client.PinnedCluster;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.StrictJson;

@@ -66,7 +66,7 @@ class ArchitectureTest {
     "io.sealift.delta..",
     "io.sealift.digest..",
     "io.sealift.disk..",
-"io.sealift.doctor..",
+    "io.sealift.doctor..",
     "io.sealift.file..",
     "io.sealift.http..",
     "io.sealift.kafka..",
@@ -182,7 +182,10 @@ class ArchitectureTest {
             .resideInAPackage("io.sealift.site..")
             .and()
             .resideOutsideOfPackages(
-                "io.sealift.site.doctor", "io.sealift.site.run", "io.sealift.site.trial", "io.sealift.site.layout")
+                "io.sealift.site.doctor",
+                "io.sealift.site.run",
+                "io.sealift.site.trial",
+                "io.sealift.site.layout")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.sealift.agent.."));

@@ -1,10 +1,9 @@
 package io.sealift.system.cluster;
 
-import io.sealift.doctor.RecentLog;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.client.RestFailure;
+import io.sealift.doctor.RecentLog;
 import io.sealift.kafka.Topics;
 import io.sealift.model.RegionId;
 import java.lang.management.ManagementFactory;
@@ -64,11 +63,18 @@ class RestingAgentsIT {
       awaitSouth(cluster, true);
       awaitTakers(before + TAKERS - 1);
 
-RecentLog.OF_PROCESS.add("at rest with token=PLANTED");
-String logs = "/v1/regions/" + InProcessCluster.SOUTH + "/logs";
-client.post(logs);
-assertThat(Awaitility.await("the log of a resting agent").atMost(ClusterClient.TIMEOUT).until(() -> client.get(logs).at("/agents/0"), agent -> agent.path("answered").asBoolean()).toString())
- .contains("at rest with", "packet-size").doesNotContain("PLANTED", "FAILED");
+      RecentLog.OF_PROCESS.add("at rest with token=PLANTED");
+      String logs = "/v1/regions/" + InProcessCluster.SOUTH + "/logs";
+      client.post(logs);
+      assertThat(
+              Awaitility.await("the log of a resting agent")
+                  .atMost(ClusterClient.TIMEOUT)
+                  .until(
+                      () -> client.get(logs).at("/agents/0"),
+                      agent -> agent.path("answered").asBoolean())
+                  .toString())
+          .contains("at rest with", "packet-size")
+          .doesNotContain("PLANTED", "FAILED");
 
       String job =
           client.submit(ClusterClient.copy(image, InProcessCluster.NORTH, InProcessCluster.SOUTH));

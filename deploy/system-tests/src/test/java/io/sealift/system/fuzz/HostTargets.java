@@ -129,7 +129,9 @@ final class HostTargets {
   private static List<byte[]> greetingSeeds() {
     String signature = HostApi.Greeting.sign(TestSigner.SIGNER, NORTH, "ab");
     Optional<HostApi.Alone> alone = Optional.of(new HostApi.Alone(Instant.EPOCH));
-    return List.of(StrictJson.bytes(new HostApi.Greeting("ab", signature, "ab-1.cd", alone, Optional.of(9103))));
+    return List.of(
+        StrictJson.bytes(
+            new HostApi.Greeting("ab", signature, "ab-1.cd", alone, Optional.of(9103))));
   }
 
   private static Optional<HostApi.Greeting> greeting(byte[] input) throws IOException {

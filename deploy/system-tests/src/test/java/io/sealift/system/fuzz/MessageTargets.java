@@ -1,16 +1,15 @@
 package io.sealift.system.fuzz;
 
-import io.sealift.api.DiagnosisApi;
-import io.sealift.coordinator.progress.LiveAgents;
-import io.sealift.protocol.ForeignText;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.agent.site.FuzzedSite;
+import io.sealift.api.DiagnosisApi;
 import io.sealift.api.SiteApi;
 import io.sealift.authority.CertificateAuthority;
 import io.sealift.authority.JoinToken;
 import io.sealift.coordinator.decision.FuzzedEngine;
+import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.state.CatalogEntry;
 import io.sealift.coordinator.state.TestSigner;
 import io.sealift.kafka.RegionCodec;
@@ -20,6 +19,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.TraceParent;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.CatalogText;
+import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.ReportMessage;
@@ -143,11 +143,14 @@ final class MessageTargets {
       var unused = HttpRequest.newBuilder(URI.create("https://" + agent.controlEndpoint()));
     }
     var diagnoses = new LiveAgents().diagnoses();
-diagnoses.heard(message, Instant.EPOCH);
-for (var shown : diagnoses.of(message.region(), Instant.EPOCH).agents()) {
-assertThat(Stream.concat(shown.log().stream(), shown.checks().stream().map(DiagnosisApi.CheckJson::text))).allMatch(text -> text.matches("\"[^\"]*\"") && ForeignText.isPrintable(text));
-}
-return FuzzedEngine.agent(message);
+    diagnoses.heard(message, Instant.EPOCH);
+    for (var shown : diagnoses.of(message.region(), Instant.EPOCH).agents()) {
+      assertThat(
+              Stream.concat(
+                  shown.log().stream(), shown.checks().stream().map(DiagnosisApi.CheckJson::text)))
+          .allMatch(text -> text.matches("\"[^\"]*\"") && ForeignText.isPrintable(text));
+    }
+    return FuzzedEngine.agent(message);
   }
 
   private static CatalogEntry catalogEntry(byte[] input) throws MessageFormatException {

@@ -1,5 +1,7 @@
 package io.sealift.system.router;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,7 +15,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Each bad network works, or a message names its fault. The head office has no hairpin, the shop's
@@ -27,7 +28,8 @@ class BadRoutersIT {
   private static final String GUEST_ROUTER = "router-runner";
   private static final String PUBLIC = "10.215.1.2";
   private static final String LOGIN =
-      "sealift login https://north.example:8080 --ca ../north/site/tls/coordinator/ca.pem <../key.env";
+      "sealift login https://north.example:8080 --ca ../north/site/tls/coordinator/ca.pem"
+          + " <../key.env";
   private static final String LOST = "the path loses large packets";
   private static final String OTHER = "another machine or program answers there";
 
@@ -84,16 +86,17 @@ class BadRoutersIT {
     routers.net("rule", RUNNER, "via drop");
 
     routers.on(
-        RUNNER, "export HTTPS_PROXY=http://192.168.3.1:3128; sealift doctor; " + roundTrip("proxied"));
+        RUNNER,
+        "export HTTPS_PROXY=http://192.168.3.1:3128; sealift doctor; " + roundTrip("proxied"));
   }
 
   private static String roundTrip(String name) {
     return """
-        head -c 1M /dev/urandom >NAME.raw
-        sealift image import NAME.raw --region north --name NAME
-        sealift image export NAME --region north -o NAME-back.raw
-        cmp NAME.raw NAME-back.raw
-        """
+    head -c 1M /dev/urandom >NAME.raw
+    sealift image import NAME.raw --region north --name NAME
+    sealift image export NAME --region north -o NAME-back.raw
+    cmp NAME.raw NAME-back.raw
+    """
         .replace("NAME", name);
   }
 
@@ -113,7 +116,11 @@ class BadRoutersIT {
   @ParameterizedTest
   @ValueSource(strings = {"lan", "wan"})
   void theDoctorNamesLostPacketsInEitherDirection(String from) {
-    routers.net("rule", SHOP, "via iifname %s meta l4proto tcp ct original proto-dst 9092 meta length gt 1100 drop".formatted(from));
+    routers.net(
+        "rule",
+        SHOP,
+        "via iifname %s meta l4proto tcp ct original proto-dst 9092 meta length gt 1100 drop"
+            .formatted(from));
 
     assertThat(routers.failing(SHOP, "sealift doctor --dir site")).contains(LOST);
   }
@@ -160,12 +167,12 @@ class BadRoutersIT {
   void anImportNamesALoginPageAtTheBlockPort() {
     routers.net("rule", RUNNER, "pre iifname lan tcp dport 9103 redirect to :8000");
     routers.on(RUNNER, "head -c 1M /dev/urandom >held.raw");
-    routers.background(RUNNER, "import", "sealift image import held.raw --region north --name held");
+    routers.background(
+        RUNNER, "import", "sealift image import held.raw --region north --name held");
 
     routers.awaitLog(RUNNER, "import", OTHER);
     routers.on(RUNNER, "kill -KILL $(cat import.pid) || true");
   }
-
 
   /** IdleRoutersIT shows the effect, but takes minutes. Linux itself would wait for two hours. */
   @Test

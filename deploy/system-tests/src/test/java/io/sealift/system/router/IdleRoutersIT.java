@@ -1,5 +1,7 @@
 package io.sealift.system.router;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -8,7 +10,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Two idle sites: one behind a normal router, and one behind a router that forgets. */
 @EnabledIfSystemProperty(
@@ -56,7 +57,9 @@ class IdleRoutersIT {
   }
 
   private static double megabytesAMonth(Routers routers, String site) {
-    return Double.parseDouble(routers.net("bytes", site)) / 1e6 * Duration.ofDays(30).dividedBy(WINDOW);
+    return Double.parseDouble(routers.net("bytes", site))
+        / 1e6
+        * Duration.ofDays(30).dividedBy(WINDOW);
   }
 
   private static void pass(Duration time) {

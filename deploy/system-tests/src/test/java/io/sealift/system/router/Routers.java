@@ -1,5 +1,8 @@
 package io.sealift.system.router;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Shell;
 import java.io.IOException;
@@ -12,8 +15,6 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * A cluster whose machines are behind real routers. The script {@code routers/net} explains them.
@@ -31,7 +32,8 @@ final class Routers implements AutoCloseable {
   /** Skips the test where namespaces or nftables are not allowed. */
   Routers(Path work) throws IOException {
     assumeTrue(
-        Shell.exitCode("unshare", "--mount", "--net", "sh", "-c", "ip link && nft list tables") == 0,
+        Shell.exitCode("unshare", "--mount", "--net", "sh", "-c", "ip link && nft list tables")
+            == 0,
         "routers need root, ip and nft");
     this.work = work;
     SealiftProcess.install(work);
@@ -44,7 +46,10 @@ final class Routers implements AutoCloseable {
 
   void startOffice() {
     net("site", OFFICE, 1);
-    net("rule", OFFICE, "pre iifname wan tcp dport { 8080, 9092, 9102, 9103 } dnat to 192.168.1.10");
+    net(
+        "rule",
+        OFFICE,
+        "pre iifname wan tcp dport { 8080, 9092, 9102, 9103 } dnat to 192.168.1.10");
     office("server init --host north.example --region north --dir site");
     List.of("kafka", "coordinator", "region-agent").forEach(role -> start(OFFICE, role));
     awaitLog(OFFICE, "region-agent", "ready agent");
@@ -58,7 +63,8 @@ final class Routers implements AutoCloseable {
   }
 
   String joinLine(String region) {
-    return find("sealift join [^\"]*", office("region add %s --json".formatted(region))) + " --dir site";
+    return find("sealift join [^\"]*", office("region add %s --json".formatted(region)))
+        + " --dir site";
   }
 
   static String find(String pattern, String text) {
@@ -76,11 +82,15 @@ final class Routers implements AutoCloseable {
   }
 
   void background(String machine, String name, String command) {
-    on(machine, ": >%2$s.log; %1$s >%2$s.log 2>&1 </dev/null & echo $! >%2$s.pid".formatted(command, name));
+    on(
+        machine,
+        ": >%2$s.log; %1$s >%2$s.log 2>&1 </dev/null & echo $! >%2$s.pid".formatted(command, name));
   }
 
   void awaitLog(String machine, String name, String text) {
-    Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(log(machine, name)).contains(text));
+    Awaitility.await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> assertThat(log(machine, name)).contains(text));
   }
 
   String log(String machine, String name) throws IOException {
@@ -113,7 +123,9 @@ final class Routers implements AutoCloseable {
   String net(Object... arguments) {
     return Shell.run(
         Map.of(),
-        Stream.concat(Stream.of("timeout", TIMEOUT.toSeconds(), FILES + "/net", work), Stream.of(arguments))
+        Stream.concat(
+                Stream.of("timeout", TIMEOUT.toSeconds(), FILES + "/net", work),
+                Stream.of(arguments))
             .map(Object::toString)
             .toArray(String[]::new));
   }
