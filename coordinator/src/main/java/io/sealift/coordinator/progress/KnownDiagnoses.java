@@ -81,7 +81,7 @@ public final class KnownDiagnoses {
 
   /** Sends each new request once. The topic keeps it for a site that is offline. */
   public void sendRequests(BiConsumer<RegionId, ViewMessage> sites) {
-    for (RegionId region : unsent) {
+    for (RegionId region : List.copyOf(unsent)) {
       unsent.remove(region);
       sites.accept(
           region,
