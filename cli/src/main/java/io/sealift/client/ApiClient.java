@@ -143,6 +143,12 @@ public final class ApiClient {
     return proxies;
   }
 
+  public WebRequest.Server server() throws IOException {
+    WebRequest.Server server = WebRequest.Server.of(endpoint(), trust, proxies);
+    // An anonymous client may trust everybody, so it could not tell whether this machine is meant.
+    return settings.authorities().isPresent() ? server.orThisMachine() : server;
+  }
+
   public URI endpoint() {
     return settings.endpoint();
   }
@@ -245,15 +251,7 @@ public final class ApiClient {
             settings.accessKey(),
             date,
             UUID.randomUUID().toString()));
-    WebRequest.Server server = WebRequest.Server.of(uri, trust, proxies);
-    // An anonymous client may trust everybody, so it could not tell whether this machine is meant.
-    HttpCall call =
-        new HttpCall(
-            method,
-            uri,
-            headers,
-            settings.authorities().isPresent() ? server.orThisMachine() : server,
-            timeout);
+    HttpCall call = new HttpCall(method, uri, headers, server(), timeout);
     if (!outage.isReached()) {
       Duration limit = outage.connectLimit();
       call.reachingWithin(limit).connectingWithin(limit.multipliedBy(Outage.load()));
@@ -265,9 +263,12 @@ public final class ApiClient {
       if (call.isConnected()) {
         outage.reached();
       }
-      throw call.isConnected() || e instanceof SSLException
-          ? unreachable(reason(e), e)
-          : unconnected(e);
+      if (!call.isConnected() && !(e instanceof SSLException)) {
+        throw unconnected(e);
+      }
+      // A caller with its own limit has no time for a check, and a missing --ca is no bad path.
+      boolean checks = timeout.equals(ANSWER_TIMEOUT) && !(isUntrusted(e) && trust.isEmpty());
+      throw unreachable(checks ? ApiPath.fault(server()).orElse(reason(e)) : reason(e), e);
     }
     if (answer.status() < FIRST_ERROR) {
       outage.reached();
@@ -317,7 +318,7 @@ public final class ApiClient {
   private IOException neverReached(String reason, IOException cause) {
     return new NoCoordinatorException(
         ("no cluster answers at %s (%s): this command needs the head office;"
-                + " check the link, the address and the coordinator")
+                + " check the link, the address and the coordinator, or run 'sealift doctor'")
             .formatted(endpoint(), reason),
         Optional.empty(),
         cause);

@@ -12,6 +12,7 @@ import io.vertx.core.impl.transports.NioTransport;
 import io.vertx.core.impl.transports.TransportInternal;
 import io.vertx.core.net.TcpConfig;
 import io.vertx.core.transport.Transport;
+import java.util.concurrent.Executors;
 
 /**
  * Reports each connection to a {@link ConnectionGuard} when it is accepted. Vert.x reports it only
@@ -20,14 +21,21 @@ import io.vertx.core.transport.Transport;
 public final class WatchedTransport {
   private WatchedTransport() {}
 
-  /** Creates a Vert.x. All its servers share these limits. */
+  /**
+   * Creates a Vert.x. All its servers share these limits. While it runs, the process keeps its idle
+   * connections alive.
+   */
   public static Vertx vertx(VertxOptions options, ConnectionGuard.Limits limits) {
     ConnectionGuard guard = new ConnectionGuard(limits, Ticker.systemTicker());
     Transport wanted = options.getPreferNativeTransport() ? Transport.EPOLL : null;
     boolean isNative = wanted != null && wanted.available();
     Transport transport =
         new TransportInternal("watched", true, null, isNative ? epoll(guard) : nio(guard));
-    return Vertx.builder().withTransport(transport).with(options).build();
+    Vertx vertx = Vertx.builder().withTransport(transport).with(options).build();
+    vertx.setPeriodic(
+        OwnSockets.PERIOD.toMillis(),
+        timer -> vertx.executeBlocking(Executors.callable(OwnSockets::keepAlive), false));
+    return vertx;
   }
 
   private static NioTransport nio(ConnectionGuard guard) {

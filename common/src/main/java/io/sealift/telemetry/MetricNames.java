@@ -39,6 +39,12 @@ public final class MetricNames {
   public static final String AGENT_ALONE = "sealift.agent.alone";
 
   @Metric(
+      kind = GAUGE,
+      unit = "seconds",
+      meaning = "How far the agent's clock is ahead of the coordinators'. NaN until it hears one.")
+  public static final String AGENT_CLOCK_OFFSET = "sealift.agent.clock.offset";
+
+  @Metric(
       kind = COUNTER,
       tags = "outcome: sealed, failed",
       meaning = "Segments that this agent has finished.")

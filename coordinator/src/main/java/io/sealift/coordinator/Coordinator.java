@@ -177,6 +177,7 @@ public final class Coordinator implements AutoCloseable {
     announcer.stopWhen(() -> engine.failure().isPresent());
     announcer.passOn(agents, clock, () -> engine.isOwner() && !health.isUnreachable());
     KafkaViews views = opened(new KafkaViews(kafka, followed, engine));
+    opened(agents.diagnoses().keepIn(new CoordinatorFiles(settings.dataDirectory()).diagnoses()));
     AgentListener listener = new AgentListener(agents, clock, clock).observedBy(this::heard);
     listener.observedBy((message, at) -> views.answer(message, at, agents, clock.instant()));
     Supplier<List<String>> topics = () -> regions.get().stream().map(Topics::agents).toList();
@@ -274,6 +275,7 @@ public final class Coordinator implements AutoCloseable {
       backups.heard(message);
     }
     agents.links().heard(message);
+    agents.diagnoses().heard(message, at);
     agents.views().heard(message, at);
     lastUses.heard(view, message, at);
   }

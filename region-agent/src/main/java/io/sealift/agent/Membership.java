@@ -48,6 +48,10 @@ final class Membership {
     }
   }
 
+  synchronized boolean isClone() {
+    return heldAt.isPresent();
+  }
+
   synchronized boolean hasId() {
     return isGranted;
   }

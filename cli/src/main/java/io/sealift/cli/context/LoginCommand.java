@@ -5,6 +5,7 @@ import io.sealift.api.SiteApi;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiPath;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.RestFailure;
@@ -121,6 +122,9 @@ public final class LoginCommand extends Subcommand {
               .call(SiteApi.LIVE);
     } catch (RestFailure e) {
       // A server answers. The next request shows whether it accepts the access key.
+    } catch (IOException e) {
+      ApiPath.requireGood(endpoint, environment(), e);
+      throw e;
     }
   }
 

@@ -38,11 +38,16 @@ public final class LiveAgents extends AgentRegistry {
   private final Map<RegionId, Instant> lastHeard = new HashMap<>();
   private final KnownLinks links = new KnownLinks(this);
   private final KnownViews views = new KnownViews(this);
+  private final KnownDiagnoses diagnoses = new KnownDiagnoses(this);
   private @Nullable Instant firstHeard;
   private Instant ownedSince = Instant.MIN;
 
   public KnownViews views() {
     return views;
+  }
+
+  public KnownDiagnoses diagnoses() {
+    return diagnoses;
   }
 
   public KnownLinks links() {
@@ -136,6 +141,7 @@ public final class LiveAgents extends AgentRegistry {
   public void follow(Region region, Instant now) {
     if (region.isRemoved()) {
       removed(region.region());
+      diagnoses.forget(region.region());
     } else if (region.replacedAt().isPresent()) {
       // The time may be from a clock that was ahead.
       replaced(region.region(), Collections.min(List.of(region.replacedAt().get(), now)));

@@ -2,6 +2,7 @@ package io.sealift.site;
 
 import io.sealift.cli.CommandGroup;
 import io.sealift.cli.CommandTree;
+import io.sealift.site.doctor.DoctorCommand;
 import io.sealift.site.restore.RestoreCommand;
 import io.sealift.site.run.CoordinatorCommand;
 import io.sealift.site.run.KafkaCommand;
@@ -60,6 +61,7 @@ public final class Sealift {
     program.add("region-agent", RegionAgentCommand::new);
     program.add("kafka", KafkaCommand::new);
 
+    program.add("doctor", DoctorCommand::new);
     program.add("restore", RestoreCommand::new);
   }
 

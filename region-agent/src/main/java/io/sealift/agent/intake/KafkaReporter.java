@@ -66,6 +66,9 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 10_000);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 10_000);
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 30_000);
+    // Each open connection and each renewal costs an idle site traffic. An error also renews.
+    properties.put(ProducerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG, 2 * AgentMessage.REST.toMillis());
+    properties.put(ProducerConfig.METADATA_MAX_AGE_CONFIG, AgentMessage.RESTING_REPEAT.toMillis());
     this.producer = SteadyClient.lazyProducer(properties);
   }
 
@@ -143,6 +146,21 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   /** Replaces the region's last message of this kind about its backups. */
   public void reportBackups(AgentMessage message) {
     replace(StrictJson.nameOf(message.getClass()) + "/" + message.region(), message);
+  }
+
+  /**
+   * Replaces the agent's last diagnosis, and returns whether Kafka has it. A resting agent rests
+   * on.
+   */
+  public boolean deliver(AgentMessage.SiteDiagnosed report) throws InterruptedException {
+    var record =
+        new ProducerRecord<>(agentsTopic, "diagnosis/" + report.agentId(), agents.encode(report));
+    try {
+      producer.get().send(record).get(PUBLISH_SECONDS, TimeUnit.SECONDS);
+      return true;
+    } catch (ExecutionException | TimeoutException | KafkaException | IllegalStateException e) {
+      return false;
+    }
   }
 
   /** Sends the agent's certificate to the coordinators. Its own record key survives compaction. */

@@ -12,10 +12,12 @@ import io.sealift.agent.transfer.BlockPath;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.PatchPendingException;
 import io.sealift.agent.transfer.TicketGate;
+import io.sealift.connection.PathAnswer;
 import io.sealift.http.ByteRange;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
+import io.sealift.network.PortKind;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.telemetry.MetricNames;
 import io.sealift.ticket.TransferTicket;
@@ -130,7 +132,7 @@ public final class BlockServer extends HttpPort {
           ShortPath.tune(connection);
           BodyReader.allowLargeReads(connection);
         },
-        this::handle);
+        new PathAnswer(PortKind.BLOCK, this::handle));
   }
 
   private void handle(HttpServerRequest request) {

@@ -10,6 +10,7 @@ import io.sealift.backup.RecoveryKey;
 import io.sealift.backup.RecoveryKeys;
 import io.sealift.backup.SealedBackup;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ApiPath;
 import io.sealift.client.PinnedCluster;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.StrictJson;
@@ -49,6 +50,7 @@ record JoinClient(
       return new JoinClient(
           cluster.server().withTimeout(TIMEOUT), cluster.authorities(), token, key);
     } catch (IOException e) {
+      ApiPath.requireGood(url, environment, e);
       throw explained(url, e);
     }
   }
@@ -70,6 +72,7 @@ record JoinClient(
                 .formatted(url),
             e);
       }
+      ApiPath.requireGood(url, environment, e);
       throw explained(url, e);
     }
   }
@@ -86,7 +89,7 @@ record JoinClient(
 
   private static CommandFailure anotherAuthority(URI url) {
     return CommandFailure.refused(
-        "%s has another authority than the token names, so the token was not sent; copy the whole line of 'sealift region add' again"
+        "%s has another authority than the token names, so the token was not sent; copy the whole line of 'sealift region add' again, and let no firewall inspect TLS on this port"
             .formatted(url));
   }
 
