@@ -250,7 +250,10 @@ public final class KafkaSettings {
     properties.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, Long.toString(waitMillis + 20_000));
     properties.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, "3600000"); // An error also renews it.
     // Closes the connection that only found the brokers, because keeping it alive costs traffic.
-    properties.put(ConsumerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG, Long.toString(waitMillis + 40_000));
+    String idleMillis = Long.toString(waitMillis + 40_000);
+    properties.put(ConsumerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG, idleMillis);
+    // It means nothing without a group, but the client warns of a longer one.
+    properties.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, idleMillis);
     return new KafkaSettings(bootstrapServers, properties);
   }
 

@@ -47,8 +47,11 @@ import org.junit.jupiter.api.io.TempDir;
     matches = "true",
     disabledReason = "runs with -Dsealift.long=true")
 class IdleSiteIT {
-  private static final Duration WINDOW = Duration.ofMinutes(Long.getLong("sealift.minutes", 3));
-  private static final Duration UNTIL_REST = Duration.ofSeconds(130);
+  private static final Duration WINDOW = Duration.ofMinutes(Long.getLong("sealift.minutes", 5));
+  
+  /** The last connection of the agent's start ends after five minutes. */
+  private static final Duration UNTIL_REST = Duration.ofSeconds(310);
+
   private static final String SHOP = "shop";
   private static final String HUB = "hub";
   private static final String DEAD = "dead";
