@@ -26,6 +26,7 @@ class BadRoutersIT {
   private static final String RUNNER = "runner";
   private static final String GUEST_ROUTER = "router-runner";
   private static final String PUBLIC = "10.215.1.2";
+  private static final String DEAD = "10.215.1.99";
   private static final String LOGIN =
       "sealift login https://north.example:8080 --ca ../north/site/tls/coordinator/ca.pem <../key.env";
   private static final String LOST = "the path loses large packets";
@@ -42,7 +43,7 @@ class BadRoutersIT {
     routers.office("account key-create administrator >../key.env");
     routers.net("site", SHOP, 2);
     routers.net("narrow", SHOP, 1400);
-    routers.net("resolve", SHOP, "10.215.1.99", PUBLIC);
+    routers.net("resolve", SHOP, DEAD, PUBLIC);
     routers.join(SHOP);
     routers.net("site", RUNNER, 3);
     routers.on(RUNNER, LOGIN);
@@ -67,14 +68,14 @@ class BadRoutersIT {
   void aCopyAndTheLogCrossANarrowLineToANameWithADeadFirstAddress() {
     routers.office("image copy web --to shop --wait");
 
-    assertThat(routers.office("region logs shop")).contains("INFO").doesNotContain("no result");
+    assertThat(routers.office("region logs shop")).contains("region agent ready", "large packets to and from north.example arrive");
     assertThat(routers.on(SHOP, "sealift doctor --dir site")).doesNotContain(LOST);
   }
 
   @Test
   void anImportCrossesANarrowLineToANameWithADeadFirstAddress() {
     routers.net("narrow", RUNNER, 1280);
-    routers.net("resolve", RUNNER, "10.215.1.99", PUBLIC);
+    routers.net("resolve", RUNNER, DEAD, PUBLIC);
 
     routers.on(RUNNER, roundTrip("narrow"));
   }
