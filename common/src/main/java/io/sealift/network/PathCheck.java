@@ -80,7 +80,9 @@ public record PathCheck(
   private Optional<PathFault> faultAt(InetAddress address) {
     Optional<PathFault> fault = exchange(address, true);
     if (fault.equals(Optional.of(STALLED))) {
-      fault = new PathCheck(server, kind, tls, timeout.dividedBy(2)).exchange(address, false);
+      PathCheck quick = new PathCheck(server, kind, tls, timeout.dividedBy(2));
+      // A busy machine may miss the short timeout once.
+      fault = quick.exchange(address, false).flatMap(first -> quick.exchange(address, false));
       if (fault.isEmpty()) {
         PathFault lost = new PathFault(Cause.LARGE_PACKETS_LOST, "the path loses large packets");
         return exchange(address, true).map(again -> again.equals(STALLED) ? lost : again);

@@ -112,6 +112,7 @@ class BadRoutersIT {
 
     routers.on("pve", LOGIN);
     routers.on("pve", "sealift image export web --region vpn -o web.raw; cmp web.raw ../web.raw");
+ routers.on("vpn", "kill -KILL $(cat region-agent.pid)");
   }
 
   @ParameterizedTest
