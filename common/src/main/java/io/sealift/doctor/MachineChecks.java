@@ -3,6 +3,8 @@ package io.sealift.doctor;
 import io.sealift.config.ByteSize;
 import io.sealift.file.DiskReserve;
 import io.sealift.file.Owners;
+import io.sealift.file.WriteProbe;
+import io.sealift.model.WriteRefusal;
 import io.sealift.protocol.CheckResult;
 import io.sealift.tls.Expiry;
 import io.sealift.tls.Pem;
@@ -19,7 +21,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.Optional;
 
-/** Checks of a machine's disks, certificates and clock. They send and write nothing. */
+/** Checks of a machine's disks, certificates and clock. They send nothing, and leave no file. */
 public final class MachineChecks {
   /** Sealift works with more, but then the logs of two machines are hard to compare. */
   private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);
@@ -45,13 +47,20 @@ public final class MachineChecks {
           ? CheckResult.failed("disk", text, "give the directory to this user")
           : CheckResult.notChecked("disk", text);
     } catch (FileSystemException e) {
-      return CheckResult.failed(
-          "disk",
-          "cannot write to %s: %s".formatted(directory, e.getReason()),
-          "look for disk errors with dmesg, repair the file system, and mount it for writing");
+      return unwritable(directory, e.getReason());
+    }
+    Optional<WriteRefusal> refusal = WriteProbe.refusal(directory);
+    if (refusal.equals(Optional.of(WriteRefusal.READ_ONLY))) {
+      return unwritable(directory, "Read-only file system");
     }
     DiskReserve disk = new DiskReserve(directory, reserve);
-    Optional<String> shortage = disk.shortage();
+    Optional<String> shortage =
+        disk.shortage()
+            .or(
+                () ->
+                    refusal
+                        .filter(WriteRefusal.FULL::equals)
+                        .map(full -> directory + " has no space, inodes or quota left"));
     return shortage.isPresent()
         ? CheckResult.failed(
             "disk", shortage.get(), "delete old images or other files, or enlarge the disk")
@@ -59,6 +68,13 @@ public final class MachineChecks {
             "disk",
             "%s is writable, and %s are free"
                 .formatted(directory, ByteSize.rounded(disk.allFreeBytes())));
+  }
+
+  private static CheckResult unwritable(Path directory, String reason) {
+    return CheckResult.failed(
+        "disk",
+        "cannot write to %s: %s".formatted(directory, reason),
+        "look for disk errors with dmesg, repair the file system, and mount it for writing");
   }
 
   /** Checks the first certificate of a PEM file. One that is not valid yet shows a wrong clock. */

@@ -62,17 +62,28 @@ public record PathCheck(
 
   /** Empty if an address of the server works. Otherwise, the fault of the most promising one. */
   public Optional<PathFault> fault() {
-    List<PathFault> faults = new ArrayList<>();
     try {
-      for (InetAddress address : InetAddress.getAllByName(server.host())) {
-        Optional<PathFault> fault = faultAt(address);
-        if (fault.isEmpty()) {
-          return fault;
-        }
-        faults.add(fault.get());
-      }
+      return fault(List.of(InetAddress.getAllByName(server.host())));
     } catch (UnknownHostException e) {
-      faults.add(new PathFault(Cause.UNKNOWN_NAME, "the name is unknown here"));
+      return Optional.of(unconnected(e));
+    }
+  }
+
+  Optional<PathFault> fault(List<InetAddress> addresses) {
+    List<PathFault> faults = new ArrayList<>();
+    for (InetAddress address : addresses) {
+      Optional<PathFault> fault = faultAt(address);
+      if (fault.isPresent()) {
+        faults.add(fault.get());
+      } else if (kind == PortKind.KAFKA && address.getClass() != addresses.get(0).getClass()) {
+        String finding =
+            "only %s answers, and Kafka's clients try only the name's other IP version";
+        faults.add(
+            new PathFault(
+                Cause.ONLY_OTHER_IP_VERSION, finding.formatted(address.getHostAddress())));
+      } else {
+        return Optional.empty();
+      }
     }
     return faults.stream().max(Comparator.comparing(PathFault::cause));
   }

@@ -13,6 +13,7 @@ public record PathFault(Cause cause, String finding) {
     NO_ANSWER("check the link, and open this port for this machine"),
     REFUSED("start the service, or open its port for this machine"),
     OTHER_MACHINE("check the address, the port forwarding, and any guest login or TLS inspection"),
+    ONLY_OTHER_IP_VERSION("put that address into /etc/hosts, or remove the dead one from DNS"),
     SILENT("check that the service runs and is not overloaded"),
     CERTIFICATE_DATES("check this machine's clock, or renew the certificate"),
     LARGE_PACKETS_LOST("lower the MTU of this machine, or turn on MSS clamping in the router");
@@ -30,7 +31,9 @@ public record PathFault(Cause cause, String finding) {
 
   /** Whether a failed connection hides this cause: its own error would blame the server. */
   public boolean isHidden() {
-    return cause == Cause.OTHER_MACHINE || cause == Cause.LARGE_PACKETS_LOST;
+    return cause == Cause.OTHER_MACHINE
+        || cause == Cause.ONLY_OTHER_IP_VERSION
+        || cause == Cause.LARGE_PACKETS_LOST;
   }
 
   /** The finding and the remedy. */

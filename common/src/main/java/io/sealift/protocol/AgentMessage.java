@@ -176,7 +176,8 @@ public sealed interface AgentMessage extends RegionMessage {
       String publicKey,
       Optional<String> viewId,
       List<String> usedAccessKeys,
-Optional<OtherAddresses> others, Optional<String> unsavedViewId)
+      Optional<OtherAddresses> others,
+      Optional<String> unsavedViewId)
       implements AgentMessage {
     public static final int MAX_ACCESS_KEYS = 100;
     private static final int MAX_CHARACTERS = 128;

@@ -15,6 +15,8 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
@@ -46,6 +48,24 @@ class PathCheckTest {
     server.close();
 
     assertThat(check(PortKind.BLOCK).fault().map(PathFault::cause)).contains(Cause.REFUSED);
+  }
+
+  @Test
+  void kafkaAtOnlyTheSecondIpVersionIsNamed() throws IOException {
+    // An empty answer with the number of the request.
+    answer(size -> new String(HexFormat.of().parseHex("0000000405ea11f7"), ISO_8859_1));
+    InetAddress works = server.getInetAddress();
+    PathCheck kafka = check(PortKind.KAFKA);
+
+    assertThat(kafka.fault(List.of(InetAddress.getByName("127.0.0.9"), works))).isEmpty();
+    assertThat(
+            kafka
+                .fault(
+                    List.of(
+                        InetAddress.getByAddress(HexFormat.of().parseHex("00".repeat(15) + "01")),
+                        works))
+                .map(PathFault::cause))
+        .contains(Cause.ONLY_OTHER_IP_VERSION);
   }
 
   @Test

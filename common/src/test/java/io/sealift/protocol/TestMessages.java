@@ -256,7 +256,8 @@ final class TestMessages {
             "c2lnbg==",
             Optional.of("ab12"),
             List.of("ak-1"),
-            Optional.empty(), Optional.empty()),
+            Optional.empty(),
+            Optional.empty()),
         new AgentMessage.StoreOffered(AGENT, SOUTH, Optional.of(STORE), NOON));
   }
 

@@ -173,7 +173,8 @@ class SiteViewTest {
             "key",
             Optional.of(head().id()),
             List.of(),
-            Optional.empty(), Optional.empty()),
+            Optional.empty(),
+            Optional.empty()),
         cluster.now);
   }
 

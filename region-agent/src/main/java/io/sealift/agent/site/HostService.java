@@ -217,7 +217,8 @@ public final class HostService implements AutoCloseable {
         state.signer().verifier().encoded().get(0),
         saved.map(view -> view.head().id()),
         access.takeUsedKeys(),
-        ports.others(), access
+        ports.others(),
+        access
             .view()
             .filter(view -> hasFailed && !saved.equals(Optional.of(view)))
             .map(view -> view.head().id()));

@@ -94,10 +94,10 @@ final class Bucket implements SharedFiles, AutoCloseable {
     try (ResponseInputStream<GetObjectResponse> body = client.getObject(request.build())) {
       byte[] bytes = body.readNBytes(maxBytes);
       Long length = body.response().contentLength();
-if (bytes.length == maxBytes) {
-// To close the body would read all the rest.
-body.abort();
-}
+      if (bytes.length == maxBytes) {
+        // To close the body would read all the rest.
+        body.abort();
+      }
       if (length != null && bytes.length < Math.min(length, maxBytes)) {
         throw new EOFException("its answer ended early");
       }

@@ -36,12 +36,12 @@ public final class S3Clients {
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
   /** Some routers silently forget a connection after 30 idle seconds. */
-private static final Duration MAX_IDLE = Duration.ofSeconds(10);
+  private static final Duration MAX_IDLE = Duration.ofSeconds(10);
 
-/** Each open segment holds a connection. The agent limits its readers, so this never binds. */
-private static final int MAX_CONNECTIONS = 4096;
+  /** Each open segment holds a connection. The agent limits its readers, so this never binds. */
+  private static final int MAX_CONNECTIONS = 4096;
 
-private S3Clients() {}
+  private S3Clients() {}
 
   /** Returns a client that counts its requests. Sends nothing yet. The caller must close it. */
   public static S3Client create(BucketSettings settings, MeterRegistry meters)
@@ -90,12 +90,14 @@ private S3Clients() {}
   }
 
   /** Unlike the JDK's clients, this one tries each address of the server's name in turn. */
-private static Apache5HttpClient.Builder http(BucketSettings settings)
-      throws StoreException {
+  private static Apache5HttpClient.Builder http(BucketSettings settings) throws StoreException {
     Apache5HttpClient.Builder http =
         Apache5HttpClient.builder()
             .connectionTimeout(CONNECT_TIMEOUT)
-            .socketTimeout(READ_TIMEOUT).connectionMaxIdleTime(MAX_IDLE).maxConnections(MAX_CONNECTIONS).expectContinueEnabled(false);
+            .socketTimeout(READ_TIMEOUT)
+            .connectionMaxIdleTime(MAX_IDLE)
+            .maxConnections(MAX_CONNECTIONS)
+            .expectContinueEnabled(false);
     if (settings.authority().isEmpty()) {
       return http;
     }
