@@ -22,9 +22,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
@@ -46,6 +49,9 @@ import javax.net.ssl.X509TrustManager;
 public record PathCheck(
     Endpoint server, PortKind kind, Optional<SSLSocketFactory> tls, Duration timeout) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** A handshake may name the server, but not by its address. */
+  private static final Pattern NAME = Pattern.compile("(?=.*[A-Za-z])[\\w.-]+");
 
   /** No real server listens here. */
   private static final int UNUSED_PORT = 4;
@@ -80,9 +86,7 @@ public record PathCheck(
   private Optional<PathFault> faultAt(InetAddress address) {
     Optional<PathFault> fault = exchange(address, true);
     if (fault.equals(Optional.of(STALLED))) {
-      PathCheck quick = new PathCheck(server, kind, tls, timeout.dividedBy(2));
-      // A busy machine may miss the short timeout once.
-      fault = quick.exchange(address, false).flatMap(first -> quick.exchange(address, false));
+      fault = new PathCheck(server, kind, tls, timeout.dividedBy(2)).exchange(address, false);
       if (fault.isEmpty()) {
         PathFault lost = new PathFault(Cause.LARGE_PACKETS_LOST, "the path loses large packets");
         return exchange(address, true).map(again -> again.equals(STALLED) ? lost : again);
@@ -175,9 +179,14 @@ public record PathCheck(
   }
 
   private Socket secure(Socket socket, SSLSocketFactory trust) throws IOException {
-    // A resumed session begins with a large packet. Java finds none for another port number.
+    // A resumed session begins with a large packet. Java finds none for a new name.
     SSLSocket secured =
-        (SSLSocket) trust.createSocket(socket, server.host(), socket.getLocalPort(), true);
+        (SSLSocket) trust.createSocket(socket, "check" + System.nanoTime(), server.port(), true);
+    if (NAME.matcher(server.host()).matches()) {
+      SSLParameters parameters = secured.getSSLParameters();
+      parameters.setServerNames(List.of(new SNIHostName(server.host().replaceFirst("\\.$", ""))));
+      secured.setSSLParameters(parameters);
+    }
     secured.startHandshake();
     return secured;
   }

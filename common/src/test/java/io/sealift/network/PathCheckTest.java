@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AutoClose;
@@ -64,8 +65,7 @@ class PathCheckTest {
         .startsWith("another machine or program answers there (it says \"run ?(i");
   }
 
-  @Test
-  void aForeignCertificateIsNamedByItsIssuer() throws Exception {
+  private void answerWithTls() throws Exception {
     TlsCertificate foreign =
         CertificateAuthority.selfSigned("Firewall", Instant.now(), Duration.ofDays(1));
     SSLContext context = SSLContext.getInstance("TLS");
@@ -74,6 +74,25 @@ class PathCheckTest {
     server =
         context.getServerSocketFactory().createServerSocket(0, 0, InetAddress.getLoopbackAddress());
     answer(size -> GOOD);
+  }
+
+  @Test
+  void noCheckResumesASessionBecauseThatNeedsALargePacket() throws Exception {
+    answerWithTls();
+    AtomicInteger shown = new AtomicInteger();
+    var trust = CertificateTrust.context(any -> shown.incrementAndGet()).getSocketFactory();
+    PathCheck check =
+        new PathCheck(
+            new Endpoint("localhost", server.getLocalPort()), PortKind.BLOCK, Optional.of(trust));
+
+    assertThat(check.fault()).isEmpty();
+    assertThat(check.fault()).isEmpty();
+    assertThat(shown).hasValue(2);
+  }
+
+  @Test
+  void aForeignCertificateIsNamedByItsIssuer() throws Exception {
+    answerWithTls();
     var trust = Optional.of(CertificateTrust.pinned("00").getSocketFactory());
 
     assertThat(new PathCheck(address(), PortKind.API, trust).fault().orElseThrow().finding())

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
     disabledReason = "runs with -Dsealift.long=true")
 class IdleSiteIT {
   private static final Duration WINDOW = Duration.ofMinutes(Long.getLong("sealift.minutes", 5));
-  
+
   /** The last connection of the agent's start ends after five minutes. */
   private static final Duration UNTIL_REST = Duration.ofSeconds(310);
 

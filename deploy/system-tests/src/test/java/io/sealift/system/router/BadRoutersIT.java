@@ -70,7 +70,8 @@ class BadRoutersIT {
   void aCopyAndTheLogCrossANarrowLineToANameWithADeadFirstAddress() {
     routers.office("image copy web --to shop --wait");
 
-    assertThat(routers.office("region logs shop")).contains("region agent ready", "large packets to and from north.example arrive");
+    assertThat(routers.office("region logs shop"))
+        .contains("region agent ready", "large packets to and from north.example arrive");
     assertThat(routers.on(SHOP, "sealift doctor --dir site")).doesNotContain(LOST);
   }
 
@@ -112,7 +113,7 @@ class BadRoutersIT {
 
     routers.on("pve", LOGIN);
     routers.on("pve", "sealift image export web --region vpn -o web.raw; cmp web.raw ../web.raw");
- routers.on("vpn", "kill -KILL $(cat region-agent.pid)");
+    routers.on("vpn", "kill -KILL $(cat region-agent.pid)");
   }
 
   @ParameterizedTest

@@ -46,7 +46,11 @@ final class Routers implements AutoCloseable {
 
   void startOffice() {
     net("site", OFFICE, 1);
-    net("rule", OFFICE, "pre iifname wan ip daddr 10.215.1.2 tcp dport { 8080, 9092, 9102, 9103 } dnat to 192.168.1.10");
+    net(
+        "rule",
+        OFFICE,
+        "pre iifname wan ip daddr 10.215.1.2 tcp dport { 8080, 9092, 9102, 9103 } dnat to"
+            + " 192.168.1.10");
     office("server init --host north.example --region north --dir site");
     List.of("kafka", "coordinator", "region-agent").forEach(role -> start(OFFICE, role));
     awaitLog(OFFICE, "region-agent", "ready agent");
