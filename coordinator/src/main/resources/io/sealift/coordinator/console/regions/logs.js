@@ -17,7 +17,7 @@ export function Logs({ region }) {
   const ask = () => api.post(path, {}).then(() => setAsked({}), (failure) => setAsked({ failure })).then(found.again);
   const failure = asked?.failure || found.failure;
   const { agents, waiting } = found.value || {};
-  return html`<section class="section" id="logs"><div class="row"><h2>${t('logs')}</h2>
+  return html`<section class="section" id="logs"><div class="row"><h2>${t('logs.title')}</h2>
       <button type="button" disabled=${waiting} onClick=${ask}>${waiting ? t('logs.waiting') : t('logs.ask')}</button></div>
     ${failure && html`<${Alert}>${failureText(failure)}<//>`}
     ${agents?.length === 0 && html`<p class="soft">${t('logs.none')}</p>`}
@@ -27,7 +27,7 @@ export function Logs({ region }) {
 function Result({ agentId, online, isLate, at, checks, absences, log }) {
   const good = checks.filter(({ verdict }) => verdict === 'OK');
   return html`<div class="card diagnosis">
-    <p class="soft">${t('logs.from', { agent: agentId })} <${When} at=${at} />. ${online ? isLate && t('logs.late') : t('logs.offline')} ${t('logs.quoted')}</p>
+    <p class="soft">${t('logs.author', { agent: agentId })} <${When} at=${at} />. ${online ? isLate && t('logs.late') : t('logs.offline')} ${t('logs.quoted')}</p>
     <${Checks} checks=${checks.filter(({ verdict }) => verdict !== 'OK')} />
     ${absences.length > 0 && html`<ul>${[...absences].reverse().map(({ from, until, reason }) => html`<li><span>${t('logs.away')}</span>
       <span>${reason}<br /><span class="soft">${time(from)} – ${time(until)}</span></span></li>`)}</ul>`}
