@@ -90,6 +90,7 @@ public final class WebRequest implements AutoCloseable {
   private final Duration timeout;
   private final AtomicReference<@Nullable Dialed> held = new AtomicReference<>();
   private volatile boolean isClosed;
+  private boolean wasIdle;
   private Optional<Dialed> connection = Optional.empty();
 
   /**
@@ -114,6 +115,7 @@ public final class WebRequest implements AutoCloseable {
   /** Takes an idle connection, or opens one. Each address may take this long to accept. */
   public void connect(Duration reach) throws IOException {
     Optional<Dialed> idle = IDLE.take(server);
+    wasIdle = idle.isPresent();
     use(idle.isPresent() ? idle.get() : dial(reach));
   }
 
@@ -143,8 +145,9 @@ public final class WebRequest implements AutoCloseable {
   }
 
   /**
-   * Sends the request, and reads the head of the response. If the connection ends before the first
-   * byte, as an idle one may, it sends the request once more.
+   * Sends the request, and reads the head of the response. The server may have closed an idle
+   * connection meanwhile. So if such a connection ends before the first byte, this sends the
+   * request once more.
    */
   public WebResponse send(byte[] body) throws IOException {
     byte[] request = encode(body);
@@ -154,6 +157,9 @@ public final class WebRequest implements AutoCloseable {
     } catch (SocketTimeoutException | SSLHandshakeException e) {
       throw e;
     } catch (IOException e) {
+      if (!wasIdle) {
+        throw e;
+      }
       use(dial(REACH));
       answer = exchange(request);
     }
