@@ -35,9 +35,9 @@
     <tests.tmp>${java.io.tmpdir}</tests.tmp>
     <!-- In so short a life C2 costs more than it gives, up to half of the processor's time; and key stores in
          memory need no slow protection. Without C2, Java would keep only 48 MB of compiled code.
-         Tests do not run Sealift.main, which sets retryPost. A command inside a test keeps a named log configuration.
+         A command inside a test keeps a named log configuration.
          Without nodelay, each answer of a fake server waits 40 ms for an acknowledgement. -->
-    <tests.jvm>-Djava.io.tmpdir="${tests.tmp}" -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -Dkeystore.pkcs12.keyPbeIterationCount=1 --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow -Dsun.net.http.retryPost=false -Dsun.net.httpserver.nodelay=true -Dlogback.configurationFile=logback-test.xml</tests.jvm>
+    <tests.jvm>-Djava.io.tmpdir="${tests.tmp}" -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -Dkeystore.pkcs12.keyPbeIterationCount=1 --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow -Dsun.net.httpserver.nodelay=true -Dlogback.configurationFile=logback-test.xml</tests.jvm>
     <!-- The profile "coverage" puts its agent here. -->
     <coverage.agent/>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>

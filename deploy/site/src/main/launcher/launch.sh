@@ -67,7 +67,9 @@ java_options() {
       options+=(-Djna.platform.library.path=) ;;
     *)
       # These commands end before the second compiler's work would pay, and most of the first one's.
-      options+=(-Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4) ;;
+      options+=(-Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4)
+      # They handle no blocks. Without native ciphers, they also work if nothing can be unpacked into /tmp.
+      options+=(-Dorg.bouncycastle.native.cpu_variant=java) ;;
   esac
   # An agent has few and large objects. With G1, it needs more memory, and more processor time at rest.
   # Java refuses two collectors, so the operator's choice replaces this one.

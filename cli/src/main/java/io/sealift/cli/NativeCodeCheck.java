@@ -51,7 +51,7 @@ public record NativeCodeCheck(Path directory, CommandLine.IExecutionStrategy nex
     }
     try {
       // Most passes of a timer load nothing, and they report a full disk themselves.
-      if (!allowsPrograms(command.getCommandName().equals("follow") ? 0 : ROOM_BYTES)) {
+      if (!allowsPrograms(directory, command.getCommandName().equals("follow") ? 0 : ROOM_BYTES)) {
         return refuse(
             command, ExitCode.USAGE, "programs cannot run from %s (noexec)".formatted(directory));
       }
@@ -72,7 +72,8 @@ public record NativeCodeCheck(Path directory, CommandLine.IExecutionStrategy nex
     return code.value();
   }
 
-  private boolean allowsPrograms(int roomBytes) throws IOException {
+  /** False for a directory with {@code noexec}. Fails unless this many bytes can be written. */
+  public static boolean allowsPrograms(Path directory, int roomBytes) throws IOException {
     Path probe = Files.createTempFile(directory, "sealift", "");
     try {
       Files.write(probe, new byte[roomBytes]);

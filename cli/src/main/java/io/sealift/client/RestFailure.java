@@ -77,9 +77,11 @@ public final class RestFailure extends IOException implements Advised {
             ""));
   }
 
-  /** Whether the coordinator has named this reason. It names only the published ones. */
+  /** Whether the coordinator has named this reason. It must be a published one. */
   public boolean is(Reason reason) {
-    return error.flatMap(ErrorJson::reason).equals(Optional.of(reason.name()));
+    return error
+        .flatMap(ErrorJson::reason)
+        .equals(Optional.of(reason.publishedName().orElseThrow()));
   }
 
   /** The job that makes the refused copy or import already. Empty for other reasons. */
@@ -126,7 +128,7 @@ public final class RestFailure extends IOException implements Advised {
 
   /**
    * Whether a coordinator has refused the caller. That excludes a proxy's error, a limit on the
-   * rate, a restore, a wrong clock, and the nonce of a request that the JDK has sent twice.
+   * rate, a restore, a wrong clock, and the nonce of a request that was sent twice.
    */
   public boolean isDecision() {
     return refused()

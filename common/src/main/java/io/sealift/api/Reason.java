@@ -177,6 +177,7 @@ public enum Reason {
           IMPORT_RUNNING,
           SIGNATURE_MISMATCH,
           NONCE_USED,
+          OUT_OF_TIME,
           NOT_AT_HUB,
           VERSION_HAS_OTHER_KEY ->
           Optional.of(name());

@@ -27,7 +27,7 @@ public final class MachineChecks {
   private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);
 
   private static final String SET_CLOCK =
-      "set the wrong clock, for example with: timedatectl set-ntp true";
+      "correct the clock, for example with: timedatectl set-ntp true";
 
   private MachineChecks() {}
 
@@ -74,7 +74,8 @@ public final class MachineChecks {
     return CheckResult.failed(
         "disk",
         "cannot write to %s: %s".formatted(directory, reason),
-        "look for disk errors with dmesg, repair the file system, and mount it for writing");
+        "look for disk errors with dmesg, repair the file system, mount it for writing, and restart"
+            + " the service");
   }
 
   /** Checks the first certificate of a PEM file. One that is not valid yet shows a wrong clock. */

@@ -222,6 +222,7 @@ public final class WebRequest implements AutoCloseable {
             },
             "web-request");
     thread.setDaemon(true);
+    thread.setUncaughtExceptionHandler((ended, e) -> reply.completeExceptionally(e));
     thread.start();
     return reply;
   }

@@ -18,6 +18,8 @@ public final class WebResponse {
       Pattern.compile("HTTP/1\\.([01]) +([0-9]{3})( .*)?", Pattern.DOTALL);
   private static final Pattern CHUNK = Pattern.compile("(\\p{XDigit}{1,15})\\s*(;.*)?");
 
+  private static final Pattern FRAMING = Pattern.compile("(?i)Content-Length|Transfer-Encoding");
+
   private final InputStream input;
   private final Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   private int lineBudget = MAX_HEAD_BYTES;
@@ -42,6 +44,10 @@ public final class WebResponse {
     }
     String announced = header("Content-Length");
     hasMoreChunks = isChunked();
+    if (!hasMoreChunks && !header("Transfer-Encoding").isEmpty()) {
+      // Its framing would count as data.
+      throw malformed();
+    }
     length =
         !hasMoreChunks && announced.matches("[0-9]{1,30}")
             ? new BigInteger(announced).min(BigInteger.valueOf(Long.MAX_VALUE)).longValue()
@@ -61,8 +67,9 @@ public final class WebResponse {
     for (String line = line(); !line.isEmpty(); line = line()) {
       String[] field = line.split(":", 2);
       String value = field.length > 1 ? field[1].strip() : "";
-      String before = headers.put(field[0], value);
-      if (before != null && !before.equals(value) && field[0].equalsIgnoreCase("Content-Length")) {
+      String name = field[0].strip();
+      String before = headers.put(name, value);
+      if (before != null && !before.equals(value) && FRAMING.matcher(name).matches()) {
         throw new IOException("the server announces different lengths");
       }
     }

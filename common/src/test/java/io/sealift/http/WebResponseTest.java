@@ -36,6 +36,9 @@ class WebResponseTest {
     "200 OK|Content-Length: 5||hell, ended early",
     "200 OK|Transfer-Encoding: chunked||2|he|, ended early",
     "200 OK|Transfer-Encoding: chunked||-2|he|, malformed",
+    "'200 OK|Transfer-Encoding: identity, chunked|Content-Length: 2||2|he|0||', malformed",
+    "200 OK|Transfer-Encoding: gzip|Transfer-Encoding: chunked||2|he|0||, different lengths",
+    "200 OK|Transfer-Encoding : gzip||he, malformed",
     "200 OK|Content-Length: 5|Content-Length: 4||hello, different lengths",
     "OK||, malformed"
   })

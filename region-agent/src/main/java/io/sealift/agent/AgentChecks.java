@@ -12,9 +12,10 @@ import io.sealift.protocol.CheckResult;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The checks that follow from an agent's settings. The doctor and the agent itself run them. */
 public record AgentChecks(RegionAgentSettings settings) {
@@ -26,13 +27,21 @@ public record AgentChecks(RegionAgentSettings settings) {
         .map(file -> file.resolveSibling("notes-" + settings.agentId() + ".json"));
   }
 
-  /** Starts the checks of disks and certificates. */
-  public void startOnMachine(Checklist list) {
-    Path store = settings.storeDirectory();
-    list.start("disk", store, () -> MachineChecks.disk(store, settings.limits().storeReserve()));
-    Stream.concat(Stream.of(settings.keys().directory()), notesFile().map(Directories::of).stream())
+  /** The directories that the agent writes, with the bytes that must stay free in each. */
+  public Map<Path, Long> directories() {
+    Map<Path, Long> reserves = new LinkedHashMap<>();
+    reserves.put(settings.storeDirectory(), settings.limits().storeReserve());
+    reserves.putIfAbsent(settings.keys().directory(), 0L);
+    notesFile().ifPresent(file -> reserves.putIfAbsent(Directories.of(file), 0L));
+    return reserves;
+  }
+
+  /** Starts the checks of disks and certificates, in the agent's own process. */
+  void startOnMachine(Checklist list) {
+    directories()
         .forEach(
-            directory -> list.start("disk", directory, () -> MachineChecks.disk(directory, 0)));
+            (directory, reserve) ->
+                list.start("disk", directory, () -> MachineChecks.disk(directory, reserve)));
     settings
         .kafka()
         .clientCertificate()

@@ -26,8 +26,7 @@ public final class Sealift {
 
   /** Runs one command and ends the process with its exit code. */
   public static void main(String[] arguments) {
-    // The JDK would send a POST again when its connection breaks. It reads this only once.
-    System.setProperty("sun.net.http.retryPost", "false");
+
     // TLS clients keep their key store in memory only, so its password needs no protection.
     System.setProperty("keystore.pkcs12.keyPbeIterationCount", "1");
     // Unlike System.in, this stream can be interrupted while it waits for a pipe.

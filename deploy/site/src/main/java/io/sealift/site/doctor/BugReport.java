@@ -40,14 +40,11 @@ final class BugReport {
     return redaction;
   }
 
-  /** A line without a value may be a pasted secret, which the error about it would repeat. */
+  /** A line that is no setting may be a pasted secret, which the error about it would repeat. */
   void learn(Properties settings) {
     redaction.learn(settings);
     settings.stringPropertyNames().stream()
-        .filter(
-            name ->
-                !name.matches("[a-z0-9]+(\\.[a-z0-9-]+)+|regions")
-                    && settings.getProperty(name).isEmpty())
+        .filter(name -> !name.matches("[a-z0-9]+(\\.[a-z0-9-]+)+|regions"))
         .forEach(redaction::learn);
   }
 

@@ -1,6 +1,7 @@
 package io.sealift.site.doctor;
 
 import io.sealift.api.DiagnosisApi.CheckJson;
+import io.sealift.cli.NativeCodeCheck;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.terminal.CheckLines;
 import io.sealift.client.ClientSettings;
@@ -81,8 +82,15 @@ public final class DoctorCommand extends Subcommand {
               "found no site, no timer and no login",
               "name a site's directory with --dir, or run 'sealift login', 'sealift join' or"
                   + " 'sealift server init'"));
-    } else if (results.stream().noneMatch(result -> result.check().equals("clock"))) {
-      results.add(SystemTools.clock());
+    } else if (results.stream()
+        .allMatch(result -> result.verdict() == CheckResult.Verdict.NOT_CHECKED)) {
+      results.add(
+          CheckResult.failed("settings", "nothing could be checked", "run the doctor as root"));
+    } else {
+      results.add(temporaryFiles());
+      if (results.stream().noneMatch(result -> result.check().equals("clock"))) {
+        results.add(SystemTools.clock());
+      }
     }
     List<CheckJson> checks =
         results.stream()
@@ -129,6 +137,21 @@ public final class DoctorCommand extends Subcommand {
     }
   }
 
+  private static CheckResult temporaryFiles() {
+    Path place = Path.of(System.getProperty("java.io.tmpdir"));
+    try {
+      CheckResult disk = MachineChecks.disk(place, 0);
+      return disk.verdict() != CheckResult.Verdict.OK || NativeCodeCheck.allowsPrograms(place, 0)
+          ? disk
+          : CheckResult.failed(
+              "disk",
+              "programs cannot run from %s (noexec)".formatted(place),
+              "add -Djava.io.tmpdir=DIRECTORY to SEALIFT_JAVA_OPTS");
+    } catch (IOException e) {
+      return Checklist.unfinished("disk", place.toString(), e);
+    }
+  }
+
   private boolean hasLogin() {
     try {
       return Stream.of(
@@ -172,7 +195,8 @@ public final class DoctorCommand extends Subcommand {
                         CheckResult.failed(
                             "ready",
                             "the last run of %s has failed: %s".formatted(unit, error),
-                            "fix this cause; the timer tries again")));
+                            "fix this cause; the timer tries again, and 'image follow' does so at"
+                                + " once")));
         list.start("disk", cache, () -> MachineChecks.disk(cache, 0));
         startLogin(FollowTimers.variables(saved.entry()), Optional.of(saved.entry().region()));
       }
@@ -199,8 +223,7 @@ public final class DoctorCommand extends Subcommand {
                 "sealift up --dir " + ShellWord.quoted(cluster.trial().orElseThrow().toString())));
         return;
       }
-      Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-      list.start("disk", temporary, () -> MachineChecks.disk(temporary, 0));
+
       list.startAll(
           "login",
           settings.accessKey().id() + region.map(own -> " at " + own).orElse(""),

@@ -102,7 +102,9 @@ record LoginChecks(
       way = dialed.way();
     } catch (IOException e) {
       boolean hasProxy = dialer.ways().get(0).proxy().isPresent();
-      if (ApiClient.isUntrusted(e) && (hasProxy || settings.authorities().isEmpty())) {
+      boolean lacksName = String.valueOf(e.getMessage()).contains("No subject alternative");
+      if ((ApiClient.isUntrusted(e) || lacksName)
+          && (hasProxy || settings.authorities().isEmpty())) {
         return List.of(
             CheckResult.failed(
                 "certificate",
@@ -113,12 +115,27 @@ record LoginChecks(
       return hasProxy
           ? List.of(NetworkChecks.refusedByProxy("the API", e))
           : NetworkChecks.explain(
-              "the API", new PathCheck(dialer.endpoint(), PortKind.API, server.trust()), e);
+                  "the API", new PathCheck(dialer.endpoint(), PortKind.API, server.trust()), e)
+              .stream()
+              .map(LoginChecks::withRouter)
+              .toList();
     }
     // A proxy for plain HTTP has no tunnel to check. The request that follows tests it.
     return server.forwarder().isPresent()
         ? List.of()
         : NetworkChecks.along(way, "the API", PortKind.API, server.trust());
+  }
+
+  /** A machine cannot know whether it is behind the head office's own router. */
+  private static CheckResult withRouter(CheckResult line) {
+    return line.hasFailed() && line.check().equals("port")
+        ? CheckResult.failed(
+            line.check(),
+            line.text().text(),
+            line.remedy().orElseThrow().text()
+                + ". In the head office's own LAN, the router may forward only from the outside:"
+                + " put the name with the LAN address into /etc/hosts")
+        : line;
   }
 
   private List<CheckResult> site(ApiClient client, RegionId region, SiteAgentJson agent)

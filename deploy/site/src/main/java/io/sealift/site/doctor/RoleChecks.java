@@ -9,13 +9,16 @@ import io.sealift.authority.RoleCertificate;
 import io.sealift.config.ConfigException;
 import io.sealift.config.ConfigValues;
 import io.sealift.coordinator.CoordinatorSettings;
+import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.doctor.Checklist;
 import io.sealift.doctor.MachineChecks;
 import io.sealift.doctor.NetworkChecks;
 import io.sealift.model.RegionId;
 import io.sealift.network.PathCheck;
 import io.sealift.network.PortKind;
+import io.sealift.network.Urls;
 import io.sealift.protocol.CheckResult;
+import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.Quotation;
 import io.sealift.site.broker.BrokerConfig;
 import io.sealift.site.layout.MachineLayout;
@@ -25,6 +28,7 @@ import io.sealift.telemetry.MetricNames;
 import io.sealift.tls.CertificateFiles;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -53,6 +57,7 @@ final class RoleChecks {
   private boolean isServerDown;
   private boolean isKafkaDown;
   private boolean isTrial;
+  private boolean isPackage;
 
   RoleChecks(Checklist list, BugReport report, Map<String, String> environment) {
     this.list = list;
@@ -74,6 +79,7 @@ final class RoleChecks {
   }
 
   void startIn(MachineLayout layout) {
+    isPackage = layout.equals(MachineLayout.PACKAGE);
     for (Role role : Role.values()) {
       Optional<Path> file =
           Optional.of(role.fileIn(layout.settings())).filter(path -> !Files.notExists(path));
@@ -128,8 +134,39 @@ final class RoleChecks {
     return !result.hasFailed();
   }
 
-  private void disk(Path directory, long reserve) {
-    list.start("disk", directory, () -> MachineChecks.disk(directory, reserve));
+  private void disk(Role role, Path directory, long reserve) {
+    boolean isService = isPackage;
+    list.start(
+        "disk",
+        directory,
+        () -> {
+          CheckResult result = MachineChecks.disk(directory, reserve);
+          return !result.hasFailed()
+                  && isService
+                  && SystemTools.isDeniedTo(role.service(), directory)
+              ? CheckResult.failed(
+                  "disk",
+                  "%s may not write to %s".formatted(role.service(), directory),
+                  "give it to the user sealift, check the unit's ReadWritePaths, and restart the"
+                      + " service")
+              : result;
+        });
+  }
+
+  /** A fault proves nothing here, because many routers forward only from the outside. */
+  private static CheckResult publicAddress(URI url) throws IOException {
+    Endpoint address = Urls.server(url);
+    String text = "the address for sites, %s, ".formatted(address);
+    return new PathCheck(address, PortKind.API, Optional.of(NetworkChecks.anyCertificate()))
+        .fault()
+        .map(
+            fault ->
+                CheckResult.notChecked(
+                    "name",
+                    text
+                        + "does not work from here (%s); run the doctor at a branch"
+                            .formatted(fault.finding())))
+        .orElseGet(() -> CheckResult.ok("name", text + "answers"));
   }
 
   private void certificate(Path file) {
@@ -137,7 +174,7 @@ final class RoleChecks {
   }
 
   private void kafka(Optional<Path> file, BrokerConfig broker) {
-    disk(broker.data(), 0);
+    disk(Role.KAFKA, broker.data(), 0);
     certificate(broker.certificate().resolve(RoleCertificate.BOTH));
     String host = broker.host().startsWith("127.") ? broker.host() : "localhost";
     isKafkaDown =
@@ -152,8 +189,8 @@ final class RoleChecks {
 
   private void coordinator(Optional<Path> file, CoordinatorSettings settings) {
     isHeadOffice = true;
-    disk(settings.dataDirectory(), settings.diskReserve().bytes());
-    settings.backupDirectory().ifPresent(directory -> disk(directory, 0));
+    disk(Role.COORDINATOR, settings.dataDirectory(), settings.diskReserve().bytes());
+    settings.backupDirectory().ifPresent(directory -> disk(Role.COORDINATOR, directory, 0));
     settings.certificate().map(CertificateFiles::certificate).ifPresent(this::certificate);
     settings.kafka().clientCertificate().ifPresent(this::certificate);
     if (isTrial) {
@@ -174,6 +211,10 @@ final class RoleChecks {
             Optional.empty());
     list.startAll("port", "Kafka", () -> NetworkChecks.kafka(settings.kafka()));
     if (!isServerDown && settings.port() != 0) {
+      settings
+          .authority()
+          .flatMap(AuthoritySettings::joinUrl)
+          .ifPresent(url -> list.start("name", url, () -> publicAddress(URI.create(url))));
       list.start(
           "ready",
           "the coordinator",
@@ -192,7 +233,8 @@ final class RoleChecks {
     checks.teach(report.redaction());
     Optional<AgentNotes> notes = checks.notesFile().flatMap(AgentNotes::read);
     notes.ifPresent(own -> report.addNotes(settings.agentId(), own));
-    checks.startOnMachine(list);
+    checks.directories().forEach((directory, reserve) -> disk(Role.AGENT, directory, reserve));
+    settings.kafka().clientCertificate().ifPresent(this::certificate);
     if (isTrial) {
       return;
     }

@@ -1,6 +1,7 @@
 package io.sealift.site.doctor;
 
 import io.sealift.client.ClusterFinder;
+import io.sealift.file.Owners;
 import io.sealift.protocol.CheckResult;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +22,8 @@ import java.util.concurrent.TimeUnit;
 final class SystemTools {
   private static final int TIMEOUT_SECONDS = 10;
   private static final int MAX_BYTES = 1 << 20;
+
+  private static final String ERROR = "sealift: ";
 
   private SystemTools() {}
 
@@ -52,7 +55,7 @@ final class SystemTools {
                     "systemctl",
                     "show",
                     "-p",
-                    "ActiveState,SubState,UnitFileState,StatusText",
+                    "ActiveState,SubState,UnitFileState,StatusText,InvocationID",
                     name)
                 : "");
     String state = unit.getOrDefault("ActiveState", "inactive");
@@ -69,17 +72,52 @@ final class SystemTools {
     if (state.equals("inactive")) {
       return Optional.of(stopped(name)).filter(any -> "enabled".equals(unit.get("UnitFileState")));
     }
-    String reason =
-        output("journalctl", "-q", "-o", "cat", "-n", "50", "-u", name)
-            .lines()
-            .filter(line -> line.startsWith("sealift: "))
-            .reduce((earlier, later) -> later)
-            .orElse("");
+    // The journal also has the faults of earlier starts, which may be mended.
+    String start = "INVOCATION_ID=" + unit.get("InvocationID");
+    String log =
+        output("journalctl", "-q", "-o", "cat", "-n", "50", start, "+", "_SYSTEMD_" + start);
     return Optional.of(
         CheckResult.failed(
             "service",
-            name + " has failed" + reason.replaceFirst("sealift", ""),
+            name + " has failed: " + cause(log),
             "fix the cause, then run: systemctl restart " + name));
+  }
+
+  /** The program's last error, or else the first one of systemd. */
+  static String cause(String log) {
+    return log.lines()
+        .filter(line -> line.startsWith(ERROR))
+        .reduce((earlier, later) -> later)
+        .map(line -> line.substring(ERROR.length()))
+        .or(
+            () ->
+                log.lines()
+                    .filter(
+                        line -> line.matches(".*: (Failed|Main process exited|.* OOM killer).*"))
+                    .findFirst())
+        .orElse("this user finds no cause in the journal");
+  }
+
+  /** Root may write everywhere, and a service keeps the mounts that it had at its start. */
+  static boolean isDeniedTo(String unit, Path directory) {
+    if (!Owners.isRoot() || !hasSystemd()) {
+      return false;
+    }
+    String process = output("systemctl", "show", "--value", "-p", "MainPID", unit);
+    String user = Owners.SERVICE_USER;
+    return output(
+            "nsenter",
+            "--mount",
+            "--target=" + (process.equals("0") ? "1" : process),
+            "setpriv",
+            "--reuid=" + user,
+            "--regid=" + user,
+            "--init-groups",
+            "sh",
+            "-c",
+            "test -w \"$0\" || echo denied",
+            directory.toString())
+        .equals("denied");
   }
 
   static CheckResult stopped(String unit) {

@@ -17,7 +17,10 @@ public final class RecentLogAppender extends AppenderBase<ILoggingEvent> {
     line.add(event.getInstant().truncatedTo(ChronoUnit.SECONDS) + " " + event.getLevel())
         .add(event.getFormattedMessage());
     if (event.getKeyValuePairs() != null) {
-      event.getKeyValuePairs().forEach(pair -> line.add(pair.key + "=" + pair.value));
+      // An audit record is in the log while its file takes no writes. It must stay at the site.
+      event.getKeyValuePairs().stream()
+          .filter(pair -> !pair.key.equals("audit"))
+          .forEach(pair -> line.add(pair.key + "=" + pair.value));
     }
     event.getMDCPropertyMap().forEach((key, value) -> line.add(key + "=" + value));
     for (IThrowableProxy cause = event.getThrowableProxy();

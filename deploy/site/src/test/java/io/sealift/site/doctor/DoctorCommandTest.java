@@ -86,11 +86,21 @@ class DoctorCommandTest {
   }
 
   @Test
+  void aFailedUnitHasOnlyTheCauseOfItsLastStart() {
+    assertThat(SystemTools.cause("sealift: no store\nx.service: Failed with result 'exit-code'."))
+        .isEqualTo("no store");
+    assertThat(
+            SystemTools.cause(
+                "Starting\nx.service: Failed to set up mount namespacing\nFailed to start x"))
+        .isEqualTo("x.service: Failed to set up mount namespacing");
+  }
+
+  @Test
   void brokenSettingsDoNotShowAPastedSecret() throws IOException {
-    assertThat(ofAgent("agent.slot=3\nPLANTED"))
+    assertThat(ofAgent("agent.slot=3\nPLANTED\nMISPLACED4x=y"))
         .contains("did you mean agent.slots")
         .doesNotContain("PLANTED");
-    assertThat(work.resolve("report")).content().doesNotContain("PLANTED");
+    assertThat(work.resolve("report")).content().doesNotContain("PLANTED", "MISPLACED");
   }
 
   @Test

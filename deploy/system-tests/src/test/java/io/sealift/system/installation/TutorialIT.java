@@ -117,6 +117,32 @@ class TutorialIT {
 
   @Test
   @Order(2)
+  void aBranchWithAReadOnlyDiskStartsAndServesAndItsDoctorSaysSo() {
+    Machine shop = machine(CLOSED);
+    shop.run(
+        "sealift image list web --region shop",
+        "systemctl stop sealift-region-agent",
+        "mount -o remount,bind,ro /; mount -o remount,ro /tmp");
+    try {
+      shop.run(
+          "systemctl start sealift-region-agent",
+          "sealift image list web --region shop",
+          "sealift image export web --region shop --output /mnt/read.raw",
+          "cmp /mnt/read.raw /mnt/web.raw");
+      assertThat(shop.fail("sealift doctor"))
+          .contains("store: Read-only file system")
+          .doesNotContainPattern("FAILED +(service|port|login)");
+    } finally {
+      shop.run("mount -o remount,bind,rw /; mount -o remount,rw /tmp");
+    }
+    // The service still has the mounts of its start.
+    assertThat(shop.fail("sealift doctor")).contains("sealift-region-agent may not write");
+    shop.run("systemctl restart sealift-region-agent");
+    Machine.await().untilAsserted(() -> shop.run("sealift doctor"));
+  }
+
+  @Test
+  @Order(3)
   void aBranchBootsItsVmsWithoutTheHeadOfficeAndThenCatchesUp() throws IOException {
     Debian.assumeInstalled("cc");
     Branch branch = new Branch(machine("north.example"), machine(CLOSED));
@@ -132,7 +158,7 @@ class TutorialIT {
   }
 
   @Test
-  @Order(3)
+  @Order(4)
   @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aDestroyedBranchComesBackAndOpensAnEncryptedDiskThatHasSurvived() throws IOException {
     logInAtTheShop();
@@ -156,7 +182,7 @@ class TutorialIT {
 
   /** Only the shop has {@code till}, and {@code later} is newer than the backup. */
   @Test
-  @Order(4)
+  @Order(5)
   @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aDestroyedHeadOfficeComesBackFromOneFileOfTheBranchBehindNat() throws IOException {
     Machine office = machine("north.example");
@@ -191,7 +217,7 @@ class TutorialIT {
 
   /** The join also shows that the restored authority signs again. */
   @Test
-  @Order(5)
+  @Order(6)
   @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aRunningBranchGetsItsLostKeyRingBackAndKeepsItsImages() {
     Machine south = machine("south.example");
@@ -204,7 +230,7 @@ class TutorialIT {
   }
 
   @Test
-  @Order(6)
+  @Order(7)
   void purgingThePackageStopsAndDisablesTheServicesOfARemovedSite() {
     // An earlier test has disabled the key.
     logInAtTheShop();

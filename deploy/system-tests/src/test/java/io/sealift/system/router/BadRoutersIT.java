@@ -1,7 +1,9 @@
 package io.sealift.system.router;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sealift.system.fault.WallClocks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,7 +65,9 @@ class BadRoutersIT {
 
   @Test
   void theDoctorFindsAHeadOfficeWithoutHairpinHealthy() {
-    assertThat(routers.office("doctor --dir site")).contains("9092");
+    assertThat(routers.office("doctor --dir site"))
+        .contains("9092")
+        .containsPattern("not checked +name .*north.example:8080.* run the doctor at a branch");
   }
 
   @Test
@@ -157,6 +161,16 @@ class BadRoutersIT {
 
     assertThat(routers.failing(RUNNER, join)).contains(OTHER);
     assertThat(routers.failing(RUNNER, "sealift doctor")).contains(OTHER);
+  }
+
+  @Test
+  void theDoctorNamesAWrongClockOfARunner(@TempDir Path files) throws IOException {
+    WallClocks clocks = new WallClocks(files);
+    assumeTrue(clocks.arePossible(), "cc is not installed");
+    clocks.set(RUNNER, Duration.ofMinutes(20));
+    String doctor = "LD_PRELOAD=%1$s/wall-clock.so WALL_CLOCK=%1$s/runner.clock sealift doctor";
+
+    assertThat(routers.failing(RUNNER, doctor.formatted(files))).containsPattern("FAILED +clock");
   }
 
   @Test
