@@ -37,6 +37,12 @@ jobs:
           - IdleRoutersIT
           - StoreSetupIT
           - UpIT
+          - BadRoutersIT
+          - BootIT
+          - KillEverythingIT
+          - BackupPageIT
+          - FullDiskIT
+          - ComposeFaultsIT
           - ComposeGuideIT
           - ComposeReplaceIT
           - ComposeRotationIT
@@ -53,8 +59,8 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/java
       - run: sudo apt-get update && sudo apt-get install -y qemu-utils acl socat vde2 mmdebstrap debian-archive-keyring systemd-container nftables
-      - if: matrix.test == 'TemplateBootIT'
-        run: sudo apt-get install -y qemu-system-x86 ovmf genisoimage
+      - if: endsWith(matrix.test, 'BootIT') || startsWith(matrix.test, 'TutorialIT')
+        run: sudo apt-get install -y qemu-system-x86 ovmf genisoimage libvirt-daemon libvirt-clients virtinst
       - if: matrix.test == 'FaultSweepIT' || matrix.test == 'CloneIT' || matrix.test == 'StoreSetupIT' || startsWith(matrix.test, 'BucketSpeedIT')
         run: |
           "$CONDA/bin/conda" create -y -p "$RUNNER_TEMP/servers" --override-channels -c conda-forge seaweedfs=4.18 vault=2.0.1

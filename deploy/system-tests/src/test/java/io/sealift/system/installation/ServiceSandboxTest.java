@@ -13,6 +13,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServiceSandboxTest {
   private static final Path SERVICES = Path.of("../dist/systemd");
 
+  /** TutorialIT shows the effect, but only as a long test. */
+  @ParameterizedTest
+  @ValueSource(strings = {"sealift-region-agent.service", "sealift-serve.service"})
+  void aServiceThatVmsNeedStartsWithoutAWritableTmp(String service) throws IOException {
+    assertThat(Files.readAllLines(SERVICES.resolve(service)))
+        .contains("DevicePolicy=closed")
+        .doesNotContain("PrivateDevices=yes");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"sealift-region-agent.service"})
   void aServiceHasTheSandboxOfTheCoordinator(String service) throws IOException {

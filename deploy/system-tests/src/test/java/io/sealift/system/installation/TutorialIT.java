@@ -117,11 +117,14 @@ class TutorialIT {
 
   @Test
   @Order(2)
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aBranchWithAReadOnlyDiskStartsAndServesAndItsDoctorSaysSo() {
     Machine shop = machine(CLOSED);
     shop.run(
         "sealift image list web --region shop",
         "systemctl stop sealift-region-agent",
+        // A file that is open for writing prevents the change.
+        "journalctl --relinquish-var",
         "mount -o remount,bind,ro /; mount -o remount,ro /tmp");
     try {
       shop.run(
@@ -143,6 +146,7 @@ class TutorialIT {
 
   @Test
   @Order(3)
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aBranchBootsItsVmsWithoutTheHeadOfficeAndThenCatchesUp() throws IOException {
     Debian.assumeInstalled("cc");
     Branch branch = new Branch(machine("north.example"), machine(CLOSED));
@@ -232,7 +236,7 @@ class TutorialIT {
   @Test
   @Order(7)
   void purgingThePackageStopsAndDisablesTheServicesOfARemovedSite() {
-    // An earlier test has disabled the key.
+    // An earlier test may have disabled the key.
     logInAtTheShop();
     Branch.serveImages(machine(CLOSED));
     run("north.example", List.of("sealift region remove shop"));

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of docs/guides/backup.md for {@code sealift up}, in a shell. */
@@ -61,6 +62,7 @@ class BackupPageIT {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aJournalWithACutFileIsRestored() throws IOException {
     SealiftProcess.install(Files.createDirectory(directory.resolve("bin")));
     Terminal terminal = new Terminal(directory, directory.resolve(".sealift"));

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -109,6 +110,7 @@ class BootIT {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aVmOfLibvirtSurvivesItsServerAndItsImageAndBecomesAnImage() throws IOException {
     assumeInstalled("virsh", "virt-install");
     terminal.here("image", "copy", "web", "--to", "south", "--wait");

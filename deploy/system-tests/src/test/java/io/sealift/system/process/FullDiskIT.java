@@ -17,6 +17,7 @@ import java.util.stream.StreamSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Full disks, on small file systems of their own: needs the right to mount. */
@@ -76,6 +77,7 @@ class FullDiskIT {
 
   /** Another program takes the last byte: idle, after a restart, and until there is room again. */
   @Test
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aClusterOnAFullDiskRestsGoesOnAndLosesNothing() throws Exception {
     Path disk = Files.createDirectories(work.resolve("disk"));
     Assumptions.assumeTrue(

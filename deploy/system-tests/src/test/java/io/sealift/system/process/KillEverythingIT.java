@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,6 +94,7 @@ class KillEverythingIT {
 
   @ParameterizedTest(name = "round {0}")
   @MethodSource("rounds")
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aCopyGoesOnThroughKillsAtEachMomentAndNothingIsMadeTwice(int round) {
     int imagesBefore = cluster.get("/v1/images").path("images").size();
     // The rate leaves time to meet the moments; --wait must live through it all.

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -122,6 +123,7 @@ class BadRoutersIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"lan", "wan"})
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void theDoctorNamesLostPacketsInEitherDirection(String from) {
     routers.net(
         "rule",
@@ -133,6 +135,7 @@ class BadRoutersIT {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aWaitingCopyNamesLostPackets() {
     routers.publish("mail");
     routers.net("rule", SHOP, "via tcp sport { 9102, 9103 } meta length gt 1100 drop");
@@ -145,6 +148,7 @@ class BadRoutersIT {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void anAgentLogsThatALoginPageAnswersForKafka() {
     routers.on(RUNNER, routers.joinLine("guest"));
     routers.net("rule", RUNNER, "pre iifname lan tcp dport 9092 redirect to :8000");
@@ -174,6 +178,7 @@ class BadRoutersIT {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aBoxThatAcceptsEveryConnectionIsNamed() {
     routers.net("rule", RUNNER, "pre iifname lan ip protocol tcp redirect to :8001");
 
@@ -181,6 +186,7 @@ class BadRoutersIT {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void anImportNamesALoginPageAtTheBlockPort() {
     routers.net("rule", RUNNER, "pre iifname lan tcp dport 9103 redirect to :8000");
     routers.on(RUNNER, "head -c 1M /dev/urandom >held.raw");
