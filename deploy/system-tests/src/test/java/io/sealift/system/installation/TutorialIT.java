@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Types the tutorial on three machines with systemd, of which one is behind NAT, and compares the
- * output. The installation takes minutes, so the tests share it, and run in a fixed order. Each
- * restore takes minutes too, so these tests run only with {@code -Dsealift.long=true}.
+ * output. The installation takes minutes, so the tests share it, and run in a fixed order. The
+ * disasters take minutes too, so they run only with {@code -Dsealift.long=true}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
