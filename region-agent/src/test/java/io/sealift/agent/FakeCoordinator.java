@@ -2,6 +2,7 @@ package io.sealift.agent;
 
 import io.sealift.agent.UserCalls.Answer;
 import io.sealift.agent.UserCalls.Message;
+import io.sealift.agent.pull.PretendedLinks;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.transfer.FaultProxy;
 import io.sealift.disk.BlockHashes;
@@ -378,6 +379,8 @@ final class FakeCoordinator implements AutoCloseable {
    */
   FaultProxy throughProxy(FaultProxy.Fault fault, long position, int harms) throws Exception {
     AgentRegistered real = north.registration();
+    // Each further connection would move the fault, and repeat bytes of its own.
+    PretendedLinks.makeShort(south.services.links(), north.region);
     FaultProxy proxy = new FaultProxy(real.blockEndpoint(), fault, position, harms);
     south.meet(changed(real, real.agentId(), proxy.endpoint(), real.signingPublicKey()));
     return proxy;

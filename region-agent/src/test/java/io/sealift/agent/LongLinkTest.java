@@ -4,7 +4,7 @@ import static io.sealift.agent.FakeCoordinator.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.attempt.ReportFailedException;
-import io.sealift.agent.pull.LongLinks;
+import io.sealift.agent.pull.PretendedLinks;
 import io.sealift.agent.transfer.FaultProxy;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
@@ -57,7 +57,7 @@ class LongLinkTest {
     cluster = new FakeCoordinator(directory);
     cluster.transfer = transfer;
     source = cluster.imported(cluster.north, "s-source", GEOMETRY, disk);
-    LongLinks.pretend(cluster.south.services.links(), cluster.north.region);
+    PretendedLinks.makeLong(cluster.south.services.links(), cluster.north.region);
   }
 
   @AfterEach

@@ -6,17 +6,25 @@ import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import java.time.Duration;
 
-/** Links that agents take for long ones, although they are not. */
-public final class LongLinks {
-  private LongLinks() {}
+/** Gives a link a round trip, so that a test does not depend on the measured one. */
+public final class PretendedLinks {
+  private PretendedLinks() {}
 
   /** From now on, copies from this region use as many connections as possible. */
-  public static void pretend(Links links, RegionId region) {
+  public static void makeLong(Links links, RegionId region) {
     LinkConnections link = links.from(region).connections();
     AttemptId attempt = new AttemptId("a-1");
     link.begin(new CopyJobId("j-1"), attempt, 0);
     // The next measurement takes hours, so no test sees its result.
     link.arrived(Long.MAX_VALUE, Duration.ofHours(1).toNanos(), Duration.ofHours(4).toNanos());
     link.end(attempt);
+  }
+
+  /**
+   * From now on, each attempt uses one connection, unless the link has a round trip already. On a
+   * busy machine, even loopback looks long.
+   */
+  public static void makeShort(Links links, RegionId region) {
+    links.from(region).connections().arrived(0, 0, 0);
   }
 }
