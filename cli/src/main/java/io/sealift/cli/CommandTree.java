@@ -40,6 +40,7 @@ import io.sealift.cli.help.HelpCommand;
 import io.sealift.cli.help.VersionCommand;
 import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.download.Address;
+import io.sealift.client.report.ExitCode;
 import io.sealift.model.SnapshotGeometry;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -129,7 +130,12 @@ public final class CommandTree {
     root.setCaseInsensitiveEnumValuesAllowed(true);
     root.registerConverter(Path.class, new PathConverter());
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-    root.setExecutionStrategy(new NativeCodeCheck(temporary, new OutputCheck()));
+    NativeCodeCheck checked = new NativeCodeCheck(temporary, new OutputCheck());
+    root.setExecutionStrategy(
+        parsed ->
+            CommandFailures.refusesLogin(root, parsed.originalArgs())
+                ? ExitCode.USAGE.value()
+                : checked.execute(parsed));
     return root;
   }
 

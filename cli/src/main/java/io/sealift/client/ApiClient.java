@@ -16,7 +16,6 @@ import io.sealift.signature.Acs3Signature;
 import io.sealift.signature.SignedRequest;
 import io.sealift.tls.CertificateProblem;
 import io.sealift.tls.ClusterSockets;
-import io.sealift.tls.Pem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -24,7 +23,6 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -98,8 +96,8 @@ public final class ApiClient {
 
   private static Optional<SSLSocketFactory> trust(ClientSettings settings) {
     try {
-      return settings.authorities().isPresent()
-          ? Optional.of(new ClusterSockets(Pem.certificates(settings.authorities().get())))
+      return settings.hasAuthorities()
+          ? Optional.of(new ClusterSockets(settings.trusted()))
           : Optional.empty();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -146,7 +144,7 @@ public final class ApiClient {
   public WebRequest.Server server() throws IOException {
     WebRequest.Server server = WebRequest.Server.of(endpoint(), trust, proxies);
     // An anonymous client may trust everybody, so it could not tell whether this machine is meant.
-    return settings.authorities().isPresent() ? server.orThisMachine() : server;
+    return settings.hasAuthorities() ? server.orThisMachine() : server;
   }
 
   public URI endpoint() {
@@ -289,9 +287,8 @@ public final class ApiClient {
         : neverReached(String.valueOf(refusal.getMessage()), refusal);
   }
 
-  /** The file with the cluster's own authority, if the machine's do not sign its certificate. */
-  public Optional<Path> authorities() {
-    return settings.authorities();
+  public ClientSettings settings() {
+    return settings;
   }
 
   private IOException unconnected(IOException cause) throws IOException {
@@ -346,6 +343,11 @@ public final class ApiClient {
     Optional<String> refused = CertificateProblem.of(e);
     if (refused.isPresent()) {
       return "its certificate " + refused.get();
+    }
+    if (isUntrusted(e) && !settings.certificates().isEmpty()) {
+      return "its certificate is not from the authority in this login; if the cluster has a new"
+                 + " authority or a proxy that ends TLS, get a new login with 'sealift account"
+                 + " key-rotate'";
     }
     if (isUntrusted(e)) {
       return "its certificate is not trusted; name the cluster's ca.pem with 'sealift login --ca'"

@@ -1,14 +1,19 @@
 package io.sealift.client;
 
+import io.sealift.authority.LoginString;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.signature.AccessKey;
+import io.sealift.tls.Pem;
 import io.sealift.tls.TrustedAuthorities;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -19,17 +24,28 @@ import javax.net.ssl.SSLContext;
  *
  * @param authorities a PEM file with the trusted authorities of an HTTPS endpoint; the machine's
  *     without it
+ * @param certificates the trusted authorities that came with a login, in place of a file
  * @param account the one that an administrator acts for
  */
 public record ClientSettings(
-    URI endpoint, AccessKey accessKey, Optional<Path> authorities, Optional<String> account) {
+    URI endpoint,
+    AccessKey accessKey,
+    Optional<Path> authorities,
+    List<X509Certificate> certificates,
+    Optional<String> account) {
+  /** Begins a saved value of {@link #AUTHORITIES} that has the certificates themselves. */
+  private static final String INLINE = "base64:";
+
   /** The other paths are the same for all accounts, or about the caller's own access key. */
   private static final Pattern PATHS_OF_ACCOUNTS =
       Pattern.compile("/v1/(images|names|versions|lookup|jobs|operations|keys)(/.*)?");
 
   public ClientSettings(URI endpoint, AccessKey accessKey, Optional<Path> authorities) {
-    this(endpoint, accessKey, authorities, Optional.empty());
+    this(endpoint, accessKey, authorities, List.of(), Optional.empty());
   }
+
+  /** Environment: a {@link LoginString}, in place of all other variables. */
+  public static final String LOGIN = "SEALIFT_LOGIN";
 
   /** Environment: the coordinator's address, as {@code http://host:port}. */
   public static final String ENDPOINT = "SEALIFT_ENDPOINT";
@@ -39,6 +55,9 @@ public record ClientSettings(
 
   /** Environment: the access key's secret. */
   public static final String ACCESS_KEY_SECRET = "SEALIFT_ACCESS_KEY_SECRET";
+
+  /** The variables with a secret, which other programs do not need. */
+  public static final Set<String> SECRETS = Set.of(LOGIN, ACCESS_KEY_SECRET);
 
   /** Environment: a PEM file with the trusted authorities of an HTTPS endpoint. */
   public static final String AUTHORITIES = "SEALIFT_CA";
@@ -59,10 +78,48 @@ public record ClientSettings(
 
   /** Reads settings out of variables with the names above. */
   static ClientSettings of(Map<String, String> variables) throws CommandFailure {
-    return new ClientSettings(
-        endpoint(ENDPOINT, required(variables, ENDPOINT)),
-        accessKey(variables),
-        authorities(AUTHORITIES, variables.getOrDefault(AUTHORITIES, "")));
+    URI endpoint = endpoint(ENDPOINT, required(variables, ENDPOINT));
+    AccessKey key = accessKey(variables);
+    String trusted = variables.getOrDefault(AUTHORITIES, "");
+    if (!trusted.startsWith(INLINE)) {
+      return new ClientSettings(endpoint, key, authorities(AUTHORITIES, trusted));
+    }
+    try {
+      byte[] bytes = Base64.getDecoder().decode(trusted.substring(INLINE.length()));
+      return new ClientSettings(
+          endpoint, key, Optional.empty(), Pem.fromDer(AUTHORITIES, bytes), Optional.empty());
+    } catch (IOException | IllegalArgumentException e) {
+      throw CommandFailure.usage("the saved certificate is damaged: log in again", e);
+    }
+  }
+
+  /**
+   * Reads a {@link LoginString}.
+   *
+   * @param source names the text in the message of a refusal
+   */
+  public static ClientSettings ofLogin(String source, String text) throws CommandFailure {
+    try {
+      LoginString login = LoginString.parse(text);
+      return new ClientSettings(
+          endpoint("the address in " + source, login.endpoint()),
+          login.accessKey(),
+          Optional.empty(),
+          login.authorities(),
+          Optional.empty());
+    } catch (IOException e) {
+      throw CommandFailure.usage(source + " " + e.getMessage(), e);
+    }
+  }
+
+  /** Whether it names its authorities. Otherwise, the machine's trust store decides. */
+  public boolean hasAuthorities() {
+    return authorities.isPresent() || !certificates.isEmpty();
+  }
+
+  /** The authorities of the file or of the login. */
+  public List<X509Certificate> trusted() throws IOException {
+    return authorities.isPresent() ? Pem.certificates(authorities.get()) : certificates;
   }
 
   /** The settings as variables with the names above. */
@@ -71,6 +128,10 @@ public record ClientSettings(
     variables.put(ENDPOINT, endpoint.toString());
     variables.put(ACCESS_KEY_ID, accessKey.id());
     variables.put(ACCESS_KEY_SECRET, accessKey.secret());
+    if (!certificates.isEmpty()) {
+      variables.put(
+          AUTHORITIES, INLINE + Base64.getEncoder().encodeToString(Pem.toDer(certificates)));
+    }
     authorities.ifPresent(file -> variables.put(AUTHORITIES, file.toAbsolutePath().toString()));
     return variables;
   }
@@ -127,7 +188,7 @@ public record ClientSettings(
   }
 
   public ClientSettings forAccount(Optional<String> owner) {
-    return new ClientSettings(endpoint, accessKey, authorities, owner);
+    return new ClientSettings(endpoint, accessKey, authorities, certificates, owner);
   }
 
   /** Returns the parameters of a request to this path: its own, and the account. */

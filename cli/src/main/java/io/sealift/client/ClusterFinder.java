@@ -23,11 +23,12 @@ import java.util.stream.Stream;
  *
  * <ol>
  *   <li>the option {@code --dir} or {@code --context};
- *   <li>{@code SEALIFT_DIR} or {@code SEALIFT_ENDPOINT};
+ *   <li>{@code SEALIFT_LOGIN}, {@code SEALIFT_DIR} or {@code SEALIFT_ENDPOINT};
  *   <li>the current saved context.
  * </ol>
  *
- * <p>Without an option, variables of the environment replace single values of the match.
+ * <p>Without an option, variables of the environment replace single values of the match. Only
+ * {@code SEALIFT_LOGIN} refuses them, because a forgotten variable would change who acts, or where.
  */
 public final class ClusterFinder {
 
@@ -49,7 +50,7 @@ public final class ClusterFinder {
     this(environment, note -> {});
   }
 
-  /** The notes receive a line if the search waits for a trial that is starting. */
+  /** The notes receive a line if the search waits for a trial, or passes over a login. */
   public ClusterFinder(Map<String, String> environment, Consumer<String> notes) {
     this.environment = Map.copyOf(environment);
     this.notes = notes;
@@ -90,7 +91,7 @@ public final class ClusterFinder {
     if (found.source().isEmpty()) {
       throw CommandFailure.usage(
               "no cluster found: no saved cluster is in use\n"
-                  + "name its directory with --dir or SEALIFT_DIR, or use 'login URL'")
+                  + "name its directory with --dir or SEALIFT_DIR, or use 'login' or SEALIFT_LOGIN")
           .with(Remedy.of("to start one", "up"));
     }
     ClientSettings settings = ClientSettings.of(found.values());
@@ -129,7 +130,16 @@ public final class ClusterFinder {
               : ofContext(context.get(), SavedContexts.of(environment));
       String authorities = environment.getOrDefault(ClientSettings.AUTHORITIES, "");
       named.values().putIfAbsent(ClientSettings.AUTHORITIES, authorities);
+      if (environment.containsKey(ClientSettings.LOGIN)) {
+        notes.accept(
+            "using %s, not %s".formatted(named.source().orElseThrow(), ClientSettings.LOGIN));
+      }
       return named;
+    }
+    // Even an empty one: after a failed $(…), a script must not act as the saved administrator.
+    String login = environment.get(ClientSettings.LOGIN);
+    if (login != null) {
+      return ofLogin(login);
     }
     Variables found = implied();
     String address = environment.getOrDefault(ClientSettings.ENDPOINT, "");
@@ -145,6 +155,22 @@ public final class ClusterFinder {
     return found;
   }
 
+  private Variables ofLogin(String text) throws CommandFailure {
+    Map<String, String> values = ClientSettings.ofLogin(ClientSettings.LOGIN, text).variables();
+    List<String> conflicts =
+        Stream.concat(Stream.of(ClientSettings.DIRECTORY), values.keySet().stream())
+            .filter(name -> !environment.getOrDefault(name, "").isBlank())
+            .toList();
+    if (!conflicts.isEmpty()) {
+      throw CommandFailure.usage(
+          "%s is a whole login: unset it, or unset %s"
+              .formatted(ClientSettings.LOGIN, String.join(" ", conflicts)));
+    }
+    values.putIfAbsent(
+        ClientSettings.AUTHORITIES, environment.getOrDefault(ClientSettings.AUTHORITIES, ""));
+    return new Variables(values, Optional.of(new ClusterSource.Environment(ClientSettings.LOGIN)));
+  }
+
   /** The directory that {@code SEALIFT_DIR} names. An empty value names none. */
   public static Optional<Path> namedDirectory(Map<String, String> environment) {
     return Optional.ofNullable(environment.get(ClientSettings.DIRECTORY))
@@ -157,7 +183,7 @@ public final class ClusterFinder {
    * one.
    */
   public Optional<String> overriding(String context) {
-    return Stream.of(ClientSettings.DIRECTORY, ClientSettings.ENDPOINT)
+    return Stream.of(ClientSettings.LOGIN, ClientSettings.DIRECTORY, ClientSettings.ENDPOINT)
         .filter(name -> !environment.getOrDefault(name, "").isBlank())
         .findFirst()
         .map(
@@ -172,7 +198,8 @@ public final class ClusterFinder {
       return ofDirectory(named.get());
     }
     if (!environment.getOrDefault(ClientSettings.ENDPOINT, "").isBlank()) {
-      return new Variables(new HashMap<>(), Optional.of(new ClusterSource.Environment()));
+      return new Variables(
+          new HashMap<>(), Optional.of(new ClusterSource.Environment(ClientSettings.ENDPOINT)));
     }
 
     SavedContexts contexts = SavedContexts.of(environment);

@@ -20,11 +20,11 @@ public sealed interface ClusterSource {
     }
   }
 
-  /** The variables of the environment. */
-  record Environment() implements ClusterSource {
+  /** The environment, with the variable that has the address. */
+  record Environment(String variable) implements ClusterSource {
     @Override
     public String toString() {
-      return ClientSettings.ENDPOINT;
+      return variable;
     }
   }
 }

@@ -90,7 +90,7 @@ public final class SavedContexts {
     if (variables == null) {
       throw contexts.isEmpty()
           ? CommandFailure.notFound("no context '%s': there are none".formatted(name))
-              .with(Remedy.of("to save one", "login", "URL"))
+              .with(Remedy.of("to save one", "login"))
           : CommandFailure.notFound(
               "no context '%s'; there are: %s"
                   .formatted(name, String.join(", ", contexts.keySet())));

@@ -64,8 +64,7 @@ class ChosenClusterTest extends WithTransfers {
 
   @Test
   void loginReadsAPipe() throws Exception {
-    assertThat(piped(key.secret(), 0, "login", proxy.endpoint(), "--access-key=ak-alice"))
-        .contains("Logged in");
+    assertThat(piped(loginWith(key.secret()), 0, "login")).contains("Logged in");
   }
 
   @Test
@@ -134,8 +133,7 @@ class ChosenClusterTest extends WithTransfers {
   void hintsKeepTheChosenClusterAndDataStaysAsItIs() {
     Map<String, String> clone =
         Map.of("SEALIFT_COMMAND", "./sealift", "XDG_CONFIG_HOME", directory.toString());
-    CliRun.withInput(
-        clone, key.secret(), "login", proxy.endpoint(), "--access-key=ak-alice", "--context=trial");
+    CliRun.withInput(clone, loginWith(key.secret()), "login", "--context=trial");
     String id = imported("web");
     String label = "run: sealift image delete web";
     proxy.alter("GET /v1/images/.*", image -> image.put("label", label));

@@ -27,7 +27,7 @@ class LoginTest extends WithCoordinator {
 
   @Test
   void aSavedClusterIsUsedFromThenOn() throws IOException {
-    CliRun login = login(SECRET + "\n", "--access-key", "ak-alice", "--context", "berlin");
+    CliRun login = login(loginWith(SECRET) + "\n", "--context", "berlin");
 
     assertThat(login.exitCode()).as(login.err()).isZero();
     assertThat(login.out()).contains("alice", "'berlin'").doesNotContain(SECRET);
@@ -59,7 +59,7 @@ class LoginTest extends WithCoordinator {
     Files.writeString(
         file, "{\"contexts\":{\"127.0.0.1\":{\"SEALIFT_ENDPOINT\":\"http://127.0.0.1:1/\"}}}");
 
-    CliRun login = login(SECRET, "--access-key", "ak-alice", "--json");
+    CliRun login = login(loginWith(SECRET), "--json");
 
     assertThat(login.json().path("context").asText()).startsWith("127.0.0.1:");
   }
@@ -77,13 +77,7 @@ class LoginTest extends WithCoordinator {
   @Test
   void anotherPathIsRefused() {
     CliRun login =
-        CliRun.withInput(
-            environment,
-            SECRET,
-            "login",
-            proxy.endpoint() + "/sealift",
-            "--access-key",
-            "ak-alice");
+        CliRun.withInput(environment, loginWith(SECRET), "login", proxy.endpoint() + "/sealift");
 
     assertThat(login.exitCode()).isEqualTo(2);
     assertThat(login.err()).contains("must have no path");
@@ -93,13 +87,7 @@ class LoginTest extends WithCoordinator {
   void theConsolesAddressIsTheClusters() {
     CliRun login =
         CliRun.withInput(
-            environment,
-            SECRET,
-            "login",
-            proxy.endpoint() + "/console/",
-            "--access-key",
-            "ak-alice",
-            "--json");
+            environment, loginWith(SECRET), "login", proxy.endpoint() + "/console/", "--json");
 
     assertThat(login.json().path("endpoint").asText()).isEqualTo(proxy.endpoint() + "/");
   }
@@ -116,7 +104,7 @@ class LoginTest extends WithCoordinator {
 
   @Test
   void aWrongSecretIsNotSaved() {
-    CliRun login = login("wrong", "--access-key", "ak-alice");
+    CliRun login = login(loginWith("wrong"));
 
     assertThat(login.exitCode()).isEqualTo(4);
     assertThat(home).isEmptyDirectory();
@@ -125,7 +113,7 @@ class LoginTest extends WithCoordinator {
   @Test
   void contextsAreListedChosenAndDeleted() {
     for (String name : new String[] {"berlin", "paris"}) {
-      assertThat(login(SECRET, "--access-key", "ak-alice", "--context", name).exitCode()).isZero();
+      assertThat(login(loginWith(SECRET), "--context", name).exitCode()).isZero();
     }
     assertThat(CliRun.of(environment, "context", "ls").out())
         .contains("* paris", "  berlin", "ak-alice")
@@ -153,8 +141,7 @@ class LoginTest extends WithCoordinator {
     environment = Map.of("HOME", home.toString(), "SEALIFT_DIR", "trial");
     String line = "still use SEALIFT_DIR, unless you add --context berlin";
 
-    assertThat(login(SECRET, "--access-key", "ak-alice", "--context", "berlin").out())
-        .contains(line);
+    assertThat(login(loginWith(SECRET), "--context", "berlin").out()).contains(line);
     assertThat(CliRun.of(environment, "context", "use", "berlin").out()).contains(line);
   }
 }

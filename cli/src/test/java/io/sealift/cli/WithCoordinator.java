@@ -3,6 +3,7 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.authority.LoginString;
 import io.sealift.client.ApiJson;
 import io.sealift.coordinator.api.MemoryCoordinator;
 import io.sealift.coordinator.decision.MemoryEngine;
@@ -68,6 +69,10 @@ public abstract class WithCoordinator {
         key.id(),
         "SEALIFT_ACCESS_KEY_SECRET",
         key.secret());
+  }
+
+  protected String loginWith(String secret) {
+    return new LoginString(proxy.endpoint(), new AccessKey(key.id(), secret), List.of()).text();
   }
 
   /** Runs a command. Each space separates two arguments. */

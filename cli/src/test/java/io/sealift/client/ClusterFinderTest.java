@@ -138,7 +138,10 @@ class ClusterFinderTest {
     assertThatThrownBy(this::found)
         .isInstanceOf(CommandFailure.class)
         .hasMessageContainingAll(
-            "no cluster found", "to start one: sealift up", "--dir or SEALIFT_DIR", "'login URL'");
+            "no cluster found",
+            "to start one: sealift up",
+            "--dir or SEALIFT_DIR",
+            "'login' or SEALIFT_LOGIN");
   }
 
   @Test

@@ -122,8 +122,11 @@ public final class AccountApi {
 
   /**
    * @param accessKeySecret returned only in this response
+   * @param login the address, the cluster's certificate and this key as one secret, for
+   *     SEALIFT_LOGIN; absent without the setting authority.join-url
    */
-  public record NewAccessKey(String accountId, String accessKeyId, String accessKeySecret) {
+  public record NewAccessKey(
+      String accountId, String accessKeyId, String accessKeySecret, Optional<String> login) {
     @Override
     public String toString() {
       return "NewAccessKey[" + accessKeyId + "]";

@@ -27,7 +27,7 @@ public final class Redaction {
 
   private static final int MAX_FILE_BYTES = 64 << 10;
   private static final String WORDS =
-      "secret|passw|passphrase|token|credential|signature|jaas|cookie|authorization|(?:api|private|keystore).?key";
+      "secret|passw|passphrase|token|credential|signature|jaas|cookie|authorization|(?:api|private|keystore).?key|sealift_login";
   private static final Pattern SECRET_NAME = Pattern.compile("(?i)" + WORDS);
   private static final Pattern NAMES_A_FILE = Pattern.compile("(?i).*(file|directory)");
   private static final Pattern URL_PASSWORD = Pattern.compile(":(?!//)(\\S+)@");
@@ -44,7 +44,7 @@ public final class Redaction {
               "(?i)((?:" + WORDS + ")[\\w-]{0,20}+(?<!file)(?:=|\": ?))(?:\"[^\"]*\"|\\S+)",
               "(?i)(\\b(?:x-[\\w-]{1,20}-token|cookie): )\\S+",
               // Our tokens and the recovery key, and those of Vault and AWS.
-              "()\\b(?:sl1\\.|slr1-|sealift(?:-session|-link)?1\\.|hv[sbr]\\.|A[KS]IA)[^\\s\"]{12,}",
+              "()\\b(?:sl1\\.|slr1-|sealift(?:-session|-link|-login)?1\\.|hv[sbr]\\.|A[KS]IA)[^\\s\"]{12,}",
               // Access keys' secrets, tickets and drawn passwords. Ids are shorter, and a digest is
               // a small loss.
               "()(?<![\\w+/-])(?=[\\w+/-]{0,40}[A-Z])(?:[\\w+-][\\w+/-]{39,}+=*|/[\\w+/]{42}=)",

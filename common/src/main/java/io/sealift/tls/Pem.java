@@ -2,6 +2,7 @@ package io.sealift.tls;
 
 import io.sealift.file.Directories;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -50,14 +51,21 @@ public final class Pem {
   /** Returns the certificates as text, one after the other. */
   public static String of(Collection<X509Certificate> certificates) {
     StringBuilder text = new StringBuilder();
+    certificates.forEach(each -> text.append(block("CERTIFICATE", toDer(List.of(each)))));
+    return text.toString();
+  }
+
+  /** Returns the bytes of the certificates, one after the other. */
+  public static byte[] toDer(List<X509Certificate> certificates) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try {
       for (X509Certificate certificate : certificates) {
-        text.append(block("CERTIFICATE", certificate.getEncoded()));
+        bytes.writeBytes(certificate.getEncoded());
       }
     } catch (CertificateException e) {
       throw new IllegalStateException("cannot encode a certificate", e);
     }
-    return text.toString();
+    return bytes.toByteArray();
   }
 
   /**
@@ -89,16 +97,22 @@ public final class Pem {
    * @param source names the text in messages
    */
   public static List<X509Certificate> certificates(String source, String text) throws IOException {
+    List<X509Certificate> certificates = fromDer(source, blocks(text));
+    if (certificates.isEmpty()) {
+      throw new IOException("%s: has no certificate".formatted(source));
+    }
+    return certificates;
+  }
+
+  /** Reads the result of {@link #toDer}, or blocks of PEM. There may be none. */
+  public static List<X509Certificate> fromDer(String source, byte[] bytes) throws IOException {
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
       List<X509Certificate> certificates = new ArrayList<>();
-      for (Certificate found :
-          factory.generateCertificates(new ByteArrayInputStream(blocks(text)))) {
+      for (Certificate found : factory.generateCertificates(new ByteArrayInputStream(bytes))) {
         certificates.add((X509Certificate) found);
       }
-      if (certificates.isEmpty()) {
-        throw new IOException("%s: has no certificate".formatted(source));
-      }
+
       return List.copyOf(certificates);
     } catch (CertificateException e) {
       throw new IOException("%s: is not a PEM file of certificates".formatted(source), e);

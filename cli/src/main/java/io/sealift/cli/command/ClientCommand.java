@@ -4,6 +4,7 @@ import io.sealift.api.AccountApi;
 import io.sealift.api.AccountApi.SessionJson;
 import io.sealift.api.AccountRole;
 import io.sealift.client.ApiClient;
+import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.ClusterSource;
 import io.sealift.client.report.CommandFailure;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Mixin;
 public abstract class ClientCommand extends TerminalCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
-  private ClusterSource clusterSource = new ClusterSource.Environment();
+  private ClusterSource clusterSource = new ClusterSource.Environment(ClientSettings.ENDPOINT);
   private URI console = URI.create("");
   private Optional<ApiClient> api = Optional.empty();
 

@@ -1,5 +1,6 @@
 package io.sealift.cli.command;
 
+import io.sealift.authority.LoginString;
 import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.RestFailure;
 import io.sealift.client.download.Address;
@@ -19,6 +20,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
 
@@ -56,6 +58,9 @@ public final class CommandFailures
   @Override
   public int handleParseException(CommandLine.ParameterException problem, String[] args) {
     CommandLine command = problem.getCommandLine();
+    if (refusesLogin(command, List.of(args))) {
+      return ExitCode.USAGE.value();
+    }
     print(command.getErr(), Address.withoutSecrets(message(problem), args));
     if (problem instanceof CommandLine.UnmatchedArgumentException unmatched) {
       nearest(unmatched)
@@ -69,6 +74,18 @@ public final class CommandFailures
     }
     print(command.getErr(), "try '%s --help'".formatted(command.getCommandSpec().qualifiedName()));
     return ExitCode.USAGE.value();
+  }
+
+  /** Prints a refusal if an argument has a login. Any other message might quote the argument. */
+  public static boolean refusesLogin(CommandLine command, List<String> arguments) {
+    boolean hasLogin = arguments.stream().anyMatch(LoginString::occursIn);
+    if (hasLogin) {
+      print(
+          command.getErr(),
+          "a login must not be an argument, because other users and the shell's history see"
+              + " it: paste it when 'sealift login' asks, or set SEALIFT_LOGIN");
+    }
+    return hasLogin;
   }
 
   private static String message(CommandLine.ParameterException problem) {

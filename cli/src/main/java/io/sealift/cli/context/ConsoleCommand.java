@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,10 +39,16 @@ public final class ConsoleCommand extends ClientCommand {
         "%s this link within two minutes. It signs you in as %s, once."
             .formatted(
                 isOpening ? "If no browser shows the console, open" : "Open", answer.accountId()));
-    client
-        .authorities()
-        .filter(any -> link.getScheme().equals("https"))
-        .ifPresent(file -> note("Your browser warns until it trusts %s.".formatted(file)));
+    if (client.settings().hasAuthorities() && link.getScheme().equals("https")) {
+      note(
+          "Your browser warns until it trusts %s."
+              .formatted(
+                  client
+                      .settings()
+                      .authorities()
+                      .map(Path::toString)
+                      .orElse("the cluster's ca.pem")));
+    }
     printout.line(link.toString());
     printout.result(new Link(answer.accountId(), answer.expiresAt(), link.toString()));
   }

@@ -35,7 +35,7 @@ public final class ContextList extends Subcommand {
             });
     printout.result(Map.of("contexts", entries));
     if (rows.isEmpty()) {
-      printout.line("No saved clusters. To save one: " + program().command("login", "URL"));
+      printout.line("No saved clusters. To save one: " + program().command("login"));
     } else {
       printout.table(List.of("  CONTEXT", "ADDRESS", "ACCESS KEY"), rows);
     }

@@ -22,7 +22,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLSocketFactory;
@@ -39,26 +38,25 @@ import picocli.CommandLine.Parameters;
     name = "login",
     description = {
       "Save the address and access key of a cluster.",
+      "Paste the login from 'account key-create' when asked, or send it to standard input.",
       "Commands use this cluster from now on."
     })
 public final class LoginCommand extends Subcommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final int MAX_INPUT_BYTES = 64 << 10;
 
-  @Parameters(paramLabel = "URL", description = "A coordinator's address, as https://host:8080.")
-  private String url = "";
-
-  @Option(
-      names = "--access-key",
-      paramLabel = "ID",
+  @Parameters(
+      paramLabel = "URL",
+      arity = "0..1",
       description =
-          "The access key's id. Without it, 'login' asks for it, or reads it from standard input.")
-  private @Nullable String accessKeyId;
+          "Use this address, and take only the key from the input: a login, or a file like"
+              + " administrator.env.")
+  private @Nullable String url;
 
   @Option(
       names = "--ca",
       paramLabel = "FILE",
-      description = "The cluster's ca.pem, to trust the certificate of an https address.")
+      description = "The cluster's ca.pem, for URL or in place of the login's certificate.")
   private String authorities = "";
 
   @Option(
@@ -72,15 +70,10 @@ public final class LoginCommand extends Subcommand {
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
-    URI endpoint = ClientSettings.endpoint("URL", url);
+
     SavedContexts contexts = SavedContexts.of(environment());
-    String ca =
-        authorities.isBlank()
-            ? environment().getOrDefault(ClientSettings.AUTHORITIES, "")
-            : authorities;
-    Optional<Path> trusted = ClientSettings.authorities("--ca", ca);
-    requireServer(endpoint, trusted);
-    ClientSettings settings = new ClientSettings(endpoint, accessKey(), trusted);
+    ClientSettings settings = settings();
+    URI endpoint = settings.endpoint();
     SavedSites sites =
         new SavedSites(
             new ApiClient(settings, TIMEOUT, note -> {}).withProxyOf(environment()), environment());
@@ -108,6 +101,32 @@ public final class LoginCommand extends Subcommand {
                     .formatted(id)));
   }
 
+  private ClientSettings settings() throws IOException, InterruptedException, CommandFailure {
+    String ca =
+        authorities.isBlank()
+            ? environment().getOrDefault(ClientSettings.AUTHORITIES, "")
+            : authorities;
+    Optional<Path> trusted = ClientSettings.authorities("--ca", ca);
+    if (url == null) {
+      ClientSettings login = ClientSettings.ofLogin("the input", secretInput());
+      if (login.hasAuthorities() && trusted.isPresent() && authorities.isBlank()) {
+        throw CommandFailure.usage("this login has the cluster's certificate: unset SEALIFT_CA");
+      }
+      return trusted.isEmpty()
+          ? login
+          : new ClientSettings(login.endpoint(), login.accessKey(), trusted);
+    }
+    URI endpoint = ClientSettings.endpoint("URL", url);
+    requireServer(endpoint, trusted);
+    String text = secretInput();
+    Map<String, String> file = ClusterFinder.read(text);
+    AccessKey key =
+        file.containsKey(ClientSettings.ACCESS_KEY_SECRET)
+            ? ClientSettings.accessKey(file)
+            : ClientSettings.ofLogin("the input", text).accessKey();
+    return new ClientSettings(endpoint, key, trusted);
+  }
+
   /** Checks the address before the user types a secret. */
   private void requireServer(URI endpoint, Optional<Path> trusted)
       throws IOException, InterruptedException {
@@ -130,37 +149,12 @@ public final class LoginCommand extends Subcommand {
 
   // The launcher sets jdk.console, so that newer Javas return null without a terminal, too.
   @SuppressWarnings("SystemConsoleNull")
-  private AccessKey accessKey() throws IOException, CommandFailure {
+  private String secretInput() throws IOException {
     @Nullable Console console = System.console();
-    return console == null ? fromInput() : fromTerminal(console);
-  }
-
-  private AccessKey fromTerminal(Console console) throws CommandFailure {
-    String id = accessKeyId == null ? console.readLine("Access key ID: ") : accessKeyId;
-    char @Nullable [] secret = console.readPassword("Access key secret (not shown): ");
-    return given(id, secret == null ? "" : new String(secret));
-  }
-
-  /** Reads a secret, or a file like {@code administrator.env} with the id and the secret. */
-  private AccessKey fromInput() throws IOException, CommandFailure {
-    String text = new String(readInput(MAX_INPUT_BYTES), StandardCharsets.UTF_8);
-    Map<String, String> variables = new HashMap<>(ClusterFinder.read(text));
-    if (variables.containsKey(ClientSettings.ACCESS_KEY_SECRET)) {
-      if (accessKeyId != null) {
-        variables.put(ClientSettings.ACCESS_KEY_ID, accessKeyId);
-      }
-      return ClientSettings.accessKey(variables);
+    if (console == null) {
+      return new String(readInput(MAX_INPUT_BYTES), StandardCharsets.UTF_8);
     }
-    return given(accessKeyId, text);
-  }
-
-  private static AccessKey given(@Nullable String id, String secret) throws CommandFailure {
-    if (id == null || id.isBlank()) {
-      throw CommandFailure.usage("--access-key: name the access key's id");
-    }
-    if (secret.isBlank()) {
-      throw CommandFailure.usage("no secret: type it at the prompt, or send it to standard input");
-    }
-    return new AccessKey(id.strip(), secret.strip());
+    char @Nullable [] pasted = console.readPassword("Paste the login (not shown): ");
+    return pasted == null ? "" : new String(pasted);
   }
 }

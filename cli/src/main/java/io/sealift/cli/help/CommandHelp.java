@@ -30,6 +30,7 @@ public final class CommandHelp {
 
   private static Map<String, String> variables() {
     Map<String, String> variables = new LinkedHashMap<>();
+    variables.put(ClientSettings.LOGIN, "A whole login, from 'account key-create'.");
     variables.put(ClientSettings.DIRECTORY, "Directory of a cluster, like --dir.");
     variables.put(ClientSettings.ENDPOINT, "Address of a coordinator.");
     variables.put(ClientSettings.ACCESS_KEY_ID, "Access key for that address.");

@@ -87,8 +87,9 @@ final class Examples {
           Map.entry(
               "login",
               List.of(
-                  "login https://coordinator:8080 --ca ca.pem",
-                  "login https://coordinator:8080 --ca ca.pem <host.env")),
+                  "login",
+                  "login <host.login",
+                  "login https://coordinator:8080 --ca ca.pem <administrator.env")),
           Map.entry("context", List.of("context list", "context use berlin")),
           Map.entry(
               "init certificates",

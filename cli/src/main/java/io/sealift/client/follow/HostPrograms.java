@@ -1,6 +1,7 @@
 package io.sealift.client.follow;
 
 import io.sealift.client.ApiJson;
+import io.sealift.client.ClientSettings;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -52,7 +53,10 @@ public record HostPrograms(Path directory, Map<String, String> environment) {
   }
 
   Output run(List<String> words) throws IOException, InterruptedException {
-    Process process = builder(words).start();
+    ProcessBuilder program = builder(words);
+    // Only a hook keeps them, because it may call Sealift.
+    program.environment().keySet().removeAll(ClientSettings.SECRETS);
+    Process process = program.start();
     // Not files: a rollback must also work on a full disk.
     PipeText out = new PipeText(process.getInputStream());
     PipeText errors = new PipeText(process.getErrorStream());

@@ -1,5 +1,6 @@
 package io.sealift.client.trust;
 
+import io.sealift.client.ClientSettings;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ShellWord;
 import io.sealift.file.Directories;
@@ -98,6 +99,7 @@ public final class SigningKey {
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().clear();
     builder.environment().putAll(environment);
+    builder.environment().keySet().removeAll(ClientSettings.SECRETS);
     Process process;
     try {
       process = builder.start();

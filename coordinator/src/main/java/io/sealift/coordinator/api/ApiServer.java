@@ -215,6 +215,7 @@ public final class ApiServer implements AutoCloseable {
             commands,
             services.accessKeys(),
             services.authenticator().lastUses(),
+            services.certificates().authority(),
             services.clock())
         .addTo(routes);
     new ResourceGroupsResource(services.ids()).addTo(routes);

@@ -1,12 +1,16 @@
 package io.sealift.coordinator.certificate;
 
 import io.sealift.authority.CertificateDirectory;
+import io.sealift.authority.LoginString;
 import io.sealift.authority.RoleCertificate;
 import io.sealift.config.ConfigKey;
 import io.sealift.config.ConfigType;
 import io.sealift.config.ConfigValues;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.Principals;
+import io.sealift.signature.AccessKey;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,8 +45,8 @@ public record AuthoritySettings(
       ConfigKey.optional(
           "authority.join-url",
           ConfigType.TEXT,
-          "Address of the API for `sealift join`, without a proxy that ends TLS. Default: the"
-              + " address that the administrator uses.");
+          "Address of the API for `sealift join` and new logins, without a proxy that ends TLS."
+              + " Default: the address that the administrator uses.");
 
   public static final ConfigKey<String> JOIN_KAFKA =
       ConfigKey.optional(
@@ -77,6 +81,19 @@ public record AuthoritySettings(
   public static Optional<Path> coordinatorIn(Path directory) {
     return Optional.of(directory.resolve(Principals.COORDINATOR).resolve(RoleCertificate.BOTH))
         .filter(Files::exists);
+  }
+
+  /** Empty if the coordinator does not know its address for other machines. */
+  public Optional<LoginString> login(AccessKey key, Instant now) {
+    return joinUrl.map(
+        url -> {
+          try {
+            return new LoginString(
+                url.contains("://") ? url : "https://" + url, key, at(now).authorities());
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
   }
 
   public CertificateDirectory at(Instant now) {

@@ -168,10 +168,10 @@ class HelpTest {
     Map<String, String> clone =
         Map.of("SEALIFT_COMMAND", "./sealift", "XDG_CONFIG_HOME", directory.toString());
 
-    assertThat(Program.run(clone, "context", "list").out()).contains(": ./sealift login URL");
+    assertThat(Program.run(clone, "context", "list").out()).contains(": ./sealift login");
     assertThat(Program.run(clone, "context", "use", "x").err())
         .startsWith("sealift: ")
-        .contains(": ./sealift login URL");
+        .contains(": ./sealift login");
   }
 
   @Test

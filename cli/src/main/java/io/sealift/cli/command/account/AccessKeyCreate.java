@@ -23,8 +23,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "key-create",
     description =
-        "Create another access key, such as one for a host or a CI job. Its secret is shown only"
-            + " once. Administrators only.")
+        "Create another access key, such as one for a host or a CI job. It is shown only once,"
+            + " as one line for SEALIFT_LOGIN or 'sealift login'. --json also has the id and the"
+            + " secret, for SDKs. Administrators only.")
 public final class AccessKeyCreate extends ClientCommand {
   @Parameters(paramLabel = "ACCOUNT", description = "The account's id.")
   private String accountId = "";
@@ -77,7 +78,8 @@ public final class AccessKeyCreate extends ClientCommand {
             unlessEmpty(images),
             expiry.seconds(),
             Optional.ofNullable(description));
-    AccountCreate.show(client.call(AccountApi.CREATE_ACCESS_KEY.of(account), request), printout);
+    var made = client.call(AccountApi.CREATE_ACCESS_KEY.of(account), request);
+    printout.result(made, NewLogin.print(made, client.settings(), printout, notes()));
     sites().await();
   }
 

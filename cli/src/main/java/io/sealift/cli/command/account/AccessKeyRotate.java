@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
     name = "key-rotate",
     description =
         "Replace an access key: create a new one with the same scope, and disable the old one. The"
-            + " new secret is shown only once. Administrators only.")
+            + " new login is shown only once. Administrators only.")
 public final class AccessKeyRotate extends AccessKeyAction {
   @Mixin private ExpiryOption expiry = new ExpiryOption();
 
@@ -36,14 +36,14 @@ public final class AccessKeyRotate extends AccessKeyAction {
     var disabling = AccountApi.DISABLE_ACCESS_KEY.of(account(), key());
     AccessKeyRequest successor = successor(client);
     NewAccessKey made = client.call(AccountApi.CREATE_ACCESS_KEY.of(account()), successor);
-    AccountCreate.printVariables(made, printout);
+    Map<String, String> login = NewLogin.print(made, client.settings(), printout, notes());
     Map<String, Object> behind = Map.of();
     try {
       client.call(disabling, new DisableRequest(Optional.of(made.accessKeyId())));
       behind = sitesBehind(successor.regions().orElse(List.of()));
     } finally {
       // The secret is shown only once, so no failure may hide it.
-      printout.result(made, behind);
+      printout.result(made, login, behind);
     }
   }
 

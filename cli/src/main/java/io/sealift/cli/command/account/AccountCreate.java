@@ -5,9 +5,7 @@ import io.sealift.api.AccountApi.NewAccessKey;
 import io.sealift.api.AccountApi.NewAccount;
 import io.sealift.api.AccountRole;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
-import io.sealift.client.ClientSettings;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -18,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "create",
     description =
-        "Create an account. The secret of its access key is shown only once. Administrators only.")
+        "Create an account. The login with its access key is shown only once. Administrators only.")
 public final class AccountCreate extends ClientCommand {
   @Parameters(paramLabel = "ACCOUNT", description = "The account's id.")
   private String accountId = "";
@@ -33,21 +31,9 @@ public final class AccountCreate extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException {
-    show(
-        client.call(AccountApi.CREATE_ACCOUNT, new NewAccount(accountId, Optional.of(role))),
-        printout);
+    NewAccessKey made =
+        client.call(AccountApi.CREATE_ACCOUNT, new NewAccount(accountId, Optional.of(role)));
+    printout.result(made, NewLogin.print(made, client.settings(), printout, notes()));
     sites().await();
-  }
-
-  /** Prints a new access key as environment variables. */
-  static void show(NewAccessKey made, Printout printout) {
-    printout.result(made);
-    printVariables(made, printout);
-  }
-
-  static void printVariables(NewAccessKey made, Printout printout) {
-
-    printout.line(ClientSettings.ACCESS_KEY_ID + "=" + made.accessKeyId());
-    printout.line(ClientSettings.ACCESS_KEY_SECRET + "=" + made.accessKeySecret());
   }
 }

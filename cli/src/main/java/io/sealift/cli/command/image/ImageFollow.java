@@ -259,7 +259,7 @@ public final class ImageFollow extends ClientCommand {
     if (isLogin) {
       command.add("--context=" + contextName().orElseThrow());
     }
-    var cluster = new ClientSettings(client.endpoint(), client.accessKey(), client.authorities());
+    ClientSettings cluster = client.settings();
     String log = "journalctl -u " + FollowTimers.unit(entry);
     onEarlyEnd("the template is there, but the timer does not work; see why with: " + log);
     FollowTimers.install(entry, programs, command, isLogin ? Map.of() : cluster.variables());

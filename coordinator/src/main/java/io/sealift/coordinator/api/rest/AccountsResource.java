@@ -14,6 +14,7 @@ import io.sealift.api.AccountRole;
 import io.sealift.api.KeyPermission;
 import io.sealift.api.Open;
 import io.sealift.api.RefusedException;
+import io.sealift.authority.LoginString;
 import io.sealift.coordinator.account.AccessKeyMint;
 import io.sealift.coordinator.account.LastUses;
 import io.sealift.coordinator.account.Permissions;
@@ -22,6 +23,7 @@ import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.RouteHandler;
 import io.sealift.coordinator.api.http.Routes;
+import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.coordinator.command.AccountCommand.AddAccessKey;
 import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
 import io.sealift.coordinator.command.AccountCommand.CreateAccount;
@@ -37,6 +39,7 @@ import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
+import io.sealift.signature.AccessKey;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -53,6 +56,7 @@ public record AccountsResource(
     Commands commands,
     AccessKeyMint mint,
     LastUses lastUses,
+    Optional<AuthoritySettings> authority,
     InstantSource clock) {
   private static final String ACCOUNT = "accountId";
   private static final String KEY = "accessKeyId";
@@ -102,17 +106,23 @@ public record AccountsResource(
     Permissions.requireNoLater(call.identity(), Optional.empty());
     NewAccount body = call.body(NewAccount.class);
     AccessKeyMint.Minted minted = mint.mint();
+    NewAccessKey shown = shown(body.accountId(), minted.key());
     return commands.send(
         call,
         new CreateAccount(
             body.accountId(),
             body.role().orElse(AccountRole.OPERATOR),
             new NewKey(minted.key().id(), minted.sealedSecret())),
-        account -> Response.ok(shown(account, minted)));
+        account -> Response.ok(shown));
   }
 
-  private static NewAccessKey shown(String account, AccessKeyMint.Minted minted) {
-    return new NewAccessKey(account, minted.key().id(), minted.key().secret());
+  /** Comes before the key is saved, so that a failure leaves no key whose secret nobody has. */
+  private NewAccessKey shown(String account, AccessKey key) {
+    return new NewAccessKey(
+        account,
+        key.id(),
+        key.secret(),
+        authority.flatMap(own -> own.login(key, clock.instant())).map(LoginString::text));
   }
 
   private CompletionStage<Response> createAccessKey(Call call) {
@@ -131,6 +141,7 @@ public record AccountsResource(
     expiresAt.ifPresent(at -> call.audit().sets("expires", at));
     String account = call.id(ACCOUNT, text -> text);
     AccessKeyMint.Minted minted = mint.mint();
+    NewAccessKey shown = shown(account, minted.key());
     return commands.send(
         call,
         new AddAccessKey(
@@ -139,7 +150,7 @@ public record AccountsResource(
             scope(body),
             expiresAt,
             body.description()),
-        key -> Response.ok(shown(account, minted)));
+        key -> Response.ok(shown));
   }
 
   private static Optional<AccessScope> scope(AccessKeyRequest body) {

@@ -2,7 +2,7 @@
 import { html, useState } from '../html.js';
 import { api } from '../api.js';
 import { t } from '../texts.js';
-import { Alert, CommandBlock, failureText, Field, Heading, Icon, Loading, State, When } from '../parts/basics.js';
+import { Alert, CommandBlock, CopyButton, failureText, Field, Heading, Icon, Loading, State, When } from '../parts/basics.js';
 import { Asking, Dialog } from '../parts/dialog.js';
 import { Menu } from '../parts/menu.js';
 import { usePolled } from '../parts/polled.js';
@@ -107,8 +107,11 @@ const Create = ({ onClose, onCreate }) => html`<${Asking} title=${t('accounts.cr
 /** Shows a new secret. The API returns it only once. */
 const Secret = ({ made, onClose }) => html`<${Dialog} title=${t('accounts.secret', { account: made.accountId })} onClose=${onClose}><div>
   <${Alert} kind="warn">${t('accounts.secret.once')}<//>
+  ${made.login && html`<${Field} id="made-login" label=${t('accounts.secret.login')}><div class="row">
+    <input id="made-login" readonly value=${made.login} /><${CopyButton} text=${made.login} label=${t('accounts.secret.copy')} /></div><//>
+    <p class="hint">${t('accounts.secret.parts')}</p>`}
   <${Field} id="made-id" label=${t('signin.keyId')}><input id="made-id" readonly value=${made.accessKeyId} /><//>
   <${Field} id="made-secret" label=${t('signin.secret')}><input id="made-secret" readonly value=${made.accessKeySecret} /><//>
-  <p class="hint">${t('accounts.secret.variables')}</p>
-  <${CommandBlock} lines=${[`SEALIFT_ACCESS_KEY_ID=${made.accessKeyId}`, `SEALIFT_ACCESS_KEY_SECRET=${made.accessKeySecret}`]} />
+  ${!made.login && html`<p class="hint">${t('accounts.secret.variables')}</p>
+  <${CommandBlock} lines=${[`SEALIFT_ACCESS_KEY_ID=${made.accessKeyId}`, `SEALIFT_ACCESS_KEY_SECRET=${made.accessKeySecret}`]} />`}
   <footer><button type="button" class="primary" onClick=${onClose}>${t('accounts.secret.kept')}</button></footer></div><//>`;

@@ -80,7 +80,7 @@ function copyText(text, code) {
 }
 
 /** Copies a text. The first element beside the button must show it. */
-function CopyButton({ text, label }) {
+export function CopyButton({ text, label }) {
   const [copied, setCopied] = useState(false);
   const copy = async (event) => {
     await copyText(text, event.currentTarget.parentElement.firstElementChild);
@@ -121,7 +121,6 @@ const words = (line) => line.split(/ (?=-)|(?<! --\S+) /).map((word, i) => html`
 
 // No other computer reaches this address.
 const isLocal = /^(localhost|127\.|\[::1])/.test(location.hostname);
-const isSecure = location.protocol === 'https:';
 
 /** Commands that work in a terminal exactly as shown, with a button that copies them. */
 export const CommandBlock = ({ lines }) => html`<div class="commands"><pre tabindex="0"><code>${lines.map((line) => html`<span class="command">${words(line)}</span>`)}</code></pre>
@@ -134,6 +133,6 @@ export const quoted = (word) => (/^[\w./:=,-]+$/.test(word) ? word : `'${word.re
 export const Remedy = ({ purpose, command, arguments: values }) => html`<div class="remedy"><span class="purpose">${purpose}:</span>
   <${CommandBlock} lines=${[['sealift', ...command.split(' '), ...values].map(quoted).join(' ')]} /></div>`;
 
-export const LoginHint = () => !isLocal && html`<p class="hint">${t('commands.login')} <code>sealift login ${location.origin}${isSecure && ' --ca ca.pem'}</code>${isSecure && html`<br />${t('commands.ca')}`}</p>`;
+export const LoginHint = () => !isLocal && html`<p class="hint">${t('commands.login')} <code>sealift login</code><br />${t('commands.paste')}</p>`;
 
 export const Commands = ({ lines }) => html`<${CommandBlock} lines=${lines} /><${LoginHint} />`;

@@ -157,6 +157,7 @@ public final class DoctorCommand extends Subcommand {
       return Stream.of(
                   ClientSettings.DIRECTORY, ClientSettings.ENDPOINT, ClientSettings.ACCESS_KEY_ID)
               .anyMatch(name -> !environment().getOrDefault(name, "").isBlank())
+          || environment().containsKey(ClientSettings.LOGIN)
           || SavedContexts.of(environment()).current().isPresent();
     } catch (CommandFailure e) {
       // The check of the login names the damage.

@@ -103,14 +103,15 @@ record LoginChecks(
     } catch (IOException e) {
       boolean hasProxy = dialer.ways().get(0).proxy().isPresent();
       boolean lacksName = String.valueOf(e.getMessage()).contains("No subject alternative");
-      if ((ApiClient.isUntrusted(e) || lacksName)
-          && (hasProxy || settings.authorities().isEmpty())) {
+      if ((ApiClient.isUntrusted(e) || lacksName) && (hasProxy || !settings.hasAuthorities())) {
         return List.of(
             CheckResult.failed(
                 "certificate",
                 "this machine does not trust the certificate at " + dialer.endpoint(),
-                "name the cluster's ca.pem in SEALIFT_CA, and exempt the address from TLS"
-                    + " inspection"));
+                (settings.certificates().isEmpty()
+                        ? "name the cluster's ca.pem in SEALIFT_CA"
+                        : "get a new login if the cluster has a new authority")
+                    + ", and exempt the address from TLS inspection"));
       }
       return hasProxy
           ? List.of(NetworkChecks.refusedByProxy("the API", e))

@@ -181,6 +181,7 @@ public final class DemoCommand extends Subcommand {
     // Without these, the commands save no sites among the user's logins.
     client.keySet().removeAll(List.of("HOME", "XDG_CONFIG_HOME"));
     client.remove(ClientSettings.DIRECTORY);
+    client.remove(ClientSettings.LOGIN);
     client.put(ClientSettings.ENDPOINT, cluster.endpoint());
     client.put(ClientSettings.ACCESS_KEY_ID, cluster.administratorKey().id());
     client.put(ClientSettings.ACCESS_KEY_SECRET, cluster.administratorKey().secret());

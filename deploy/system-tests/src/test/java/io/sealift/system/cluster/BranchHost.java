@@ -2,6 +2,7 @@ package io.sealift.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.authority.LoginString;
 import io.sealift.signature.AccessKey;
 import io.sealift.system.process.DiskImages;
 import io.sealift.system.process.SealiftProcess;
@@ -16,7 +17,7 @@ import java.util.Map;
 record BranchHost(Path home, AccessKey key) {
   static BranchHost logIn(Path home, String endpoint, AccessKey key) {
     BranchHost host = new BranchHost(home, key);
-    Terminal.runHere(host.environment(), key.secret(), "login", endpoint, "--access-key", key.id())
+    Terminal.runHere(host.environment(), new LoginString(endpoint, key, List.of()).text(), "login")
         .succeeded();
     return host;
   }

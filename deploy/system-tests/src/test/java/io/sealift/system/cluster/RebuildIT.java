@@ -67,8 +67,8 @@ class RebuildIT {
   /** Returns a terminal with the access key that the command prints. */
   private Terminal user(ClusterClient client, String command) throws IOException {
     Workplace administrator = new Workplace(work, client.environment());
-    administrator.run(command + " >user.env");
-    return new Terminal(work, administrator.withFile(work.resolve("user.env")).environment());
+    administrator.run(command + " >user.login");
+    return new Terminal(work, administrator.withLogin(work.resolve("user.login")).environment());
   }
 
   /** The manual's commands, from the step at which the cluster runs again. */

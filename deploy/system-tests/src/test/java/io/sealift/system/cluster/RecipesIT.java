@@ -20,7 +20,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -53,10 +52,10 @@ class RecipesIT {
     kafka = cluster.kafka();
     this.cluster = cluster;
     Workplace administrator = new Workplace(work, cluster.client().environment());
-    administrator.run(List.of("sealift account create images > owner.env"));
+    administrator.run(List.of("sealift account create images > owner.login"));
     administrator.run(PageCommands.of(FROM_CI, "Prepare the runner"));
-    owner = new Terminal(work, administrator.withFile(work.resolve("owner.env")).environment());
-    pushKey = administrator.withFile(work.resolve("ci.env")).environment();
+    owner = new Terminal(work, administrator.withLogin(work.resolve("owner.login")).environment());
+    pushKey = administrator.withLogin(work.resolve("ci.login")).environment();
     owner.here(
         "image",
         "import",
@@ -95,8 +94,6 @@ class RecipesIT {
   @Test
   void theStepsForGitHubReleaseAVersion(@TempDir Path directory) throws IOException {
     Path disk = ownBuild(directory, 2);
-    Map<String, String> settings = new HashMap<>(pushKey);
-    settings.put("SEALIFT_CA_PEM", Files.readString(Path.of(settings.remove("SEALIFT_CA"))));
 
     for (JsonNode step : yaml("GitHub Actions").requiredAt("/jobs/image/steps")) {
       Workplace runner = new Workplace(directory, Map.of("GITHUB_SHA", "a".repeat(40)));
@@ -106,7 +103,7 @@ class RecipesIT {
                 variable.getKey(),
                 EXPRESSION
                     .matcher(variable.getValue().asText())
-                    .replaceAll(name -> Objects.requireNonNull(settings.get(name.group(1)))));
+                    .replaceAll(name -> Objects.requireNonNull(pushKey.get(name.group(1)))));
       }
       runner.run(List.of(step.path("run").asText()));
     }

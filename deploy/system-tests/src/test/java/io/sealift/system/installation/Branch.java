@@ -61,12 +61,14 @@ final class Branch {
 
   static void serveImages(Machine shop) {
     shop.run(
-        "install -m 644 /etc/sealift/tls/agent/ca.pem /etc/sealift/ca.pem",
-        "cat /mnt/host.env - >>/etc/sealift/serve.env <<END",
-        "SEALIFT_ENDPOINT=https://north.example:8080",
-        "SEALIFT_CA=/etc/sealift/ca.pem",
-        "END",
+        "echo SEALIFT_LOGIN=$(cat /mnt/host.env) >>/etc/sealift/serve.env",
         "systemctl enable --now " + SERVE);
+  }
+
+  /** Returns shell code for the id of the access key in a file with a login. */
+  static String keyIn(String file) {
+    return "$(cut -d. -f2 %s | cut -c9-128 | basenc -d --base64url | sed -n 1p | cut -d' ' -f2)"
+        .formatted(file);
   }
 
   private static List<String> recipe() throws IOException {
@@ -158,10 +160,7 @@ final class Branch {
   }
 
   void disableTheKeyOfTheHost() {
-    assertThat(
-            office.run(
-                ". /mnt/host.env",
-                "sealift account key-disable administrator $SEALIFT_ACCESS_KEY_ID"))
+    assertThat(office.run("sealift account key-disable administrator " + keyIn("/mnt/host.env")))
         .contains("site shop may still accept access key");
     awaitWarning();
     shop.run(CLOCK, DISK_KEY);

@@ -45,7 +45,7 @@ class FollowIT {
       """
       apt install /mnt/sealift*.deb
       sealift server init --host north.example --region north
-      sealift account key-create administrator --allow pull --region north >/mnt/host.env
+      sealift account key-create administrator --allow pull --region north >/mnt/host.login
       install /mnt/platforms/qm /usr/local/bin; ln -s qm /usr/local/bin/pvesh
       PATH=/usr/local/bin:$PATH; qm imitate cluster; qm imitate storage files dir 1000; qm imitate pool golden
       cat >/etc/docker/registry/config.yml <<END
@@ -84,10 +84,7 @@ class FollowIT {
     Shell.run("cp", "-r", "src/test/resources/platforms", opened.shared().toString());
     machine = opened.start("north.example", Debian.withPlatforms(IS_LONG));
     machine.run(Machine.QUICK_START, SET_UP);
-    host(
-        "sealift login https://north.example:8080 --ca /etc/sealift/tls/agent/ca.pem"
-            + " </mnt/host.env",
-        IS_LONG ? "timeout 5m /mnt/platforms/start-glance" : "");
+    host("sealift login </mnt/host.login", IS_LONG ? "timeout 5m /mnt/platforms/start-glance" : "");
     release(1);
   }
 

@@ -58,9 +58,9 @@ class LostStateIT {
     for (String host : List.of("thief", "host")) {
       office()
           .run(
-              "sealift account key-create administrator --allow pull --region shop >/mnt/%s.env"
+              "sealift account key-create administrator --allow pull --region shop >/mnt/%s.login"
                   .formatted(host));
-      shop().run(as(host, LOGIN + "/mnt/%s.env".formatted(host)));
+      shop().run(as(host, "sealift login </mnt/%s.login".formatted(host)));
     }
     office().run(imports(1), "sealift image replicate web --to shop");
   }
@@ -164,7 +164,7 @@ class LostStateIT {
   }
 
   private static String keyOf(String host) {
-    return "$(. /mnt/%s.env; echo $SEALIFT_ACCESS_KEY_ID)".formatted(host);
+    return Branch.keyIn("/mnt/%s.login".formatted(host));
   }
 
   private static String as(String host, String command) {

@@ -49,8 +49,14 @@ class PublicCertificateIT {
           .contains("CERTIFICATE_UNUSABLE", "live.pem: there is no such file");
 
       URI api = sites.login().endpoint();
+      String login =
+          sites.terminal().here("account", "key-create", "administrator").path("login").asText();
       renew(live, api);
       renew(live, api);
+      Terminal.runHere(Map.of(ClientSettings.LOGIN, login), "", "region", "list").succeeded();
+      Map<String, String> host = Map.of("HOME", work.resolve("host").toString());
+      Terminal.runHere(host, login, "login").succeeded();
+      Terminal.runHere(host, "", "region", "list").succeeded();
 
       assertThat(sites.terminal().runHere("status", "--json").out())
           .contains("north")

@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -52,8 +51,8 @@ class TaskPagesIT {
 
   @Test
   void versions(@TempDir Path directory) throws IOException {
-    administrator.run(List.of("sealift account create weekly > weekly.env"));
-    Workplace user = user("weekly.env", directory);
+    administrator.run(List.of("sealift account create weekly > weekly.login"));
+    Workplace user = user("weekly.login", directory);
     List<String> weekly = commands("guides/versions.md", "");
     build(user, 1);
     user.run(weekly.subList(0, 2));
@@ -71,8 +70,8 @@ class TaskPagesIT {
 
   @Test
   void keys(@TempDir Path directory) throws IOException {
-    administrator.run(List.of("sealift account create keys > keys.env"));
-    Workplace user = user("keys.env", directory);
+    administrator.run(List.of("sealift account create keys > keys.login"));
+    Workplace user = user("keys.login", directory);
     Path disk = build(user, 5);
     user.run(List.of(IMPORT));
     user.run(commands("guides/keys.md", ""));
@@ -89,22 +88,19 @@ class TaskPagesIT {
   void access(@TempDir Path directory) throws IOException {
     List<String> keys = commands("guides/access.md", "");
     administrator.run(keys.subList(0, 3));
-    administrator.run(List.of("sealift account create partner > partner.env"));
-    Workplace owner = user("owner.env", directory);
+    administrator.run(List.of("sealift account create partner > partner.login"));
+    Workplace owner = user("owner.login", directory);
     build(owner, 3);
     owner.run(List.of(IMPORT.replace("north", "south"), "mv web.qcow2 built.qcow2"));
     String compare = "qemu-img compare web.qcow2 built.qcow2; rm web.qcow2";
-    Files.copy(administrator.directory().resolve("pve1.env"), directory.resolve("pve1.env"));
-    String login =
-        keys.get(3)
-            .replace(
-                "https://north.example:8080 --ca ca.pem",
-                Objects.requireNonNull(owner.environment().get("SEALIFT_ENDPOINT")));
-    new Workplace(directory, Map.of()).run(List.of(login, keys.get(4), compare));
+    Files.copy(administrator.directory().resolve("pve1.login"), directory.resolve("pve1.login"));
+
+    new Workplace(directory, Map.of())
+        .run(List.of(keys.get(3) + " <pve1.login", keys.get(4), compare));
 
     List<String> share = commands("guides/access.md", "Share an image");
     owner.run(share.subList(0, 1));
-    user("partner.env", directory).run(List.of(share.get(1), compare));
+    user("partner.login", directory).run(List.of(share.get(1), compare));
     administrator.run(commands("guides/access.md", "Quotas"));
 
     String job =
@@ -121,8 +117,8 @@ class TaskPagesIT {
 
   @Test
   void files(@TempDir Path directory) throws IOException {
-    administrator.run(List.of("sealift account create files > files.env"));
-    Workplace user = user("files.env", directory);
+    administrator.run(List.of("sealift account create files > files.login"));
+    Workplace user = user("files.login", directory);
     build(user, 4);
     user.run(commands("guides/files.md", "Describe the machine"));
     new Terminal(directory, user.environment())
@@ -260,11 +256,11 @@ class TaskPagesIT {
       assumeTrue(InstalledProgram.find(program).isPresent(), program + " is not installed");
     }
     Terminal user = ownerOfAnImage("shell", directory);
+    administrator.run(PageCommands.find("guides/clients.md", "key-create", "images", "shell"));
 
     String targets =
         administrator.run(
-            PageCommands.find(
-                    "guides/clients.md", "openssl dgst", ".sealift/client.env", "shell.env")
+            PageCommands.find("guides/clients.md", "openssl dgst", ".sealift/client.env", "sdk.env")
                 + "\necho $job >job");
 
     assertThat(targets).matches("south \\w+ \\d+ %\nwest \\w+ \\d+ %\n");
@@ -276,8 +272,8 @@ class TaskPagesIT {
 
   /** Creates an account, and imports {@code own.raw} as its image {@code web}. */
   private Terminal ownerOfAnImage(String account, Path directory) throws IOException {
-    administrator.run("sealift account create %1$s > %1$s.env".formatted(account));
-    Terminal owner = new Terminal(directory, user(account + ".env", directory).environment());
+    administrator.run("sealift account create %1$s > %1$s.login".formatted(account));
+    Terminal owner = new Terminal(directory, user(account + ".login", directory).environment());
     Path disk = DiskImages.write(directory.resolve("own.raw"), 12, account.hashCode());
     owner.here("image", "import", disk.toString(), "--region", "north", "--name", "web");
     return owner;
@@ -296,6 +292,6 @@ class TaskPagesIT {
 
   private Workplace user(String keyFile, Path directory) throws IOException {
     return new Workplace(directory, administrator.environment())
-        .withFile(administrator.directory().resolve(keyFile));
+        .withLogin(administrator.directory().resolve(keyFile));
   }
 }

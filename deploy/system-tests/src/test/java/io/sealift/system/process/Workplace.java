@@ -45,6 +45,13 @@ public record Workplace(Path directory, Map<String, String> environment) {
     return new Workplace(directory, more);
   }
 
+  /** Returns the same place with the login in this file, in place of its own. */
+  public Workplace withLogin(Path file) throws IOException {
+    Map<String, String> rest = new HashMap<>(environment);
+    rest.keySet().removeIf(name -> name.matches("SEALIFT_(DIR|ENDPOINT|CA|ACCESS_KEY_.*)"));
+    return new Workplace(directory, rest).with("SEALIFT_LOGIN", Files.readString(file).strip());
+  }
+
   /** Returns the same place with the variables of a file, such as an access key. */
   public Workplace withFile(Path file) throws IOException {
     Map<String, String> more = new HashMap<>(environment);

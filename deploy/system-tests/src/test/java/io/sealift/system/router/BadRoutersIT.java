@@ -31,9 +31,7 @@ class BadRoutersIT {
   private static final String GUEST_ROUTER = "router-runner";
   private static final String PUBLIC = "10.215.1.2";
   private static final String DEAD = "10.215.1.99";
-  private static final String LOGIN =
-      "sealift login https://north.example:8080 --ca ../north/site/tls/coordinator/ca.pem"
-          + " <../key.env";
+  private static final String LOGIN = "sealift login <../key.login";
   private static final String LOST = "the path loses large packets";
   private static final String OTHER = "another machine or program answers there";
 
@@ -45,7 +43,7 @@ class BadRoutersIT {
     routers = new Routers(work);
     routers.startOffice();
     routers.publish("web");
-    routers.office("account key-create administrator >../key.env");
+    routers.office("account key-create administrator >../key.login");
     routers.net("site", SHOP, 2);
     routers.net("narrow", SHOP, 1400);
     routers.net("resolve", SHOP, DEAD, PUBLIC);

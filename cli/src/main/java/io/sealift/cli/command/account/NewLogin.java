@@ -1,0 +1,88 @@
+package io.sealift.cli.command.account;
+
+import io.sealift.api.AccountApi.NewAccessKey;
+import io.sealift.authority.LoginString;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.report.Notes;
+import io.sealift.signature.AccessKey;
+import io.sealift.tls.Pem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+
+/** Hands out a new access key as one line on standard output. All advice goes to the notes. */
+final class NewLogin {
+  /** A terminal cuts a pasted line at 4,095 characters, and base64 adds a third. */
+  private static final int MAX_CERTIFICATE_BYTES = 2600;
+
+  private NewLogin() {}
+
+  /** Returns the login as a field for the result of {@code --json}. */
+  static Map<String, String> print(
+      NewAccessKey made, ClientSettings own, Printout printout, Notes notes) throws IOException {
+    protect(Path.of("/proc/self/fd/1"), notes);
+    LoginString login = choose(made, own, notes);
+    notes.accept(
+        "Created access key %s for %s. Its login is shown only once:"
+            .formatted(made.accessKeyId(), login.endpoint().replaceFirst("/$", "")));
+    printout.line(login.text());
+    notes.accept("Set it as SEALIFT_LOGIN in CI, or paste it into 'sealift login' on a host.");
+    notes.accept("SDKs and Kafka producers need an id and a secret: create their key with --json.");
+    if (isLocal(login.endpoint())) {
+      notes.accept("No other machine can reach this address.");
+    }
+    return Map.of("login", login.text());
+  }
+
+  /**
+   * Prefers the cluster's address for other machines. But only the caller knows the way through a
+   * proxy with a public certificate, or to a cluster that does not know its address.
+   */
+  static LoginString choose(NewAccessKey made, ClientSettings own, Notes notes) throws IOException {
+    String address = own.endpoint().toString();
+    if (made.login().isPresent()) {
+      LoginString offered = LoginString.parse(made.login().get());
+      boolean isPublic = address.startsWith("https:") && !own.hasAuthorities();
+      if (isLocal(address) || !(isPublic || isLocal(offered.endpoint()))) {
+        return offered;
+      }
+    }
+    List<X509Certificate> trusted = own.trusted();
+    if (Pem.toDer(trusted).length > MAX_CERTIFICATE_BYTES) {
+      notes.warn("your certificates do not fit into a login, so its user also needs SEALIFT_CA");
+      trusted = List.of();
+    }
+    return new LoginString(
+        address, new AccessKey(made.accessKeyId(), made.accessKeySecret()), trusted);
+  }
+
+  private static boolean isLocal(String url) {
+    return url.matches("https?://(localhost|127\\.[0-9.]+|\\[[0:]+1])([:/].*)?");
+  }
+
+  /**
+   * The shell creates the file of {@code >ci.login} for all to read. A file with content keeps its
+   * mode, because it may be a log that others need.
+   */
+  static void protect(Path output, Notes notes) {
+    try {
+      if (!Files.isRegularFile(output)) {
+        return;
+      }
+      if (Files.size(output) == 0) {
+        Files.setPosixFilePermissions(output, PosixFilePermissions.fromString("rw-------"));
+      } else if (Files.getPosixFilePermissions(output).contains(PosixFilePermission.OTHERS_READ)) {
+        notes.accept(
+            "All users can read the file that gets this secret: change it with chmod 600.");
+      }
+    } catch (IOException e) {
+      notes.warn("cannot make the output file private, so other users may read the secret");
+    }
+  }
+}
