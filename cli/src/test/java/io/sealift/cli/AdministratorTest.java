@@ -3,6 +3,7 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.api.MemoryCoordinator;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** An administrator sees and repairs the images and jobs of another account. */
@@ -42,7 +43,7 @@ final class AdministratorTest extends WithCoordinator {
     assertThat(run("image repair web:1 --account alice").out()).contains("no known damage");
     assertThat(json("image show web --account alice").toString()).contains("alice");
     json("image replicate web --to south --account alice");
-    assertEnded(run("image repair alice/web:1"), 3, "manage it as: web:1 --account alice");
+    assertEnded(run("image copy alice/web:1 --to west"), 3, "manage it as: web:1 --account alice");
     assertEnded(run("image show mail --account alice"), 3, "sealift image list --account alice");
 
     key = MemoryCoordinator.ALICE;
@@ -64,5 +65,24 @@ final class AdministratorTest extends WithCoordinator {
     assertThat(run("image list --account administrator").err()).contains("administrator");
     assertThat(run("image list --account administrator").exitCode()).isNotZero();
     assertThat(run("image list --account alice").exitCode()).isZero();
+  }
+
+  @Test
+  void theOwnerInANameNeedsNoOption() {
+    imported("web");
+    imported("web");
+    json("image share web bob");
+    key = MemoryCoordinator.BOB;
+    assertEnded(run("image rollback alice/web"), 4, "only the owner");
+    key = MemoryCoordinator.ADMINISTRATOR;
+    assertEnded(run("image withdraw web:2 alice/web:1"), 3, "no image");
+
+    assertThat(run("image rollback alice/web").out()).contains("latest is web:1");
+    for (String command :
+        List.of("show", "release", "pin", "unpin", "verify", "repair", "withdraw", "delete")) {
+      json("image %s alice/web:2".formatted(command));
+    }
+    json("image replicate alice/web --to south");
+    assertThat(run("image replicate alice/web --to west").err()).contains("south is no longer");
   }
 }

@@ -26,7 +26,6 @@ class ImageListTest extends WithCoordinator {
           imported("web");
         });
     engine.finish("west", 2);
-    String key = json("image show web:1 --region south").path("keyId").asText();
 
     assertThat(run("image list").out().lines())
         .containsExactly(
@@ -38,7 +37,8 @@ class ImageListTest extends WithCoordinator {
             "web is behind in south (2 versions), west (1 version)",
             "web:2 in south: key prod is disabled; give the rule another key, or enable this one:"
                 + " sealift key enable prod --region south",
-            "web:1 in south: its key is disabled; to enable it: sealift key enable " + key);
+            "web:1 in south: its key is disabled; to enable it: sealift key enable prod --region"
+                + " south");
   }
 
   @Test

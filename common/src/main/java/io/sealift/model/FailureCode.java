@@ -62,7 +62,7 @@ public enum FailureCode {
   NOT_AT_HUB(Cure.USER),
   /** The region's bandwidth calendar allows no transfers now. */
   BANDWIDTH_OFF(Cure.TIME),
-  /** The client of an import has sent nothing for a long time. */
+  /** The client of an import has stopped sending. */
   NO_DATA(Cure.USER),
   /** The agent does not know this message or format version. */
   UNSUPPORTED(Cure.USER),

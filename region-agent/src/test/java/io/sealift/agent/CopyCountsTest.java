@@ -165,4 +165,23 @@ class CopyCountsTest {
   private static SnapshotPlan plan(FakeCoordinator cluster, SourceSnapshot source) {
     return cluster.copyPlan(new SnapshotId("s-copy"), source);
   }
+
+  /** Prometheus misses the first increase of a series that has no earlier sample. */
+  @Test
+  void theFirstCopyAddsNoSeries() throws Exception {
+    try (FakeCoordinator cluster = new FakeCoordinator(directory)) {
+      var registries =
+          List.of(cluster.north.telemetry.registry(), cluster.south.telemetry.registry());
+      var before = registries.stream().flatMap(each -> each.getMeters().stream()).toList();
+
+      cluster.copied(
+          cluster.south, KeyReference.SERVICE, plan(cluster, imported(cluster)), receipts(cluster));
+
+      assertThat(registries.stream().flatMap(each -> each.getMeters().stream()))
+          .filteredOn(
+              meter -> meter.getId().getName().startsWith("sealift.") && !before.contains(meter))
+          .extracting(meter -> meter.getId().toString())
+          .isEmpty();
+    }
+  }
 }

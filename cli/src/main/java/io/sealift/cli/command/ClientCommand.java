@@ -3,6 +3,8 @@ package io.sealift.cli.command;
 import io.sealift.api.AccountApi;
 import io.sealift.api.AccountApi.SessionJson;
 import io.sealift.api.AccountRole;
+import io.sealift.api.ImageName;
+import io.sealift.api.Remedy;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.ClusterSource;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
 
@@ -21,9 +24,14 @@ import picocli.CommandLine.Mixin;
 public abstract class ClientCommand extends TerminalCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
+  /** Not {@code copy} or {@code follow}: with OWNER/NAME, they take a shared image for oneself. */
+  private static final String OWNERS_COMMANDS =
+      ".* image (replicate|rollback|withdraw|release|pin|unpin|verify|repair|delete)";
+
   private ClusterSource clusterSource = new ClusterSource.Environment();
   private URI console = URI.create("");
   private Optional<ApiClient> api = Optional.empty();
+  private Optional<ClusterFinder.Cluster> found = Optional.empty();
 
   @Mixin private ClientOptions options = new ClientOptions();
 
@@ -35,12 +43,45 @@ public abstract class ClientCommand extends TerminalCommand {
     ClusterFinder.Cluster cluster = options.cluster(environment(), this::note);
     clusterSource = cluster.source();
     console = cluster.console().resolve("console/");
+    found = Optional.of(cluster);
+    ApiClient client = newClient(cluster);
+    run(
+        spec().qualifiedName().matches(OWNERS_COMMANDS)
+            ? forNamedOwner(client).orElse(client)
+            : client);
+  }
+
+  private ApiClient newClient(ClusterFinder.Cluster cluster) {
     ApiClient client =
         new ApiClient(cluster.settings().forAccount(program().account()), TIMEOUT, this::note)
             .withProxyOf(environment())
             .unless(cluster.isStopped());
     api = Optional.of(client);
-    run(client);
+    return client;
+  }
+
+  /**
+   * Takes an administrator's OWNER/NAME as {@code --account OWNER}, and returns the client for
+   * that. All arguments must name that owner, so that a bare name never means another account's
+   * image.
+   */
+  protected final Optional<ApiClient> forNamedOwner(ApiClient client)
+      throws IOException, InterruptedException {
+    List<Optional<String>> owners =
+        spec().positionalParameters().stream()
+            .flatMap(parameter -> parameter.originalStringValues().stream())
+            .map(
+                text ->
+                    ImageName.parse(text)
+                        .flatMap(ImageName::account)
+                        .filter(ClientCommand::isAccount))
+            .distinct()
+            .toList();
+    if (owners.size() != 1 || owners.get(0).isEmpty() || overseer(client).isEmpty()) {
+      return Optional.empty();
+    }
+    spec().findOption(Remedy.ACCOUNT).setValue(owners.get(0).orElseThrow());
+    return Optional.of(newClient(found.orElseThrow()));
   }
 
   /** Returns the user's account, if the user is an administrator and has not named an account. */
@@ -86,5 +127,14 @@ public abstract class ClientCommand extends TerminalCommand {
   /** The address of the console. That of a trial has no TLS, so that no browser warns. */
   protected final URI consoleAddress() {
     return console;
+  }
+
+  private static boolean isAccount(String text) {
+    try {
+      var unused = new AccountId(text);
+      return true;
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
   }
 }

@@ -19,6 +19,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
 
@@ -39,8 +40,7 @@ public final class CommandFailures
   static int report(Exception problem, CommandLine command) {
     Optional<DataFormat.OtherFormatException> format = DataFormat.refusalIn(problem);
     if (format.isPresent()) {
-      print(command.getErr(), String.valueOf(format.get().getMessage()));
-      return ExitCode.REFUSED.value();
+      return report(ExitCode.REFUSED, String.valueOf(format.get().getMessage()), command);
     }
     ProgramName program = ProgramName.of(command.getCommandSpec());
     String message =
@@ -49,14 +49,25 @@ public final class CommandFailures
                 FieldNames.of(command.getParseResult()).describe(refusal.field(), refusal.reason()),
                 refusal.remedy())
             : message(problem, program);
+    return report(exitCode(problem), message, command);
+  }
+
+  private static int report(ExitCode code, String message, CommandLine command) {
     message.lines().forEach(line -> print(command.getErr(), line));
-    return exitCode(problem).value();
+    if (command.getCommand() instanceof Subcommand failed) {
+      failed.printout.failure(code, message);
+    }
+    return code.value();
   }
 
   @Override
   public int handleParseException(CommandLine.ParameterException problem, String[] args) {
     CommandLine command = problem.getCommandLine();
-    print(command.getErr(), Address.withoutSecrets(message(problem), args));
+    String message = Address.withoutSecrets(message(problem), args);
+    print(command.getErr(), message);
+    if (command.getCommand() instanceof Subcommand failed) {
+      failed.printout.usageFailure(List.of(args), message);
+    }
     if (problem instanceof CommandLine.UnmatchedArgumentException unmatched) {
       nearest(unmatched)
           .ifPresent(name -> print(command.getErr(), "did you mean %s?".formatted(name)));

@@ -41,6 +41,9 @@ public abstract class Subcommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException, CommandFailure {
     exitCode = ExitCode.DONE;
     run();
+    if (exitCode != ExitCode.DONE) {
+      printout.failure(exitCode, exitCode.meaning());
+    }
     return exitCode.value();
   }
 

@@ -1,9 +1,11 @@
 package io.sealift.cli.terminal;
 
 import io.sealift.client.ApiJson;
+import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.ForeignText;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntSupplier;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -21,6 +23,7 @@ public final class Printout {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command = CommandSpec.create();
 
+  private boolean hasPrinted;
   private IntSupplier columns = () -> Integer.MAX_VALUE;
 
   /** Makes tables fit this width. It is asked for only when a table is printed. */
@@ -48,6 +51,23 @@ public final class Printout {
     }
   }
 
+  /** With {@code --json}, prints a failure as the one object, unless a result came before it. */
+  public void failure(ExitCode code, String message) {
+    if (!hasPrinted) {
+      result(Map.of("error", new ErrorFields(code.value(), message)));
+    }
+  }
+
+  /**
+   * Like {@link #failure}, for a command line whose parsing may have ended before {@code --json}.
+   */
+  public void usageFailure(List<String> arguments, String message) {
+    asJson = arguments.contains("--json");
+    failure(ExitCode.USAGE, message);
+  }
+
+  private record ErrorFields(int exitCode, String message) {}
+
   /** Writes command lines that the user can paste. */
   public ProgramName program() {
     return ProgramName.of(command);
@@ -63,6 +83,7 @@ public final class Printout {
 
   private void print(String line) {
     PrintWriter out = command.commandLine().getOut();
+    hasPrinted = true;
     out.println(line);
     out.flush();
   }

@@ -4,6 +4,7 @@ import io.sealift.api.AccessScopeJson;
 import io.sealift.api.JobJson;
 import io.sealift.api.Open;
 import io.sealift.client.report.Amounts;
+import io.sealift.model.FailureCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -37,6 +38,11 @@ public final class Wording {
 
   /** A paused job still runs for the API, but not for people. */
   public static String state(JobJson job) {
+    if (job.targets().stream()
+        .flatMap(target -> target.waitingReason().stream())
+        .anyMatch(reason -> reason.code().is(FailureCode.NO_DATA))) {
+      return "waiting";
+    }
     return job.paused().orElse(false) ? "paused" : constant(job.state());
   }
 

@@ -24,7 +24,9 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.index.ImageIndex;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.StrictJson;
 import io.sealift.telemetry.MetricNames;
+import io.sealift.telemetry.TargetMetricNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -73,6 +75,19 @@ public final class ClusterGauges {
     for (RegionId region : view.regions()) {
       // The engine counts. Without a zero before it, monitoring would miss the first increase.
       registry.counter(MetricNames.DAMAGE_FOUND, "region", region.value());
+      registry.timer(MetricNames.QUEUE_WAIT, "region", region.value());
+      for (Class<?> end :
+          List.of(
+              TargetState.Available.class,
+              TargetState.CreateFailed.class,
+              TargetState.Cancelled.class)) {
+        registry.timer(
+            TargetMetricNames.DURATION,
+            "region",
+            region.value(),
+            "outcome",
+            StrictJson.nameOf(end));
+      }
       regions.add(region, now);
     }
     addAccounts(now);

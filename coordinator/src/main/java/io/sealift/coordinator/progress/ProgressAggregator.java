@@ -37,11 +37,20 @@ public final class ProgressAggregator {
   private static final int MAX_ENDED = 1_000;
   private static final int ALMOST = 99;
 
+  /** An agent reports an upload only while its client is connected. */
+  private static final Duration UPLOAD_CLOSED = Duration.ofSeconds(15);
+
+  /**
+   * A lost link closes no connection. This is longer, because a slow link needs time for a block.
+   */
+  private static final Duration UPLOAD_STUCK = Duration.ofMinutes(1);
+
   private static final class Entry {
     final Map<AttemptId, AttemptTrack> tracks = new HashMap<>();
     final RateHistory rates = new RateHistory();
     StageTimes times = StageTimes.NONE;
     Instant heardAt = Instant.MIN;
+    Instant movedAt = Instant.MIN;
     int round;
     long shownBytes;
     Map<SnapshotId, Long> shownDisks = Map.of();
@@ -77,6 +86,9 @@ public final class ProgressAggregator {
     entry.heardAt = at.isAfter(entry.heardAt) ? at : entry.heardAt;
     Map<AttemptId, AttemptTrack> tracks = entry.tracks;
     @Nullable AttemptTrack track = tracks.get(report.attempt());
+    if (track == null || end.isPresent() || report.bytesDone() > track.mostBytes()) {
+      entry.movedAt = at.isAfter(entry.movedAt) ? at : entry.movedAt;
+    }
     if (track == null) {
       if (tracks.size() >= MAX_TRACKS_PER_TARGET) {
         tracks.values().removeIf(old -> old.isSilentSince(at.minus(SILENCE)));
@@ -185,10 +197,14 @@ public final class ProgressAggregator {
     return bytes;
   }
 
-  /** Whether the target is older than this time, and agents have reported no progress since. */
-  public synchronized boolean isSilentSince(TargetCopy target, Instant time) {
-    @Nullable Entry entry = entries.get(target.id());
-    return target.createdAt().isBefore(time) && (entry == null || entry.heardAt.isBefore(time));
+  /** Whether an upload has probably lost its client. Only the display depends on this. */
+  public synchronized boolean isAbandoned(TargetCopy upload, Instant now) {
+    @Nullable Entry entry = entries.get(upload.id());
+    Instant closed = now.minus(UPLOAD_CLOSED);
+    return upload.state().since().isBefore(closed)
+        && (entry == null
+            || entry.heardAt.isBefore(closed)
+            || entry.movedAt.isBefore(now.minus(UPLOAD_STUCK)));
   }
 
   /** Whether the task's latest attempt only repeats what an earlier one had done. */

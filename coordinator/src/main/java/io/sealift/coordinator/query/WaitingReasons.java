@@ -13,7 +13,6 @@ import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
@@ -21,8 +20,6 @@ import java.util.Optional;
 /** Says why a target does not move. Only an upload does not continue by itself. */
 record WaitingReasons(
     ClusterState state, LiveAgents agents, ProgressAggregator progress, Instant now) {
-  /** A client tries again for some minutes after its connection has broken. */
-  private static final Duration SILENT_UPLOAD = Duration.ofMinutes(10);
 
   Optional<FailureJson> of(TargetCopy target) {
     return held(target)
@@ -92,12 +89,11 @@ record WaitingReasons(
   private Optional<FailureJson> withoutData(TargetCopy target) {
     return target.imported()
             && target.state() instanceof TargetState.Creating
-            && progress.isSilentSince(target, now.minus(SILENT_UPLOAD))
+            && progress.isAbandoned(target, now)
         ? Optional.of(
             new FailureJson(
                 Open.of(FailureCode.NO_DATA),
-                "its upload has sent nothing for over %d minutes"
-                    .formatted(SILENT_UPLOAD.toMinutes()),
+                "no data arrives from its import",
                 FailureAdvice.of(FailureCode.NO_DATA)))
         : Optional.empty();
   }

@@ -164,7 +164,10 @@ public record AccountResources(ClusterState state, AccountId account) {
     }
     if (!known.orElseThrow().missingVersions().isEmpty()) {
       throw new RefusedException(
-          Reason.KEY_NOT_ENABLED, field, id, "missing from the key ring of region " + region);
+          Reason.KEY_NOT_ENABLED,
+          field,
+          KeyAlias.nameOf(state, key.keyId()),
+          "missing from the key ring of region " + region);
     }
     if (key.state() != KeyState.ENABLED) {
       throw new RefusedException(

@@ -72,7 +72,7 @@ public final class ImportComparison {
     }
     Build build = request.build();
     ImportRules.requireNotWithdrawn(state, named.id(), "name", build);
-    Optional<VersionId> equal = equalVersion(build);
+    Optional<VersionId> equal = demandedVersion(build).or(() -> equalVersion(build));
     Optional<Seed> seed = equal.flatMap(version -> Seed.of(named, version, region, isInScope));
     List<Image> running = runningImports(build, seed);
     ImportVerdict verdict =
@@ -142,6 +142,24 @@ public final class ImportComparison {
                     file.checksum().equals(known.checksum())
                         && file.readAs().equals(known.readAs()))
             .isPresent();
+  }
+
+  /**
+   * Returns the version that the request names, if it has this build, even if it is lost
+   * everywhere. One that repeats an earlier version is left to {@link #equalVersion}, because it
+   * may only claim its digest.
+   */
+  private Optional<VersionId> demandedVersion(Build wanted) {
+    return request
+        .version()
+        .flatMap(named::find)
+        .map(Version::id)
+        .filter(version -> !named.repeats().containsKey(version))
+        .filter(
+            version ->
+                Seed.originals(named, version)
+                    .filter(image -> !Mismatch.isReportedByOwner(state, image))
+                    .anyMatch(image -> isBuildOf(image, wanted)));
   }
 
   /**
@@ -300,7 +318,7 @@ public final class ImportComparison {
           equal
               .map("is version %d"::formatted)
               .orElse(
-                  "equals no version that has a usable copy and that this access key may import"
+                  "equals no version that this access key can fill"
                       + " here (without the number, it becomes a new version)");
       throw RefusedException.conflict("name", "the file " + found)
           .remedy(

@@ -143,7 +143,10 @@ public record KeyRules(ClusterState state, AccountId account) {
   public static void requireUnchanging(ClusterState state, KeyId keyId) {
     if (state.work().isChanging(keyId)) {
       throw RefusedException.conflict(
-          "keyId", "another change of key " + keyId + " is still running, or waits for an agent");
+          "keyId",
+          "another change of key "
+              + KeyAlias.nameOf(state, keyId)
+              + " is still running, or waits for an agent");
     }
   }
 

@@ -10,6 +10,7 @@ import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageStatuses;
+import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionAbsence;
@@ -23,6 +24,7 @@ import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.Unusable;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.CopyRequest;
@@ -177,9 +179,10 @@ public record RuleCopies(
 
   private Remedy makeKeyUsable(Image image) {
     KeyReference key = image.keyReference();
+    List<String> name = KeyAlias.arguments(state(), new KeyId(key.value()), image.region());
     return state().unusable(key).equals(Optional.of(KeyState.DISABLED))
-        ? Remedy.of("to enable it", "key enable", key)
-        : Remedy.of("to keep the key and its images", "key cancel-deletion", key);
+        ? new Remedy("to enable it", "key enable", name)
+        : new Remedy("to keep the key and its images", "key cancel-deletion", name);
   }
 
   private Step nextTry(Version version, RegionId region) {

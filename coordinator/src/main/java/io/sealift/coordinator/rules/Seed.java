@@ -1,5 +1,6 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
@@ -12,12 +13,13 @@ import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * An import that fills an existing version in a region, so that the version need not cross the
  * region's link.
  *
- * @param original a usable image of the version, in another region
+ * @param original one of {@link #originals}
  * @param replaced the region's running, failed or lost image of the version
  */
 public record Seed(Image original, Optional<Image> replaced) {
@@ -43,11 +45,31 @@ public record Seed(Image original, Optional<Image> replaced) {
                 .map(rule -> KeptVersions.of(named, rule))
                 .filter(kept -> kept.wanted().contains(version) && kept.wants(version, region))
                 .isPresent();
-    return named
-        .images(version)
-        .filter(image -> named.isUsable(image) && (isWanted || isInScope.test(image)))
+    return originals(named, version)
+        .filter(image -> isWanted || isInScope.test(image))
         .findFirst()
         .map(original -> new Seed(original, here));
+  }
+
+  /**
+   * Returns the version's usable images, or else the lost and damaged ones: their records still
+   * have the digest.
+   */
+  static Stream<Image> originals(NamedVersions named, VersionId version) {
+    return named.images(version).anyMatch(named::isUsable)
+        ? named.images(version).filter(named::isUsable)
+        : named
+            .images(version)
+            .filter(image -> image.isFinished() && image.status() != ImageStatus.AVAILABLE);
+  }
+
+  /**
+   * Returns the image that ends when the import starts. Without a usable original, a lost image
+   * stays until the import is complete. Otherwise a cancelled import could delete the version, with
+   * its signatures and its rule.
+   */
+  public Optional<Image> replacedAtOnce() {
+    return replaced.filter(old -> !old.isFinished() || original.status() == ImageStatus.AVAILABLE);
   }
 
   /** Refuses to replace another import, or a copy that has another key than the import asks for. */

@@ -65,6 +65,7 @@ public record CatalogEntry(
    * @param disks all its disks in order, including this snapshot
    * @param signatures the version's first ones, in base64; absent if it has none
    * @param unsigned true if its rule required a signature that it lacked, and otherwise absent
+   * @param versionCreatedAt absent unless the version is older than this image
    */
   public record OfImage(
       ImageId imageId,
@@ -79,7 +80,8 @@ public record CatalogEntry(
       Optional<ImportedFrom> importedFrom,
       Optional<Version.Importer> importer,
       Optional<List<String>> signatures,
-      Optional<Boolean> unsigned) {
+      Optional<Boolean> unsigned,
+      Optional<Instant> versionCreatedAt) {
     public OfImage {
       disks = List.copyOf(disks);
     }
@@ -148,7 +150,9 @@ public record CatalogEntry(
                     .map(PublisherSignature::value)
                     .toList())
             .filter(some -> !some.isEmpty()),
-        Optional.of(true).filter(any -> version.has(Version.Status.UNSIGNED)));
+        Optional.of(true).filter(any -> version.has(Version.Status.UNSIGNED)),
+        Optional.of(new NamedVersions(state, version.id().nameId()).createdAt(version.id()))
+            .filter(image.createdAt()::isAfter));
   }
 
   /** Returns the text for the manifest. Its signature is valid only in this region. */

@@ -4,6 +4,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -34,6 +35,19 @@ public record KeyAlias(RegionId region, AccountId account, String name, KeyId ke
         .findFirst()
         .map(alias -> alias.name().substring(PREFIX.length()))
         .orElse(key.value());
+  }
+
+  public static String nameOf(ClusterState state, KeyId key) {
+    return nameOf(state, KeyReference.of(key));
+  }
+
+  /** Returns the arguments that name a key in a command. A name is unique only in its region. */
+  public static List<String> arguments(ClusterState state, KeyId key, RegionId region) {
+    String name = nameOf(state, key);
+    // The command line reads no name that begins with a hyphen or another sign.
+    return name.equals(key.value()) || !Character.isLetterOrDigit(name.charAt(0))
+        ? List.of(key.value())
+        : List.of(name, "--region", region.value());
   }
 
   @Override

@@ -70,9 +70,12 @@ public record NamedVersions(ClusterState state, NameId id, AccountId viewer) {
     return images(version).filter(image -> image.region().equals(region)).max(MOST_USEFUL);
   }
 
-  /** Returns when the oldest of the version's images was begun. The version must exist. */
+  /** Returns when the version's first image was begun. The version must exist. */
   public Instant createdAt(VersionId version) {
-    return images(version).map(Image::createdAt).min(Comparator.naturalOrder()).orElseThrow();
+    return Stream.concat(
+            Version.of(state, version).createdAt().stream(), images(version).map(Image::createdAt))
+        .min(Comparator.naturalOrder())
+        .orElseThrow();
   }
 
   /** Returns the region that the oldest of the version's images was imported in or copied from. */

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  * @param expiredAt when retention stopped keeping it in each region, in {@code EngineTime}
  * @param copies the rule's last job for each region that lacks it
  * @param signatures checked when they were added; the oldest first
+ * @param createdAt when its first image was begun; empty while that image exists
  */
 @JsonTypeName("image-version")
 @RecordBuilder
@@ -36,7 +37,8 @@ public record Version(
     boolean pinned,
     Map<RegionId, Instant> expiredAt,
     List<Copy> copies,
-    List<PublisherSignature> signatures)
+    List<PublisherSignature> signatures,
+    Optional<Instant> createdAt)
     implements Entity, VersionBuilder.With {
 
   public static final String KIND = "version/";

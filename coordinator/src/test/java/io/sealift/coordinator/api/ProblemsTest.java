@@ -160,7 +160,8 @@ final class ProblemsTest extends ProblemsFixture {
             false,
             Map.of(),
             List.of(),
-            List.of()));
+            List.of(),
+            empty()));
     assertThat(listed(ALICE_KEY)).isEmpty();
     var off = new BandwidthCalendar(Optional.of(0L), List.of(), "UTC");
     api.cluster.put(new RegionSettings(WEST, empty(), off, empty()));

@@ -250,20 +250,35 @@ class OutageTest {
     cluster.pass(Duration.ofMinutes(9));
     progress.accept(cluster.uploading(upload, 1000), cluster.now);
 
-    cluster.pass(Duration.ofMinutes(9));
+    cluster.pass(Duration.ofSeconds(14));
     assertThat(shownReason(upload, progress)).isEmpty();
-    cluster.pass(Duration.ofMinutes(2));
+    cluster.pass(Duration.ofSeconds(2));
     assertThat(shownReason(upload, progress)).contains(FailureCode.NO_DATA);
+  }
+
+  @Test
+  void anOpenConnectionWithoutDataSaysSoAfterAMinute() {
+    TargetCopy upload = cluster.creatingImport(ACME, "cut", Optional.empty());
+    ProgressAggregator progress = new ProgressAggregator();
+    var same = cluster.uploading(upload, 1000);
+    for (int seconds = 0; seconds <= 70; seconds += 10) {
+      progress.accept(same, cluster.now);
+      assertThat(shownReason(upload, progress).isPresent()).isEqualTo(seconds > 60);
+      cluster.pass(Duration.ofSeconds(10));
+    }
+
+    progress.accept(cluster.uploading(upload, 2000), cluster.now);
+    assertThat(shownReason(upload, progress)).isEmpty();
   }
 
   @Test
   void anUploadWithoutNewSegmentsSaysSo() {
     TargetCopy upload = cluster.creatingImport(ACME, "left", Optional.empty());
     ProgressAggregator progress = new ProgressAggregator();
-    cluster.pass(Duration.ofMinutes(9));
+    cluster.pass(Duration.ofSeconds(14));
     assertThat(shownReason(upload, progress)).isEmpty();
 
-    cluster.pass(Duration.ofMinutes(2));
+    cluster.pass(Duration.ofSeconds(2));
     assertThat(shownReason(upload, progress)).contains(FailureCode.NO_DATA);
 
     AttemptId attempt = cluster.attempt();

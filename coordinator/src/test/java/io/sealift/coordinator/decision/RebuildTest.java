@@ -18,6 +18,7 @@ import io.sealift.coordinator.decision.batch.Policy;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.coordinator.state.Snapshot;
@@ -398,5 +399,19 @@ class RebuildTest {
 
     assertThat(cluster.state.snapshots().isEmpty()).isTrue();
     assertThat(cluster.state.garbage().count(NORTH)).isZero();
+  }
+
+  @Test
+  void aVersionKeepsItsAgeIfOnlyALaterCopyIsFound() {
+    Image first = cluster.image(0);
+    cluster.now = cluster.now.plusSeconds(5);
+    copied(first, to(SOUTH));
+    loseJournal();
+
+    rebuild(SOUTH, Effect.ADD);
+
+    assertThat(
+            new NamedVersions(cluster.state, first.version().nameId()).createdAt(first.version()))
+        .isEqualTo(first.createdAt());
   }
 }

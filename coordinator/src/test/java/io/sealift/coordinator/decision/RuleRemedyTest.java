@@ -27,7 +27,7 @@ class RuleRemedyTest {
 
     web.run(new Command.ChangeKey(key.value(), KeyAction.DISABLE, Optional.empty()));
 
-    assertThat(web.waitingReason(2, SOUTH)).endsWith("key enable " + key);
+    assertThat(web.waitingReason(2, SOUTH)).endsWith("key enable prod --region " + SOUTH);
   }
 
   @Test
@@ -36,7 +36,7 @@ class RuleRemedyTest {
 
     web.run(new Command.ChangeKey(key.value(), KeyAction.SCHEDULE_DELETION, Optional.of(7)));
 
-    assertThat(web.waitingReason(2, SOUTH)).endsWith("key cancel-deletion " + key);
+    assertThat(web.waitingReason(2, SOUTH)).endsWith("key cancel-deletion prod --region " + SOUTH);
   }
 
   @Test

@@ -116,6 +116,7 @@ final class TestVersions {
             true,
             Map.of(TestEntities.SOUTH, TestEntities.AT),
             List.of(new Version.Copy(TestEntities.SOUTH, new CopyJobId("j-1"), 2)),
-            List.of(new PublisherSignature("SHA256:abc", "sealift/1/image", "U1NIU0lH"))));
+            List.of(new PublisherSignature("SHA256:abc", "sealift/1/image", "U1NIU0lH")),
+            Optional.of(TestEntities.AT)));
   }
 }

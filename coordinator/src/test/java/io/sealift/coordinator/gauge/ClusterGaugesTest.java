@@ -263,4 +263,15 @@ class ClusterGaugesTest {
   private static AgentRegistered agent(String id) {
     return TestAgents.agent(id, EAST, 4, 3, NOW);
   }
+
+  /** Prometheus computes a rate from two samples, so the first copy needs a zero before it. */
+  @Test
+  void theTimesOfCopiesAreZeroBeforeTheFirstCopy() {
+    gauges.refresh(NOW, List.of(), List.of());
+
+    assertThat(registry.get(MetricNames.QUEUE_WAIT).tag("region", "west").timer().count()).isZero();
+    assertThat(registry.get(TargetMetricNames.DURATION).tag("region", "west").timers())
+        .extracting(timer -> timer.getId().getTag("outcome"))
+        .containsExactlyInAnyOrder("available", "create-failed", "cancelled");
+  }
 }

@@ -6,8 +6,11 @@ import io.micrometer.core.instrument.Timer;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.SegmentReceipt;
+import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.TaskMessage;
 import io.sealift.telemetry.MetricNames;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 
 /** Counters and timers of attempts. Safe for use by many threads. */
@@ -21,6 +24,12 @@ public final class AttemptMetrics {
       failures(code).increment(0);
     }
     readRequests().increment(0);
+    // Without a zero before it, monitoring would miss the first increase.
+    List.of("copied", "sealed", "zero", "uploaded", "downloaded", "verified").forEach(this::bytes);
+    List.of("sealed", "failed").forEach(this::segments);
+    for (Class<?> kind : TaskMessage.class.getPermittedSubclasses()) {
+      List.of("done", "failed").forEach(outcome -> durations(StrictJson.nameOf(kind), outcome));
+    }
     for (StageTimer.Stage stage : StageTimer.Stage.values()) {
       Counter.Builder time = Counter.builder(MetricNames.STAGE_TIME).baseUnit("seconds");
       stages.put(stage, time.tag("stage", stage.tag()).register(meters));

@@ -43,6 +43,16 @@ import org.slf4j.LoggerFactory;
 public final class MonitoredKms implements Kms {
   private static final Logger LOGGER = LoggerFactory.getLogger(MonitoredKms.class);
   private static final int MAX_CALLS = 5;
+  private static final List<String> OUTCOMES =
+      List.of(
+          "ok",
+          "defect",
+          "internal",
+          "key_service_unavailable",
+          "key_not_found",
+          "key_foreign",
+          "key_disabled",
+          "key_pending_deletion");
   private static final Set<FailureCode> DENIALS =
       EnumSet.of(
           FailureCode.KEY_FOREIGN, FailureCode.KEY_DISABLED, FailureCode.KEY_PENDING_DELETION);
@@ -72,6 +82,12 @@ public final class MonitoredKms implements Kms {
   public MonitoredKms(
       Kms kms, RegionId region, AuditTrail trail, MeterRegistry meters, Pause pause) {
     this(kms, region, trail, KeyWork.of("unknown", Optional.empty()), meters, pause);
+    // Without a zero before it, monitoring would miss the first increase.
+    for (String operation : List.of("generate", "unwrap", "change", "list")) {
+      OUTCOMES.forEach(
+          outcome ->
+              meters.timer(MetricNames.KMS_CALLS, "operation", operation, "outcome", outcome));
+    }
   }
 
   private MonitoredKms(

@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Answers {@link HostApi}, admits the reads of hosts, and records both. Safe for use by many
@@ -67,7 +68,12 @@ public final class HostHandler {
     this.audit = audit;
     this.meters = meters;
     // So that dashboards show zero before the first request.
-    var unused = meters.counter(MetricNames.HOST_REQUESTS, "action", READ, "outcome", "accepted");
+    for (String action :
+        Stream.concat(Stream.of(READ), POSTS.stream().map(ApiRoute::toString)).toList()) {
+      for (String outcome : List.of("accepted", "refused")) {
+        meters.counter(MetricNames.HOST_REQUESTS, "action", action, "outcome", outcome);
+      }
+    }
     Gauge.builder(MetricNames.AGENT_ALONE, access::secondsAlone)
         .baseUnit("seconds")
         .register(meters);

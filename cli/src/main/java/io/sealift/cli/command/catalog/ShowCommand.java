@@ -9,6 +9,7 @@ import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Details;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
 import io.sealift.client.site.Sites;
 import java.io.IOException;
 import java.time.Instant;
@@ -29,7 +30,7 @@ public final class ShowCommand extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    Sites.AtOffice<Record, CommandFailure> atOffice = () -> object.find(client, kind).answer();
+    Sites.AtOffice<Record, CommandFailure> atOffice = () -> find(client);
     Record found =
         kind == ObjectFinder.Kind.IMAGE && program().account().isEmpty()
             ? hostSites(client)
@@ -44,5 +45,17 @@ public final class ShowCommand extends ClientCommand {
       details = found instanceof KeyJson key ? Details.of(key) : Details.of((SnapshotJson) found);
     }
     details.lines(Instant.now()).forEach(printout::line);
+  }
+
+  /** A share comes first, so an administrator sees a shared image as any receiver does. */
+  private Record find(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+    try {
+      return object.find(client, kind).answer();
+    } catch (CommandFailure e) {
+      if (kind != ObjectFinder.Kind.IMAGE || e.exitCode() != ExitCode.NOT_FOUND) {
+        throw e;
+      }
+      return object.find(forNamedOwner(client).orElseThrow(() -> e), kind).answer();
+    }
   }
 }

@@ -21,7 +21,8 @@ public final class NameLookup {
    */
   public static Optional<NameJson> find(ApiClient client, String name, int newest)
       throws IOException, InterruptedException {
-    ListFilter filter = ListFilter.NONE.name(name).versions(newest);
+    ListFilter filter =
+        ListFilter.NONE.name(name.substring(name.indexOf('/') + 1)).versions(newest);
     return client.call(VersionApi.LIST_NAMES, filter).names().stream().findFirst();
   }
 

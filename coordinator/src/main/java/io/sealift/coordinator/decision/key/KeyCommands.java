@@ -8,6 +8,7 @@ import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.KeyBudget;
 import io.sealift.coordinator.rules.KeyRules;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation.KeyChange;
@@ -73,7 +74,7 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
       if (days < LEAST_DELETION_DAYS || days > MOST_DELETION_DAYS) {
         throw RefusedException.invalid("days", "must be 7 to 366, not " + days);
       }
-      key.deletionAt().ifPresent(at -> requireSameDay(at, days));
+      key.deletionAt().ifPresent(at -> requireSameDay(key, at, days));
     }
     if (change.action() == KeyAction.ROTATE) {
       requireRing(key.region());
@@ -91,13 +92,16 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
    * A scheduled deletion cannot be moved. So a second request is accepted only if it repeats the
    * first.
    */
-  private void requireSameDay(Instant deletion, int days) {
+  private void requireSameDay(KeyDescription key, Instant deletion, int days) {
     if (Duration.between(deletion, now.plus(Duration.ofDays(days))).abs().toHours() >= 12) {
       throw RefusedException.conflict(
               "days",
               "the deletion is already scheduled for %s"
                   .formatted(deletion.truncatedTo(ChronoUnit.SECONDS)))
-          .remedy("to change that, first run", "key cancel-deletion", "KEY");
+          .remedy(
+              "to change that, first run",
+              "key cancel-deletion",
+              KeyAlias.arguments(state, key.keyId(), key.region()).toArray());
     }
   }
 
@@ -137,7 +141,11 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
     }
     if (key.description().state() == KeyState.PENDING_DELETION && !WHILE_PENDING.contains(action)) {
       throw RefusedException.conflict(
-          "keyId", "key %s is %s".formatted(keyId, key.description().state().words()));
+          "keyId",
+          "key %s is %s"
+              .formatted(
+                  KeyAlias.nameOf(state, key.description().keyId()),
+                  key.description().state().words()));
     }
     if (key.missingVersions().contains(1)
         || KeyRingRecord.of(state, key.description().region()).condition()
@@ -163,14 +171,16 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
     }
   }
 
-  private static void requireRoom(KeyDescription key) {
+  private void requireRoom(KeyDescription key) {
     if (key.state() != KeyState.ENABLED) {
-      throw RefusedException.conflict("keyId", "key %s is not enabled".formatted(key.keyId()));
+      throw RefusedException.conflict(
+          "keyId", "key %s is not enabled".formatted(KeyAlias.nameOf(state, key.keyId())));
     }
     if (key.version() >= KeyRotation.MAX_VERSIONS) {
       throw RefusedException.forbidden(
           "keyId",
-          "key %s has %d versions, which is the maximum".formatted(key.keyId(), key.version()));
+          "key %s has %d versions, which is the maximum"
+              .formatted(KeyAlias.nameOf(state, key.keyId()), key.version()));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.decision.key;
 
 import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.protocol.KeyDescription;
@@ -83,7 +84,8 @@ public record KeyComparison(Changes changes) {
                       name,
                       after.deletionAt().get().truncatedTo(ChronoUnit.SECONDS),
                       KeyCommands.LEAST_DELETION_DAYS,
-                      key.keyId()));
+                      String.join(
+                          " ", KeyAlias.arguments(changes.state(), key.keyId(), key.region()))));
     }
     return told;
   }

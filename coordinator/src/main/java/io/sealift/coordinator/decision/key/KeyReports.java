@@ -141,7 +141,10 @@ public record KeyReports(DecisionContext context) implements Decider {
                 .map(
                     at ->
                         "and will be lost at %s; to undo this, run sealift key cancel-deletion %s"
-                            .formatted(at.truncatedTo(ChronoUnit.SECONDS), key.keyId()))
+                            .formatted(
+                                at.truncatedTo(ChronoUnit.SECONDS),
+                                String.join(
+                                    " ", KeyAlias.arguments(state(), key.keyId(), key.region()))))
                 .orElse("until the key is enabled"));
   }
 }

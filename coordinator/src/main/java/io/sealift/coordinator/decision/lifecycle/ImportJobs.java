@@ -1,16 +1,20 @@
 package io.sealift.coordinator.decision.lifecycle;
 
+import io.sealift.api.ImageStatus;
 import io.sealift.api.ImportRequest;
 import io.sealift.api.JobKind;
 import io.sealift.api.JobState;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.rules.CopyRules;
+import io.sealift.coordinator.rules.DeletionRules;
 import io.sealift.coordinator.rules.ImportPlan;
 import io.sealift.coordinator.rules.OlderVersions;
 import io.sealift.coordinator.rules.Seed;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
@@ -35,7 +39,7 @@ record ImportJobs(DecisionContext context) implements Decider {
       AccountId account, Command.SubmitImport submit, ImportPlan plan, Predicate<Image> isInScope) {
     CopyJob job = job(account, plan);
     jobs().accept(job, submit.request(), Optional.of(submit.request().build().digest()));
-    plan.seed().flatMap(Seed::replaced).ifPresent(this::replace);
+    plan.seed().flatMap(Seed::replacedAtOnce).ifPresent(this::replace);
 
     List<SnapshotId> snapshots = new ArrayList<>();
     for (int disk = 0; disk < plan.disks().size(); disk++) {
@@ -67,6 +71,25 @@ record ImportJobs(DecisionContext context) implements Decider {
               made.withBase(new OlderVersions(state()).ofImport(target, disk, made, isInScope)));
     }
     return job.jobId();
+  }
+
+  /** Deletes the lost image that a complete import replaces. See {@link Seed#replacedAtOnce}. */
+  void finished(Image made) {
+    new NamedVersions(state(), made.version().nameId())
+        .images(made.version())
+        .filter(old -> old.region().equals(made.region()) && old.status() == ImageStatus.LOST)
+        .filter(this::isUnused)
+        .toList()
+        .forEach(jobs()::replace);
+  }
+
+  private boolean isUnused(Image image) {
+    try {
+      DeletionRules.requireUnused(state(), image);
+      return true;
+    } catch (RefusedException e) {
+      return false;
+    }
   }
 
   private CopyJob job(AccountId account, ImportPlan plan) {

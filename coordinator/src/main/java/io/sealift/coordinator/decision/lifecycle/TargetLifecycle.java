@@ -146,6 +146,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     target.image(state()).ifPresent(ledger()::finished);
     new Rebuilding(context).finished(target);
     if (target.imported()) {
+      target.image(state()).ifPresent(new ImportJobs(context)::finished);
       new TargetSources(context).imported(target);
     }
     for (SnapshotId id : target.snapshots()) {

@@ -8,6 +8,7 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Share;
@@ -137,19 +138,24 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
       return Optional.of(new Loss(FailureCode.KEY_NOT_FOUND, "no such key: " + reference));
     }
     return key.get().description().owner().equals(Optional.of(account))
-        ? ofUnusableKey(reference)
+        ? ofUnusableKey(reference, true)
         : Optional.of(
             new Loss(
                 FailureCode.KEY_FOREIGN, "key %s belongs to another account".formatted(reference)));
   }
 
-  private Optional<Loss> ofUnusableKey(KeyReference reference) {
+  /** Only a key's owner may learn its name. */
+  private Optional<Loss> ofUnusableKey(KeyReference reference, boolean isOwn) {
     return state
         .unusable(reference)
         .map(
             key ->
                 new Loss(
-                    key.failure().orElseThrow(), "key %s is %s".formatted(reference, key.words())));
+                    key.failure().orElseThrow(),
+                    "key %s is %s"
+                        .formatted(
+                            isOwn ? KeyAlias.nameOf(state, reference) : reference.value(),
+                            key.words())));
   }
 
   /**
@@ -180,7 +186,8 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
     if (!source.get().account().equals(target.account()) && !isShared(target, job, id)) {
       return lost("the source is no longer shared with account " + target.account());
     }
-    return ofUnusableKey(source.get().keyReference());
+    return ofUnusableKey(
+        source.get().keyReference(), source.get().account().equals(target.account()));
   }
 
   private boolean isShared(TargetCopy target, CopyJob job, SnapshotId source) {

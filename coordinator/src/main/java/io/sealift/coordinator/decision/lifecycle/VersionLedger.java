@@ -15,6 +15,7 @@ import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.Webhook;
 import io.sealift.publisher.PublisherSignature;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -44,7 +45,16 @@ public record VersionLedger(DecisionContext context) implements Decider {
       Status status = named.hasWithdrawn(id.number()) ? Status.WITHDRAWN : named.firstStatus();
       Version version =
           new Version(
-              id, status, label, importedFrom, importer, false, Map.of(), List.of(), List.of());
+              id,
+              status,
+              label,
+              importedFrom,
+              importer,
+              false,
+              Map.of(),
+              List.of(),
+              List.of(),
+              Optional.empty());
       if (!version.equals(Version.of(state(), id))) {
         changes().put(version);
       }
@@ -113,6 +123,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
     VersionId id = image.version();
     countDeletion(image);
     if (!state().names().images(id).isEmpty()) {
+      existedAt(id, image.createdAt());
       return;
     }
     Version version = Version.of(state(), id);
@@ -141,6 +152,21 @@ public record VersionLedger(DecisionContext context) implements Decider {
     }
     if (!image.isBeingMade()) {
       tell("deleted", version, Optional.of(image));
+    }
+  }
+
+  /** Keeps a version's age if none of its images is that old, as after a refill. */
+  public void existedAt(VersionId id, Instant time) {
+    Version version = Version.of(state(), id);
+    Instant first = version.createdAt().filter(time::isAfter).orElse(time);
+    boolean isOlder =
+        new NamedVersions(state(), id.nameId())
+            .images(id)
+            .map(Image::createdAt)
+            .allMatch(first::isBefore);
+    Optional<Instant> kept = isOlder ? Optional.of(first) : Optional.empty();
+    if (!kept.equals(version.createdAt())) {
+      changes().put(version.withCreatedAt(kept));
     }
   }
 

@@ -239,6 +239,7 @@ record CatalogAdditions(
     if (unfinished.isEmpty()) {
       ledger().entered(image, described.label(), described.importedFrom(), described.importer());
     }
+    ledger().existedAt(version, described.versionCreatedAt().orElse(described.createdAt()));
     restoreSignatures(version, described, isNewVersion);
     boolean isRenumbered = unfinished.isEmpty() && !version.equals(described.version());
     if (isRenumbered) {

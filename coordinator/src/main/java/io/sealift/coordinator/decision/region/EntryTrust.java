@@ -102,8 +102,11 @@ final class EntryTrust implements Decider {
 
   private boolean isPlausible(CatalogEntry entry) {
     return entry.image().stream().allMatch(image -> image.version().number() <= MAX_UNSIGNED_NUMBER)
-        && Stream.concat(
-                Stream.of(entry.createdAt()), entry.image().map(OfImage::createdAt).stream())
+        && Stream.of(
+                Optional.of(entry.createdAt()),
+                entry.image().map(OfImage::createdAt),
+                entry.image().flatMap(OfImage::versionCreatedAt))
+            .flatMap(Optional::stream)
             .allMatch(at -> !at.isBefore(Instant.EPOCH) && at.isBefore(now().plus(MAX_AHEAD)));
   }
 }

@@ -3,17 +3,28 @@ package io.sealift.coordinator.decision.region;
 import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.AccountId;
 import io.sealift.model.Counted;
 import io.sealift.model.FailureCode;
+import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotId;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -24,21 +35,35 @@ record RegionLoss(DecisionContext context) implements Decider {
   // All lines are in one record of the journal, so their number is limited.
   static final int MAX_LINES = 1_000;
 
-  /** The images and the number of snapshots that were given up. */
-  record Losses(List<Image> images, int snapshots) {
+  /**
+   * The images that were given up.
+   *
+   * @param refilled those that a rule will copy again
+   * @param snapshots how many were given up, without those of the refilled images
+   */
+  record Losses(List<Image> lost, List<Image> refilled, long snapshots) {
     Stream<String> lines(String verb) {
-      return images.stream()
-          .limit(MAX_LINES)
-          .map(image -> "%s %s lost".formatted(image.words(), verb));
+      return Stream.concat(
+              lost.stream().map(image -> "%s %s lost".formatted(image.words(), verb)),
+              refilled.stream().map(image -> "a rule will bring back " + image.words()))
+          .limit(MAX_LINES);
     }
 
     String words(String verb) {
-      return "%s and %s %s lost%s"
-          .formatted(
-              Counted.of(images.size(), "image"),
-              Counted.of(snapshots, "snapshot"),
-              verb,
-              images.size() > MAX_LINES ? ", the first %d are listed".formatted(MAX_LINES) : "");
+      List<String> parts = new ArrayList<>();
+      if (refilled.isEmpty() || !lost.isEmpty() || snapshots > 0) {
+        parts.add(
+            "%s and %s %s lost"
+                .formatted(
+                    Counted.of(lost.size(), "image"), Counted.of(snapshots, "snapshot"), verb));
+      }
+      if (!refilled.isEmpty()) {
+        parts.add("rules will bring back " + Counted.of(refilled.size(), "image"));
+      }
+      return String.join("; ", parts)
+          + (lost.size() + refilled.size() > MAX_LINES
+              ? ", the first %d are listed".formatted(MAX_LINES)
+              : "");
     }
   }
 
@@ -78,12 +103,44 @@ record RegionLoss(DecisionContext context) implements Decider {
             .filter(isAffected)
             .toList();
     snapshots.forEach(health()::lost);
+    return losses(before, snapshots, code);
+  }
+
+  private Losses losses(List<Image> before, List<Snapshot> snapshots, FailureCode code) {
+    List<Image> lost = new ArrayList<>();
+    List<Image> refilled = new ArrayList<>();
+    Map<NameId, Optional<KeptVersions>> rules = new HashMap<>();
+    for (Image image : before) {
+      if (state().image(image.imageId()).orElseThrow().status() == ImageStatus.LOST) {
+        boolean returns =
+            rules
+                .computeIfAbsent(image.version().nameId(), this::kept)
+                .filter(kept -> refills(kept, image, code))
+                .isPresent();
+        (returns ? refilled : lost).add(image);
+      }
+    }
+    Set<SnapshotId> returning =
+        refilled.stream().flatMap(image -> image.snapshots().stream()).collect(Collectors.toSet());
     return new Losses(
-        before.stream()
-            .filter(
-                image -> state.image(image.imageId()).orElseThrow().status() == ImageStatus.LOST)
-            .toList(),
-        snapshots.size());
+        lost,
+        refilled,
+        snapshots.stream().filter(disk -> !returning.contains(disk.snapshotId())).count());
+  }
+
+  private Optional<KeptVersions> kept(NameId id) {
+    NamedVersions named = new NamedVersions(state(), id);
+    return named.rule().map(rule -> KeptVersions.of(named, rule));
+  }
+
+  /** Promises nothing if the copy needs a customer's key, and keys were lost. */
+  private static boolean refills(KeptVersions kept, Image image, FailureCode loss) {
+    RegionId region = image.region();
+    KeyReference key =
+        kept.rule().covers(region) ? kept.rule().keyIn(region) : image.keyReference();
+    return kept.wants(image.version(), region)
+        && kept.named().images(image.version()).anyMatch(kept.named()::isUsable)
+        && !(key.isCustomerKey() && loss == FailureCode.KEY_NOT_FOUND);
   }
 
   String report(AccountId account, RegionId region, Operation.Kind kind, String result) {

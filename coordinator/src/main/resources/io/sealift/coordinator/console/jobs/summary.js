@@ -51,4 +51,7 @@ export const Doing = ({ state, progress, name }) => html`${state === 'CREATING' 
   ? html`<span class="unseen">${t('state.' + state)}</span><${Progress} value=${progress} label=${t('progress.of', { name })} />`
   : html`<${State} state=${state} />`}`;
 
-export const stateOf = ({ state, paused }) => (paused ? 'PAUSED' : state);
+export const stateOf = ({ state, paused, targets }) => {
+  if (targets?.some(({ waitingReason }) => waitingReason?.code === 'NO_DATA')) return 'WAITING';
+  return paused ? 'PAUSED' : state;
+};

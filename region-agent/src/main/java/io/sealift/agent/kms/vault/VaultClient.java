@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -67,6 +68,12 @@ final class VaultClient {
     this.settings = settings;
     this.meters = meters;
     this.clock = clock;
+    // Without a zero before it, monitoring would miss the first increase.
+    for (String operation : List.of("encrypt", "decrypt")) {
+      for (String outcome : List.of("ok", "refused", "unavailable")) {
+        meters.timer(MetricNames.VAULT_CALLS, "operation", operation, "outcome", outcome);
+      }
+    }
   }
 
   boolean isUnavailable() {

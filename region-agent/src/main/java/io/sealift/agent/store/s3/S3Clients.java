@@ -9,6 +9,7 @@ import io.sealift.tls.ReloadingTrust;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
@@ -125,6 +126,13 @@ public final class S3Clients {
   }
 
   private record RequestCounter(MeterRegistry meters) implements ExecutionInterceptor {
+    RequestCounter {
+      // Without a zero before it, monitoring would miss the first increase.
+      for (String operation : List.of("GetObject", "PutObject", "DeleteObject", "ListObjectsV2")) {
+        meters.counter(MetricNames.S3_REQUESTS, "operation", operation);
+      }
+    }
+
     @Override
     public void beforeTransmission(
         Context.BeforeTransmission context, ExecutionAttributes attributes) {
