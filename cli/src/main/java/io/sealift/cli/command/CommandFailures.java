@@ -41,8 +41,7 @@ public final class CommandFailures
   static int report(Exception problem, CommandLine command) {
     Optional<DataFormat.OtherFormatException> format = DataFormat.refusalIn(problem);
     if (format.isPresent()) {
-      print(command.getErr(), String.valueOf(format.get().getMessage()));
-      return ExitCode.REFUSED.value();
+      return report(ExitCode.REFUSED, String.valueOf(format.get().getMessage()), command);
     }
     ProgramName program = ProgramName.of(command.getCommandSpec());
     String message =
@@ -51,8 +50,15 @@ public final class CommandFailures
                 FieldNames.of(command.getParseResult()).describe(refusal.field(), refusal.reason()),
                 refusal.remedy())
             : message(problem, program);
+    return report(exitCode(problem), message, command);
+  }
+
+  private static int report(ExitCode code, String message, CommandLine command) {
     message.lines().forEach(line -> print(command.getErr(), line));
-    return exitCode(problem).value();
+    if (command.getCommand() instanceof Subcommand failed) {
+      failed.printout.failure(code, message);
+    }
+    return code.value();
   }
 
   @Override
@@ -61,7 +67,12 @@ public final class CommandFailures
     if (refusesLogin(command, List.of(args))) {
       return ExitCode.USAGE.value();
     }
-    print(command.getErr(), Address.withoutSecrets(message(problem), args));
+    
+    String message = Address.withoutSecrets(message(problem), args);
+    print(command.getErr(), message);
+    if (command.getCommand() instanceof Subcommand failed) {
+      failed.printout.usageFailure(List.of(args), message);
+    }
     if (problem instanceof CommandLine.UnmatchedArgumentException unmatched) {
       nearest(unmatched)
           .ifPresent(name -> print(command.getErr(), "did you mean %s?".formatted(name)));
