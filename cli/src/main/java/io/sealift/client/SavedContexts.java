@@ -131,6 +131,12 @@ public final class SavedContexts {
     write(Optional.of(name));
   }
 
+  /** Adds or replaces a context. It becomes the current one only if there is none. */
+  public void saveBeside(String name, ClientSettings settings) throws IOException, CommandFailure {
+    contexts.put(name, settings.variables());
+    write(current.or(() -> Optional.of(name)));
+  }
+
   /**
    * Adds variables to the context of a trial's directory, and makes it the current one. A new
    * context may take the place of a trial that was deleted.

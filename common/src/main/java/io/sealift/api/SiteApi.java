@@ -1,6 +1,7 @@
 package io.sealift.api;
 
 import io.sealift.backup.RecoveryKeys;
+import io.sealift.model.AccountId;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
 import io.sealift.model.StoreId;
@@ -44,9 +45,15 @@ public final class SiteApi {
 
   /**
    * @param command to run at the new site
+   * @param imagesOf the account whose images the machine's login can pull; absent for no login
    */
   public record JoinTokenJson(
-      RegionId region, String token, String url, String command, Instant expiresAt) {
+      RegionId region,
+      String token,
+      String url,
+      String command,
+      Instant expiresAt,
+      Optional<AccountId> imagesOf) {
     @Override
     public String toString() {
       return "JoinTokenJson[" + region + "]";
@@ -56,13 +63,32 @@ public final class SiteApi {
   /**
    * @param expiresInSeconds 1 to 3600, which is the default
    * @param keyRing for the machine that uses the token: a backup under a key of its own, in base64
+   * @param imagesOf the account whose images the machine's login can pull in the region; by default
+   *     the caller's, and {@code none} for no login
    */
-  public record NewJoinToken(Optional<Long> expiresInSeconds, Optional<String> keyRing) {}
+  public record NewJoinToken(
+      Optional<Long> expiresInSeconds, Optional<String> keyRing, Optional<String> imagesOf) {
+    public static final String NO_ACCOUNT = "none";
+  }
+
+  /**
+   * Asks for the access key that the token brings. Only the token's first use can create it.
+   *
+   * @param secret for a new key: 40 random lower-case letters or digits. No response contains it,
+   *     because the agent could repeat the request
+   * @param accessKeyId from the machine's earlier join; it stays in use if it has the same rights
+   */
+  public record JoiningLogin(String secret, Optional<String> accessKeyId) {
+    @Override
+    public String toString() {
+      return "JoiningLogin";
+    }
+  }
 
   /**
    * @param publicKey of the machine: P-256, X.509 encoding in base64
    */
-  public record Joining(String token, String publicKey) {
+  public record Joining(String token, String publicKey, Optional<JoiningLogin> login) {
     @Override
     public String toString() {
       return "Joining";
@@ -75,6 +101,7 @@ public final class SiteApi {
    * @param keyRingId the same for the key ring
    * @param agents the region's running agents
    * @param links from and to the region
+   * @param imagesOf the account whose images the machine's login can pull; absent for no login
    */
   public record JoinStatusJson(
       RegionId region,
@@ -84,13 +111,19 @@ public final class SiteApi {
       Optional<StoreJson> store,
       Optional<KeyProtectionJson> keyProtection,
       List<AgentJson> agents,
-      List<LinkJson> links) {}
+      List<LinkJson> links,
+      Optional<AccountId> imagesOf) {}
 
   /**
    * @param certificate in PEM
    * @param keyRing as it was given for the token
+   * @param accessKeyId the earlier key that the request names, or the one with the request's secret
    */
-  public record JoinedJson(RegionId region, String certificate, Optional<String> keyRing) {}
+  public record JoinedJson(
+      RegionId region,
+      String certificate,
+      Optional<String> keyRing,
+      Optional<String> accessKeyId) {}
 
   /**
    * @param status {@code live} or {@code ready}

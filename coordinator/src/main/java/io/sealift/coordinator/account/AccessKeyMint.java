@@ -1,7 +1,10 @@
 package io.sealift.coordinator.account;
 
+import io.sealift.coordinator.state.Account;
 import io.sealift.model.IdSource;
 import io.sealift.signature.AccessKey;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 
 /**
  * Creates access keys. The caller sees a new secret once; the journal stores it only in sealed
@@ -12,7 +15,26 @@ public record AccessKeyMint(SecretSealer sealer, IdSource ids) {
   public record Minted(AccessKey key, String sealedSecret) {}
 
   public Minted mint() {
-    AccessKey key = AccessKey.random(ids);
+    return sealed(AccessKey.random(ids));
+  }
+
+  /** For a machine that joins, which draws the secret itself. */
+  public Minted mint(String secret) {
+    return sealed(new AccessKey(AccessKey.random(ids).id(), secret));
+  }
+
+  /** Compares in constant time. */
+  public boolean hasSecret(Account.StoredAccessKey key, String secret) {
+    return sealer
+        .unseal(key.id(), key.sealedSecret())
+        .filter(
+            own ->
+                MessageDigest.isEqual(
+                    own.getBytes(StandardCharsets.UTF_8), secret.getBytes(StandardCharsets.UTF_8)))
+        .isPresent();
+  }
+
+  private Minted sealed(AccessKey key) {
     return new Minted(key, sealer.seal(key.id(), key.secret()));
   }
 }

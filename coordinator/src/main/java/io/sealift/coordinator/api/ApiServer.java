@@ -226,7 +226,8 @@ public final class ApiServer implements AutoCloseable {
             services.certificates(),
             regions,
             services.authenticator().refusals(),
-            services.backups())
+            services.backups(),
+            services.accessKeys())
         .addTo(routes);
     new RegionLogsResource(services.agents().diagnoses()).addTo(routes);
     new RecoveryResource().addTo(routes);

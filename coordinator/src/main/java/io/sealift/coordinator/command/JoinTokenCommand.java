@@ -6,7 +6,11 @@ import java.util.Optional;
 public sealed interface JoinTokenCommand extends Command {
   /** Records a new token. Only for administrators. */
   record CreateJoinToken(
-      String region, String tokenId, String accessKeyId, Optional<Long> expiresInSeconds)
+      String region,
+      String tokenId,
+      String accessKeyId,
+      Optional<Long> expiresInSeconds,
+      Optional<String> imagesOf)
       implements JoinTokenCommand {}
 
   /**
@@ -14,5 +18,13 @@ public sealed interface JoinTokenCommand extends Command {
    *
    * @param holder the SHA-256 of the public key
    */
-  record UseJoinToken(String tokenId, String holder) implements JoinTokenCommand {}
+  record UseJoinToken(String tokenId, String holder, Optional<WantedLogin> login)
+      implements JoinTokenCommand {}
+
+  /**
+   * The access key for a machine that joins. The token decides its account and its scope.
+   *
+   * @param earlierKeyId from the machine's earlier join
+   */
+  record WantedLogin(AccountCommand.NewKey key, Optional<String> earlierKeyId) {}
 }

@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -35,7 +36,7 @@ public record AccountRules(ClusterState state, AccountId caller) {
   /**
    * Together with the next limit, this keeps an account small enough for one record of the journal.
    */
-  private static final int MAX_KEYS = 250;
+  static final int MAX_KEYS = 250;
 
   private static final int MAX_SCOPE_BYTES = 1_000;
   private static final int MAX_DESCRIPTION = 64;
@@ -154,6 +155,15 @@ public record AccountRules(ClusterState state, AccountId caller) {
       throw RefusedException.notFound("accessKeyId", "the account has no such key")
           .remedy("to see the keys", "account list");
     }
+    account
+        .accessKey(request.accessKeyId())
+        .ifPresent(
+            old ->
+                keys.replaceAll(
+                    key ->
+                        request.successor().equals(Optional.of(key.id()))
+                            ? JoinedKeys.successor(old, key)
+                            : key));
     Account changed = account.withAccessKeys(keys);
     boolean administered =
         canAdminister(changed)

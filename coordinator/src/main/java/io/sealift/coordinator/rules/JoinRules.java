@@ -2,7 +2,9 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.JoinTokenCommand;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.AccountId;
@@ -47,12 +49,44 @@ public final class JoinRules {
             now.plusSeconds(seconds),
             caller,
             create.accessKeyId(),
+            Optional.empty(),
+            create.imagesOf().map(name -> new JoinedKeys(state, region).account(name).accountId()),
             Optional.empty()));
     return before.with(tokens);
   }
 
-  /** Returns the region's tokens after a use. The same key may repeat it for a day. */
-  public static JoinTokens used(
+  /**
+   * Returns the records after a use. A repetition changes nothing, so a token gives one access key.
+   */
+  public static CatalogChange used(
+      ClusterState state, JoinTokenCommand.UseJoinToken use, Instant now) {
+    JoinTokens all = admitted(state, use, now);
+    JoinTokens.Token token = all.find(use.tokenId()).orElseThrow();
+    String region = all.region().value();
+    if (token.usedBy().isPresent()) {
+      return CatalogChange.of(region);
+    }
+    Optional<CatalogChange> key =
+        token
+            .imagesOf()
+            .flatMap(
+                account ->
+                    use.login()
+                        .map(
+                            login ->
+                                new JoinedKeys(state, all.region())
+                                    .grant(
+                                        account,
+                                        login,
+                                        creator(state, token)
+                                            .flatMap(Account.StoredAccessKey::expiresAt))));
+    List<Entity> records = new ArrayList<>(key.map(CatalogChange::put).orElse(List.of()));
+    records.add(all.replace(token.used(use.holder(), key.map(CatalogChange::subject))));
+    return new CatalogChange(region, records, List.of());
+  }
+
+  /** Returns the region's tokens if this one works. The same key may repeat its use for a day. */
+  public static JoinTokens admitted(
       ClusterState state, JoinTokenCommand.UseJoinToken use, Instant now) {
     JoinTokens all =
         state.regions().stream()
@@ -69,19 +103,19 @@ public final class JoinRules {
       throw refused(
           "expired on " + token.expiresAt().truncatedTo(ChronoUnit.SECONDS), all.region().value());
     }
-    if (state.account(token.createdBy()).stream()
-        .flatMap(account -> account.accessKeys().stream())
-        .noneMatch(
-            key ->
-                key.id().equals(token.createdWith())
-                    && key.enabled()
-                    && now.isBefore(key.expiresAt().orElse(Instant.MAX)))) {
+    if (creator(state, token)
+        .filter(key -> key.enabled() && now.isBefore(key.expiresAt().orElse(Instant.MAX)))
+        .isEmpty()) {
       throw refused("was created with an access key that no longer works", all.region().value());
     }
-    return all.with(
-        all.tokens().stream()
-            .map(each -> each.equals(token) ? token.used(use.holder()) : each)
-            .toList());
+    return all;
+  }
+
+  private static Optional<Account.StoredAccessKey> creator(
+      ClusterState state, JoinTokens.Token token) {
+    return state
+        .account(token.createdBy())
+        .flatMap(account -> account.accessKey(token.createdWith()));
   }
 
   public static RefusedException unknown() {

@@ -38,6 +38,10 @@ public record Account(
         .collect(Collectors.toUnmodifiableSet());
   }
 
+  public Optional<StoredAccessKey> accessKey(String id) {
+    return accessKeys.stream().filter(key -> key.id().equals(id)).findFirst();
+  }
+
   /** Whether the account has this access key, and the key's scope includes the image. */
   public boolean covers(String accessKeyId, Image image) {
     return accessKeys.stream()
@@ -47,6 +51,8 @@ public record Account(
 
   /**
    * An access key. Its secret is encrypted under the coordinators' own key and stored in base64.
+   *
+   * @param joinedRegion present if a machine got the key by joining this region
    */
   @RecordBuilder
   public record StoredAccessKey(
@@ -55,8 +61,20 @@ public record Account(
       boolean enabled,
       Optional<AccessScope> scope,
       Optional<Instant> expiresAt,
-      Optional<String> description)
+      Optional<String> description,
+      Optional<RegionId> joinedRegion)
       implements AccountStoredAccessKeyBuilder.With {
+    /** A key that an administrator has created. */
+    public StoredAccessKey(
+        String id,
+        String sealedSecret,
+        boolean enabled,
+        Optional<AccessScope> scope,
+        Optional<Instant> expiresAt,
+        Optional<String> description) {
+      this(id, sealedSecret, enabled, scope, expiresAt, description, Optional.empty());
+    }
+
     /** A key with all rights of its account, which does not expire. */
     public StoredAccessKey(String id, String sealedSecret, boolean enabled) {
       this(id, sealedSecret, enabled, Optional.empty(), Optional.empty(), Optional.empty());

@@ -22,15 +22,19 @@ public record JoinTokens(RegionId region, String principal, List<Token> tokens) 
    * @param id the SHA-256 of the token
    * @param createdWith the access key of the administrator
    * @param usedBy the SHA-256 of the public key that has got a certificate
+   * @param imagesOf the account of the machine's login; empty for no login
+   * @param accessKeyId the key of that login, after the token's use
    */
   public record Token(
       String id,
       Instant expiresAt,
       AccountId createdBy,
       String createdWith,
-      Optional<String> usedBy) {
-    public Token used(String holder) {
-      return new Token(id, expiresAt, createdBy, createdWith, Optional.of(holder));
+      Optional<String> usedBy,
+      Optional<AccountId> imagesOf,
+      Optional<String> accessKeyId) {
+    public Token used(String holder, Optional<String> key) {
+      return new Token(id, expiresAt, createdBy, createdWith, Optional.of(holder), imagesOf, key);
     }
   }
 
@@ -52,6 +56,11 @@ public record JoinTokens(RegionId region, String principal, List<Token> tokens) 
 
   public Optional<Token> find(String id) {
     return tokens.stream().filter(token -> token.id().equals(id)).findFirst();
+  }
+
+  public JoinTokens replace(Token changed) {
+    return with(
+        tokens.stream().map(each -> each.id().equals(changed.id()) ? changed : each).toList());
   }
 
   public JoinTokens with(List<Token> others) {

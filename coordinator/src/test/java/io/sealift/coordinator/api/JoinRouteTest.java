@@ -47,6 +47,8 @@ final class JoinRouteTest {
             api.now.plusSeconds(60),
             new AccountId("admin"),
             ADMIN_KEY.id(),
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     api.cluster.put(
         api.view
@@ -57,7 +59,7 @@ final class JoinRouteTest {
     keys.initialize(new ECGenParameterSpec("secp256r1"));
     String key =
         Base64.getEncoder().encodeToString(keys.generateKeyPair().getPublic().getEncoded());
-    return StrictJson.mapper().writeValueAsBytes(new Joining(token.text(), key));
+    return StrictJson.mapper().writeValueAsBytes(new Joining(token.text(), key, Optional.empty()));
   }
 
   private static ApiFixture.Reply join(ApiFixture api, byte[] request) throws Exception {

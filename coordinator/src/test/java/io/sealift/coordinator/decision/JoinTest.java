@@ -23,12 +23,12 @@ class JoinTest {
     assertThat(
             web.administer(
                 new JoinTokenCommand.CreateJoinToken(
-                    SOUTH.value(), "token", "ak-root", Optional.empty())))
+                    SOUTH.value(), "token", "ak-root", Optional.empty(), Optional.empty())))
         .isEmpty();
   }
 
   private String join(String key) {
-    return web.administer(new JoinTokenCommand.UseJoinToken("token", key));
+    return web.administer(new JoinTokenCommand.UseJoinToken("token", key, Optional.empty()));
   }
 
   @Test

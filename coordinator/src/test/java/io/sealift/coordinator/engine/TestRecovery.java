@@ -186,7 +186,8 @@ final class TestRecovery {
                         new AccessScope(
                             KeyPermission.PULL, List.of(new RegionId("south")), List.of("web"))),
                     Optional.of(TestEntities.AT),
-                    Optional.of("pve1"))),
+                    Optional.of("pve1"),
+                    Optional.of(new RegionId("south")))),
             TestEntities.AT));
   }
 
@@ -219,6 +220,8 @@ final class TestRecovery {
                     TestEntities.AT,
                     Account.FIRST_ADMINISTRATOR,
                     "ak-1",
-                    Optional.of("cd34")))));
+                    Optional.of("cd34"),
+                    Optional.of(Account.FIRST_ADMINISTRATOR),
+                    Optional.of("ak-2")))));
   }
 }

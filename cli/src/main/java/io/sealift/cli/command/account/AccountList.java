@@ -65,7 +65,7 @@ public final class AccountList extends ClientCommand {
     return Duration.between(at, now).toHours() < 1 ? "last hour" : Amounts.age(at, now);
   }
 
-  static List<AccountJson> accounts(ApiClient client, Optional<String> accountId)
+  public static List<AccountJson> accounts(ApiClient client, Optional<String> accountId)
       throws IOException, InterruptedException, CommandFailure {
     List<AccountJson> accounts =
         client.call(AccountApi.LIST_ACCOUNTS).accounts().stream()

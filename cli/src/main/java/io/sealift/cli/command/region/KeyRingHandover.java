@@ -68,6 +68,7 @@ record KeyRingHandover(BackupFileJson source, KeyRingId ringId, RecoveryKey key,
         text,
         token.url(),
         token.command().replace(token.token(), text),
-        token.expiresAt());
+        token.expiresAt(),
+        token.imagesOf());
   }
 }

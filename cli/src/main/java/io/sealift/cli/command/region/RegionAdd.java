@@ -13,6 +13,7 @@ import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
+import io.sealift.cli.command.account.AccountList;
 import io.sealift.client.ApiClient;
 import io.sealift.client.StoredBackups;
 import io.sealift.client.report.Amounts;
@@ -55,6 +56,14 @@ public final class RegionAdd extends ClientCommand {
       description = "With --replace, also give up the only copy of an image.")
   private boolean force;
 
+  @Option(
+      names = "--images-of",
+      paramLabel = "ACCOUNT",
+      description =
+          "The machine gets a login that can pull this account's images in the region. By default"
+              + " your account; 'none' for no login.")
+  private @Nullable String imagesOf;
+
   @Mixin private RecoveryKeyOption recoveryKey = new RecoveryKeyOption();
 
   @Option(
@@ -72,6 +81,7 @@ public final class RegionAdd extends ClientCommand {
     if (force && !replace) {
       throw CommandFailure.usage("--force: needs --replace");
     }
+    requireAccount(client);
     handover = openBackup(client, id);
     if (replace) {
       replace(client, id);
@@ -94,6 +104,14 @@ public final class RegionAdd extends ClientCommand {
       return;
     }
     printCommand(client, id, done);
+  }
+
+  /** Comes before any change, so a mistyped account adds no region and replaces no machine. */
+  private void requireAccount(ApiClient client)
+      throws IOException, InterruptedException, CommandFailure {
+    if (imagesOf != null && !imagesOf.equals(SiteApi.NewJoinToken.NO_ACCOUNT)) {
+      var unused = AccountList.accounts(client, Optional.of(imagesOf));
+    }
   }
 
   /** Comes before any change, so a wrong key or a damaged backup costs nothing. */
@@ -139,7 +157,9 @@ public final class RegionAdd extends ClientCommand {
 
   private void printCommand(ApiClient client, RegionId id, String done)
       throws IOException, InterruptedException {
-    var request = new SiteApi.NewJoinToken(Optional.empty(), handover.map(KeyRingHandover::file));
+    var request =
+        new SiteApi.NewJoinToken(
+            Optional.empty(), handover.map(KeyRingHandover::file), Optional.ofNullable(imagesOf));
     JoinTokenJson created = client.call(SiteApi.CREATE_JOIN_TOKEN.of(id), request);
     JoinTokenJson token = handover.map(ring -> ring.addTo(created)).orElse(created);
     note(
@@ -148,6 +168,13 @@ public final class RegionAdd extends ClientCommand {
                 .formatted(replace ? "the new" : "its"));
     printout.result(token);
     printout.line(token.command());
+    token
+        .imagesOf()
+        .ifPresent(
+            account ->
+                note(
+                    "The machine can then pull the images of account %s in %s."
+                        .formatted(account, id)));
     if (token.url().startsWith("https://127.0.0.1:")) {
       note(
           "No other machine can reach this address. With 'sealift up', restart it with all regions"

@@ -12,6 +12,7 @@ import io.sealift.api.SiteApi.Joining;
 import io.sealift.api.SiteApi.NewJoinToken;
 import io.sealift.authority.CertificateAuthority;
 import io.sealift.authority.JoinToken;
+import io.sealift.coordinator.account.AccessKeyMint;
 import io.sealift.coordinator.account.RefusalLimit;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
@@ -20,15 +21,18 @@ import io.sealift.coordinator.backup.ClusterBackups;
 import io.sealift.coordinator.backup.RecoveryFile;
 import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.coordinator.certificate.ClusterCertificates;
+import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.JoinTokenCommand;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.query.RegionViews;
 import io.sealift.coordinator.rules.JoinRules;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.kafka.Principals;
+import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.signature.Hashes;
@@ -39,6 +43,7 @@ import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -50,7 +55,8 @@ public record JoinResource(
     ClusterCertificates certificates,
     RegionReader regions,
     RefusalLimit refusals,
-    ClusterBackups backups) {
+    ClusterBackups backups,
+    AccessKeyMint mint) {
   /** The largest backup of a key ring fits, in base64. */
   private static final int MAX_TOKEN_BODY_BYTES = 1 << 20;
 
@@ -71,7 +77,10 @@ public record JoinResource(
    * token.
    */
   private CompletionStage<Response> getJoinStatus(Call call) {
-    RegionId region = admit(call).region();
+    JoinTokens tokens = admit(call);
+    RegionId region = tokens.region();
+    Optional<AccountId> imagesOf =
+        tokens.find(token(call.body(Joining.class)).id()).flatMap(JoinTokens.Token::imagesOf);
     Instant now = call.now();
     List<AgentRegistered> alive = regions.agents().aliveIn(region, now);
     List<AgentJson> agents = alive.stream().map(agent -> RegionViews.agent(agent, true)).toList();
@@ -89,7 +98,8 @@ public record JoinResource(
                         agents,
                         RegionViews.links(state, regions.agents(), now).stream()
                             .filter(link -> List.of(link.source(), link.target()).contains(region))
-                            .toList()))));
+                            .toList(),
+                        imagesOf))));
   }
 
   /** Signs a certificate for the key. Afterwards, the token works only with this key. */
@@ -97,12 +107,42 @@ public record JoinResource(
     JoinTokens tokens = admit(call);
     Joining body = call.body(Joining.class);
     // Signed first, so that a failure does not use up the token.
-    JoinedJson joined =
-        new JoinedJson(
-            tokens.region(),
-            sign(call, tokens, key(body)),
-            JoinToken.parse(body.token()).flatMap(backups.joiningKeys()::find));
-    return call.send(use(body), region -> Response.ok(joined));
+    String certificate = sign(call, tokens, key(body));
+    JoinToken token = token(body);
+    Optional<String> ring = backups.joiningKeys().find(token);
+    RegionId region = tokens.region();
+    return call.send(
+        use(body, body.login().map(this::wanted)),
+        subject ->
+            Response.ok(
+                new JoinedJson(
+                    region,
+                    certificate,
+                    ring,
+                    body.login()
+                        .flatMap(login -> accessKeyId(call, stored(call, region, token), login)))));
+  }
+
+  private JoinTokenCommand.WantedLogin wanted(SiteApi.JoiningLogin login) {
+    if (!login.secret().matches("[a-z0-9]{40}")) {
+      throw RefusedException.invalid("login.secret", "must be 40 lower-case letters or digits");
+    }
+    AccessKeyMint.Minted minted = mint.mint(login.secret());
+    return new JoinTokenCommand.WantedLogin(
+        new AccountCommand.NewKey(minted.key().id(), minted.sealedSecret()), login.accessKeyId());
+  }
+
+  /** Empty if the token has no enabled key, or if its first use came with another secret. */
+  private Optional<String> accessKeyId(
+      Call call, JoinTokens.Token token, SiteApi.JoiningLogin login) {
+    return call.read(state -> token.imagesOf().flatMap(state::account))
+        .flatMap(account -> token.accessKeyId().flatMap(account::accessKey))
+        .filter(Account.StoredAccessKey::enabled)
+        .filter(
+            key ->
+                login.accessKeyId().equals(token.accessKeyId())
+                    || mint.hasSecret(key, login.secret()))
+        .map(Account.StoredAccessKey::id);
   }
 
   /**
@@ -136,8 +176,8 @@ public record JoinResource(
   private JoinTokens admit(Call call) {
     Instant now = call.now();
     try {
-      JoinTokenCommand.UseJoinToken use = use(call.body(Joining.class));
-      JoinTokens tokens = call.read(state -> JoinRules.used(state, use, now));
+      JoinTokenCommand.UseJoinToken use = use(call.body(Joining.class), Optional.empty());
+      JoinTokens tokens = call.read(state -> JoinRules.admitted(state, use, now));
       call.audit().by(tokens.find(use.tokenId()).orElseThrow().createdBy().value(), "JOIN_TOKEN");
       return tokens;
     } catch (RefusedException e) {
@@ -146,10 +186,14 @@ public record JoinResource(
     }
   }
 
-  private static JoinTokenCommand.UseJoinToken use(Joining body) {
+  private static JoinTokenCommand.UseJoinToken use(
+      Joining body, Optional<JoinTokenCommand.WantedLogin> login) {
     return new JoinTokenCommand.UseJoinToken(
-        JoinToken.parse(body.token()).orElseThrow(JoinRules::unknown).id(),
-        Hashes.sha256Hex(key(body).getEncoded()));
+        token(body).id(), Hashes.sha256Hex(key(body).getEncoded()), login);
+  }
+
+  private static JoinToken token(Joining body) {
+    return JoinToken.parse(body.token()).orElseThrow(JoinRules::unknown);
   }
 
   private static PublicKey key(Joining body) {
@@ -189,10 +233,19 @@ public record JoinResource(
     JoinToken token = JoinToken.create(authorities(call).get(0));
     String url =
         certificates.requireAuthority().joinUrl().orElseGet(() -> "https://" + call.header("host"));
+    Optional<String> imagesOf =
+        body.imagesOf().isPresent()
+            ? body.imagesOf().filter(name -> !name.equals(NewJoinToken.NO_ACCOUNT))
+            : Optional.of(call.account().value());
+    imagesOf.ifPresent(name -> call.audit().names("accountId", name));
     body.keyRing().ifPresent(ring -> backups.joiningKeys().put(token, ring));
     return call.send(
         new JoinTokenCommand.CreateJoinToken(
-            region.value(), token.id(), call.identity().accessKeyId(), body.expiresInSeconds()),
+            region.value(),
+            token.id(),
+            call.identity().accessKeyId(),
+            body.expiresInSeconds(),
+            imagesOf),
         subject ->
             Response.ok(
                 new JoinTokenJson(
@@ -201,14 +254,14 @@ public record JoinResource(
                     url,
                     "sealift join %s --token %s"
                         .formatted(url.contains("[") ? "'" + url + "'" : url, token.text()),
-                    expiry(call, region, token))));
+                    stored(call, region, token).expiresAt(),
+                    imagesOf.map(AccountId::new))));
   }
 
-  private Instant expiry(Call call, RegionId region, JoinToken token) {
+  private static JoinTokens.Token stored(Call call, RegionId region, JoinToken token) {
     return call.read(state -> state.find(JoinTokens.class, JoinTokens.KIND + region))
         .flatMap(all -> all.find(token.id()))
-        .orElseThrow(JoinRules::unknown)
-        .expiresAt();
+        .orElseThrow(JoinRules::unknown);
   }
 
   private List<X509Certificate> authorities(Call call) {

@@ -10,9 +10,11 @@ import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.scrub.Scrubs;
 import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.CatalogChange;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.Hubs;
 import io.sealift.coordinator.rules.JoinRules;
+import io.sealift.coordinator.rules.JoinedKeys;
 import io.sealift.coordinator.rules.RegionRemoval;
 import io.sealift.coordinator.rules.RegionRules;
 import io.sealift.coordinator.state.CopyTask;
@@ -141,6 +143,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
             : new KeyRingReplacement(context).giveUp(caller, region, Operation.Effect.ADD, true);
     Stream.of(RegionStore.KIND, UnknownStore.KIND, UnreadSnapshots.KIND)
         .forEach(kind -> changes().remove(kind + region));
+    apply(new JoinedKeys(state(), region).disable());
     changes().put(record.replaced(command.generation(), now()));
     tell("replaced", region);
     return operation;
@@ -159,16 +162,22 @@ public record RegionDecider(DecisionContext context) implements Decider {
   }
 
   public String decide(AccountId caller, JoinTokenCommand command) {
-    JoinTokens tokens =
-        command instanceof JoinTokenCommand.CreateJoinToken create
-            ? JoinRules.created(state(), caller, create, now())
-            : JoinRules.used(state(), (JoinTokenCommand.UseJoinToken) command, now());
-    if (command instanceof JoinTokenCommand.UseJoinToken
-        && !state().find(tokens.key()).equals(Optional.of(tokens))) {
-      tell("joined", tokens.region());
+    if (command instanceof JoinTokenCommand.CreateJoinToken create) {
+      JoinTokens tokens = JoinRules.created(state(), caller, create, now());
+      changes().put(tokens);
+      return tokens.region().value();
     }
-    changes().ensure(tokens);
-    return tokens.region().value();
+    CatalogChange use = JoinRules.used(state(), (JoinTokenCommand.UseJoinToken) command, now());
+    if (!use.put().isEmpty()) {
+      apply(use);
+      tell("joined", new RegionId(use.subject()));
+    }
+    return use.subject();
+  }
+
+  private void apply(CatalogChange change) {
+    change.put().forEach(changes()::put);
+    change.removed().forEach(changes()::remove);
   }
 
   private void tell(String what, RegionId region) {
@@ -201,6 +210,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
     Hubs.behind(state(), region)
         .forEach(other -> changes().put(RegionSettings.of(state(), other).direct()));
     OF_REGION.forEach(kind -> changes().remove(kind + region));
+    apply(new JoinedKeys(state(), region).disable());
     changes().put(record.removed());
     Restore.of(state()).ifPresent(new Restoring(context)::keepOrEnd);
     tell("removed", region);

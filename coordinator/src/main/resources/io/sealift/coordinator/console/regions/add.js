@@ -1,5 +1,5 @@
 // "Add region": asks for a name, and shows the command that joins a machine. For administrators.
-import { html, useState } from '../html.js';
+import { html, useEffect, useState } from '../html.js';
 import { api } from '../api.js';
 import { time } from '../format.js';
 import { t } from '../texts.js';
@@ -8,10 +8,10 @@ import { Asking, Dialog } from '../parts/dialog.js';
 
 const agentsIn = (regions, name) => regions.find(({ region }) => region === name)?.agents || 0;
 
-async function add(region) {
+async function add(region, imagesOf) {
   const added = await api.post('/v1/regions', { region });
   const { hasAuthority } = await api.get('/v1/certificates');
-  return hasAuthority ? api.post(`/v1/regions/${region}/join-tokens`, {}) : added;
+  return hasAuthority ? api.post(`/v1/regions/${region}/join-tokens`, imagesOf ? { imagesOf } : {}) : added;
 }
 
 /** @param regions are kept up to date by the page, so the dialog shows when the machine has joined */
@@ -20,15 +20,30 @@ export function AddRegion({ regions, onChanged }) {
   const close = () => setStep(null);
   const submit = async (form) => {
     const region = form.get('region');
-    setStep({ ...await add(region), region, before: agentsIn(regions, region) });
+    setStep({ ...await add(region, form.get('imagesOf')), region, before: agentsIn(regions, region) });
     onChanged();
   };
   return html`<button type="button" class="primary" onClick=${() => setStep({})}>${t('join.add')}</button>
     ${step && !step.region && html`<${Asking} title=${t('join.add')} go=${t('join.next')} ready onClose=${close} onDo=${submit}>
       <${Field} id="join-region" label=${t('join.name')} hint=${t('join.name.hint')}>
-        <input id="join-region" name="region" required autofocus maxlength="40" autocapitalize="none" aria-describedby="join-region-hint" /><//><//>`}
+        <input id="join-region" name="region" required autofocus maxlength="40" autocapitalize="none" aria-describedby="join-region-hint" /><//>
+      <${ImagesOf} /><//>`}
     ${step?.region && html`<${Dialog} title=${t('join.title', step)} wide onClose=${close}><div>
       <${Steps} ...${step} hasJoined=${agentsIn(regions, step.region) > step.before} /></div><//>`}`;
+}
+
+function ImagesOf() {
+  const [accounts, setAccounts] = useState([]);
+  useEffect(() => {
+    // Without the list, the first two choices still work.
+    api.get('/v1/accounts').then((found) => setAccounts(found.accounts), () => {});
+  }, []);
+  return html`<${Field} id="join-images" label=${t('join.images')} hint=${t('join.images.hint')}>
+    <select id="join-images" name="imagesOf" aria-describedby="join-images-hint">
+      <option value="">${t('join.images.own')}</option>
+      <option value="none">${t('join.images.none')}</option>
+      ${accounts.map(({ accountId }) => html`<option key=${accountId} value=${accountId}>${accountId}</option>`)}
+    </select><//>`;
 }
 
 function Steps({ region, principal, command, expiresAt, hasJoined }) {

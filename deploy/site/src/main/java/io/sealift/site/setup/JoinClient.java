@@ -35,9 +35,15 @@ import java.util.Optional;
  *
  * @param authorities all that the cluster trusts
  * @param key this machine's key; only its public half is sent
+ * @param login goes with each use of the token, because only the first use can create the access
+ *     key
  */
 record JoinClient(
-    ApiClient server, List<X509Certificate> authorities, JoinToken token, TlsCertificate key) {
+    ApiClient server,
+    List<X509Certificate> authorities,
+    JoinToken token,
+    TlsCertificate key,
+    Optional<SiteApi.JoiningLogin> login) {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** Fetches the server's authority, and refuses one that the token does not name. */
@@ -48,7 +54,11 @@ record JoinClient(
       PinnedCluster cluster =
           PinnedCluster.at(url, token::pins, environment).orElseThrow(() -> anotherAuthority(url));
       return new JoinClient(
-          cluster.server().withTimeout(TIMEOUT), cluster.authorities(), token, key);
+          cluster.server().withTimeout(TIMEOUT),
+          cluster.authorities(),
+          token,
+          key,
+          Optional.empty());
     } catch (IOException e) {
       ApiPath.requireGood(url, environment, e);
       throw explained(url, e);
@@ -93,6 +103,15 @@ record JoinClient(
             .formatted(url));
   }
 
+  JoinClient asking(SiteApi.JoiningLogin wanted) {
+    return new JoinClient(server, authorities, token, key, Optional.of(wanted));
+  }
+
+  /** Uses the token too. Empty if it has no access key for this user. */
+  Optional<String> accessKeyId() throws IOException, InterruptedException {
+    return server.call(SiteApi.JOIN, request()).accessKeyId();
+  }
+
   /** Checks the token without using it up. */
   JoinStatusJson status() throws IOException, InterruptedException {
     return server.call(SiteApi.GET_JOIN_STATUS, request());
@@ -135,7 +154,7 @@ record JoinClient(
 
   private SiteApi.Joining request() {
     byte[] publicKey = key.certificate().getPublicKey().getEncoded();
-    return new SiteApi.Joining(token.text(), Base64.getEncoder().encodeToString(publicKey));
+    return new SiteApi.Joining(token.text(), Base64.getEncoder().encodeToString(publicKey), login);
   }
 
   static boolean runs(List<AgentJson> agents, String agentId) {

@@ -9,13 +9,16 @@ import io.sealift.backup.RecoveryKey;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.command.region.LinkTable;
 import io.sealift.client.ClientSettings;
+import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.kafka.KafkaRoute;
+import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.network.Proxies;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
+import io.sealift.signature.AccessKey;
 import io.sealift.site.layout.MachineLayout;
 import io.sealift.site.layout.Role;
 import io.sealift.site.layout.SettingsFile;
@@ -24,6 +27,7 @@ import io.sealift.site.run.KeyRingPart;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -44,7 +48,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Join this machine to a cluster, as an agent of a region.",
       "'sealift region add' prints the whole command. It can be repeated. The machine's private key"
-          + " stays here."
+          + " stays here.",
+      "It also saves a login for you, which can pull the region's images."
     })
 public final class JoinCommand extends Subcommand {
   private static final int MAX_TOKEN_BYTES = 1024;
@@ -95,7 +100,10 @@ public final class JoinCommand extends Subcommand {
       String host,
       boolean running,
       Optional<List<LinkJson>> links,
-      Optional<List<String>> start) {}
+      Optional<List<String>> start,
+      Optional<String> context) {}
+
+  private record Saved(JoinedLogin login, ClientSettings settings, AccountId account) {}
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
@@ -126,19 +134,24 @@ public final class JoinCommand extends Subcommand {
     agent.set(SettingsFile.KAFKA, cluster.kafka());
     String address = address(agent, server);
     RecoveryPin.of(agent, cluster.recoveryKeys(), force).checked().save(printout);
+    String region = agent.get(SettingsFile.REGION);
+    if (SavedContexts.directory(environment()).filter(Files::exists).isPresent()) {
+      JoinedLogin.of(environment(), layout, region, printout::line).move(server);
+    }
     agent.save();
     SystemServices services = new SystemServices(layout);
     if (services.canStart()) {
       services.run("restart", agent);
     }
-    String region = agent.get(SettingsFile.REGION);
     printout.line("Region %s now uses the server %s.".formatted(region, server));
     Optional<List<String>> start =
         services.canStart()
             ? Optional.empty()
             : Optional.of(services.printCommands(spec().root().name(), List.of(agent), printout));
     String id = agent.get(SettingsFile.AGENT_ID);
-    printout.result(new Joined(region, id, address, start.isEmpty(), Optional.empty(), start));
+    printout.result(
+        new Joined(
+            region, id, address, start.isEmpty(), Optional.empty(), start, Optional.empty()));
   }
 
   private void setHost(SettingsFile agent) throws CommandFailure {
@@ -215,12 +228,23 @@ public final class JoinCommand extends Subcommand {
     RecoveryPin pin = RecoveryPin.of(agent, client.recoveryKeys(), force).checked();
     List<String> lost =
         store.check(1, new RegionFit(agent, status, force, lineKey.isPresent())::lostParts);
+    Optional<JoinedLogin> login = Optional.empty();
+    if (status.imagesOf().isPresent()) {
+      login =
+          Optional.of(
+              JoinedLogin.of(environment(), layout, status.region().value(), printout::line));
+      client = client.asking(login.get().prepare(token));
+    }
 
     layout.createDirectories(agent.directories());
     if (!key.hasCertificate()) {
       key.certify(client);
     }
     layout.giveCertificatesToServices();
+    Optional<Saved> saved =
+        login.isPresent()
+            ? save(login.get(), server, client, status.imagesOf().orElseThrow())
+            : Optional.empty();
     store.save(printout::line);
     if (lineKey.isPresent()) {
       KeyRingPart.of(
@@ -232,7 +256,21 @@ public final class JoinCommand extends Subcommand {
     }
     pin.save(printout);
     agent.save();
-    finish(new SystemServices(layout), agent, address, client, lost);
+    finish(new SystemServices(layout), agent, address, client, lost, saved);
+  }
+
+  private Optional<Saved> save(JoinedLogin login, URI server, JoinClient client, AccountId account)
+      throws IOException, InterruptedException, CommandFailure {
+    Optional<String> id = client.accessKeyId();
+    if (id.isEmpty()) {
+      printout.line(
+          "warning: no login was saved, because this token's access key is disabled, or another"
+              + " user has it. At the server, check 'sealift account list', and get a new line with"
+              + " 'sealift region add'.");
+      return Optional.empty();
+    }
+    AccessKey key = new AccessKey(id.get(), client.login().orElseThrow().secret());
+    return Optional.of(new Saved(login, login.save(server, client.authorities(), key), account));
   }
 
   private void requireSameCluster(
@@ -265,7 +303,8 @@ public final class JoinCommand extends Subcommand {
       SettingsFile agent,
       String address,
       JoinClient client,
-      List<String> lost)
+      List<String> lost,
+      Optional<Saved> saved)
       throws IOException, InterruptedException, CommandFailure {
     String region = agent.get(SettingsFile.REGION);
     String agentId = agent.get(SettingsFile.AGENT_ID);
@@ -294,7 +333,16 @@ public final class JoinCommand extends Subcommand {
               .formatted(
                   part.replace('-', ' '), program().command("region accept-" + part, region)));
     }
-    printout.result(new Joined(region, agentId, address, runs, links, start));
+    Optional<String> context = Optional.empty();
+    if (saved.isPresent()) {
+      JoinedLogin login = saved.get().login();
+      if (runs) {
+        login.awaitSite(saved.get().settings());
+      }
+      login.describe(saved.get().account());
+      context = Optional.of(login.context());
+    }
+    printout.result(new Joined(region, agentId, address, runs, links, start, context));
   }
 
   private List<LinkJson> printLinks(JoinClient client, String region)

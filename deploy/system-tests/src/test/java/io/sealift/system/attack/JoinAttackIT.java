@@ -10,11 +10,14 @@ import io.sealift.authority.CertificateAuthority;
 import io.sealift.authority.CertificateDirectory;
 import io.sealift.authority.JoinToken;
 import io.sealift.authority.RoleCertificate;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.SavedContexts;
 import io.sealift.kafka.ClusterProvisioner;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.StrictJson;
 import io.sealift.schedule.Schedule;
+import io.sealift.signature.AccessKey;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.process.DiskImages;
 import io.sealift.system.process.JoinedSites;
@@ -135,6 +138,29 @@ class JoinAttackIT {
         .content()
         .contains("POST /v1/join")
         .doesNotContain(token(used).secret());
+  }
+
+  @Test
+  @Order(1)
+  void aJoinedLoginOnlyPullsAtItsSiteAndTheAgentCannotGetIt() throws Exception {
+    Terminal user = sites.terminal();
+    Map<String, String> login =
+        SavedContexts.of(Map.of("XDG_CONFIG_HOME", work.resolve("config").toString()))
+            .variables("south");
+    user.here("image", "list", "--region", "south", "--context", "south");
+    assertThat(user.runHere("image", "show", image, "--context", "south").exitCode()).isNotZero();
+    assertThat(user.runHere("region", "add", "south", "--context", "south").err())
+        .contains("pull in south");
+
+    // The agent has the machine's key, and may have seen the token among the arguments.
+    Terminal agent = new Terminal(work, Map.of("HOME", work.resolve("agent").toString()));
+    assertThat(agent.runHere(sites.on("south", used)).out()).contains("no login was saved");
+
+    AccessKey key = ClientSettings.accessKey(login);
+    assertThat(sites.directory("north").resolve("audit/coordinator.jsonl"))
+        .content()
+        .containsPattern("POST /v1/join.*" + key.id())
+        .doesNotContain(key.secret());
   }
 
   @Test
@@ -321,6 +347,9 @@ class JoinAttackIT {
       client.awaitSucceeded(client.submit(ClusterClient.copy(image, "north", "south")));
       assertThat(sites.log(JoinedSites.SERVER, "coordinator").substring(logged))
           .doesNotContain("engine lost");
+
+      assertThat(sites.terminal().runHere("account", "list").out())
+          .containsPattern("pull in south .disabled.*joined machine of south");
       assertLockedOut(thief);
     }
   }

@@ -188,7 +188,12 @@ final class MessageTargets {
   private static List<byte[]> joinSeeds() {
     X509Certificate own = certificate();
     String key = Base64.getEncoder().encodeToString(own.getPublicKey().getEncoded());
-    return List.of(StrictJson.bytes(new SiteApi.Joining(JoinToken.create(own).text(), key)));
+    return List.of(
+        StrictJson.bytes(
+            new SiteApi.Joining(
+                JoinToken.create(own).text(),
+                key,
+                Optional.of(new SiteApi.JoiningLogin("s".repeat(40), Optional.of("ak-1"))))));
   }
 
   private static Optional<PublicKey> join(byte[] input) throws IOException {

@@ -60,6 +60,7 @@ class MachineChangesIT {
         .contains("has a running agent");
     sites.stop(SOUTH, AGENT);
     until(() -> user.runHere("region", "add", SOUTH, "--replace").exitCode() == 0);
+    assertThat(user.runHere("account", "list").out()).contains("pull in south (disabled)");
     String line = user.here("region", "add", SOUTH, "--replace").path("command").asText();
     // The old machine returns before the new one has offered its store.
     sites.launch(SOUTH, AGENT);

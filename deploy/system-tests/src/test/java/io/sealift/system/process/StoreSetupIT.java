@@ -174,7 +174,7 @@ class StoreSetupIT {
             PageCommands.find(
                 "guides/s3.md",
                 "sealift join",
-                "sudo -E ",
+                "sudo -EH ",
                 "",
                 "https://s3.south.example",
                 s3.endpoint(),

@@ -1,0 +1,119 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.api.KeyPermission;
+import io.sealift.api.RefusedException;
+import io.sealift.api.SiteApi;
+import io.sealift.coordinator.command.JoinTokenCommand;
+import io.sealift.coordinator.state.AccessScope;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Account.StoredAccessKey;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Suspended;
+import io.sealift.model.AccountId;
+import io.sealift.model.RegionId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The {@code pull} keys that machines get when they join a region. They end with those machines.
+ */
+public record JoinedKeys(ClusterState state, RegionId region) {
+  private static final String FIELD = "imagesOf";
+
+  /** Refuses an account without an enabled key, because a join must not enable it again. */
+  Account account(String name) {
+    Account account =
+        state
+            .account(name)
+            .orElseThrow(
+                () ->
+                    RefusedException.notFound(FIELD, "there is no such account")
+                        .remedy("to see all", "account list"));
+    if (account.accessKeys().stream().noneMatch(StoredAccessKey::enabled)) {
+      throw unusable(account, "is disabled: it has no enabled access key");
+    }
+    return account;
+  }
+
+  /**
+   * Keeps the machine's earlier key if it has the same rights, or else adds one. The earlier id
+   * needs no proof, because it gives no secret. The subject is the key's id.
+   *
+   * @param expiresAt that of the administrator's key, which cannot create one that works longer
+   */
+  CatalogChange grant(
+      AccountId owner, JoinTokenCommand.WantedLogin login, Optional<Instant> expiresAt) {
+    Account account = account(owner.value());
+    Optional<StoredAccessKey> earlier =
+        login
+            .earlierKeyId()
+            .flatMap(account::accessKey)
+            .filter(key -> isOwn(key) && key.enabled())
+            .filter(
+                key ->
+                    !key.expiresAt().orElse(Instant.MAX).isBefore(expiresAt.orElse(Instant.MAX)));
+    if (earlier.isPresent()) {
+      return CatalogChange.of(earlier.get().id());
+    }
+    if (account.accessKeys().size() >= AccountRules.MAX_KEYS) {
+      throw unusable(
+          account, "has %d access keys already; delete one first".formatted(AccountRules.MAX_KEYS));
+    }
+    List<StoredAccessKey> keys = new ArrayList<>(account.accessKeys());
+    keys.add(
+        new StoredAccessKey(
+            login.key().id(),
+            login.key().sealedSecret(),
+            true,
+            Optional.of(new AccessScope(KeyPermission.PULL, List.of(region), List.of())),
+            expiresAt,
+            Optional.of("joined machine of " + region),
+            Optional.of(region)));
+    return CatalogChange.of(login.key().id(), account.withAccessKeys(keys));
+  }
+
+  /**
+   * Also removes their suspensions, because the confirmation of a restore would enable the keys.
+   */
+  public CatalogChange disable() {
+    List<Entity> accounts = new ArrayList<>();
+    List<String> suspensions = new ArrayList<>();
+    for (Account account : state.all(Account.class, Account.KIND)) {
+      List<StoredAccessKey> keys = account.accessKeys();
+      keys.stream()
+          .filter(this::isOwn)
+          .forEach(key -> suspensions.add(Suspended.AccessKey.key(key.id())));
+      if (keys.stream().anyMatch(key -> isOwn(key) && key.enabled())) {
+        accounts.add(
+            account.withAccessKeys(
+                keys.stream().map(key -> isOwn(key) ? key.withEnabled(false) : key).toList()));
+      }
+    }
+    return new CatalogChange(region.value(), accounts, suspensions);
+  }
+
+  /** A rotated key goes to the same machine, so it must end with that machine too. */
+  static StoredAccessKey successor(StoredAccessKey old, StoredAccessKey next) {
+    return old.joinedRegion().isPresent() && old.scope().equals(next.scope())
+        ? next.withJoinedRegion(old.joinedRegion())
+        : next;
+  }
+
+  private boolean isOwn(StoredAccessKey key) {
+    return key.joinedRegion().equals(Optional.of(region));
+  }
+
+  private RefusedException unusable(Account account, String problem) {
+    return RefusedException.conflict(
+            "account", "account %s %s".formatted(account.accountId(), problem))
+        .remedy(
+            "to join without a login, run at the server",
+            "region add",
+            region,
+            "--images-of",
+            SiteApi.NewJoinToken.NO_ACCOUNT);
+  }
+}
