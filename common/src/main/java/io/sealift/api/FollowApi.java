@@ -72,7 +72,9 @@ public final class FollowApi {
     /** Its version is withdrawn. */
     WITHDRAWN,
     /** It has a timer, but has not reported for three hours. */
-    SILENT
+    SILENT,
+    /** Its site is offline, so it may have taken another version since {@code reportedAt}. */
+    UNKNOWN
   }
 
   private FollowApi() {}

@@ -3,6 +3,7 @@ package io.sealift.api;
 import io.sealift.model.RegionId;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -10,11 +11,14 @@ import java.util.Optional;
  *
  * @param code such as {@code RULE_STUCK}; later releases add codes
  * @param subject the affected object, such as the region {@code south} or the rule {@code acme/web}
- * @param message one line for people
+ * @param message what is wrong, without a time or a full stop, as {@code shop is offline}
+ * @param detail further sentences for people
+ * @param until when the wait that the message names will end
  * @param since when it began; if the cluster has no record of that, when this coordinator first saw
  *     it
  * @param region the affected region, if there is only one
  * @param image the name of the affected images; {@code ACCOUNT/NAME} for those of another account
+ * @param consequences what else is wrong because of it; these are not listed as problems
  */
 @RecordBuilder
 public record Problem(
@@ -22,16 +26,32 @@ public record Problem(
     String subject,
     Open<Severity> severity,
     String message,
+    Optional<String> detail,
     Instant since,
+    Optional<Instant> until,
     Optional<Remedy> remedy,
     Optional<RegionId> region,
-    Optional<String> image)
+    Optional<String> image,
+    List<Consequence> consequences)
     implements ProblemBuilder.With {
 
   /** A severity of a later release counts as urgent, so that it is not overlooked. */
   public boolean needsPerson() {
     return !severity.is(Severity.WARNING);
   }
+
+  /** Something that is wrong because of a problem. Its fields mean the same as a problem's. */
+  @RecordBuilder
+  public record Consequence(
+      String code,
+      String subject,
+      String message,
+      Optional<String> detail,
+      Optional<Instant> until,
+      Optional<Remedy> remedy,
+      Optional<RegionId> region,
+      Optional<String> image)
+      implements ProblemConsequenceBuilder.With {}
 
   /** How urgent a problem is. */
   public enum Severity {
