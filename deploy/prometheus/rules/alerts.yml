@@ -75,7 +75,9 @@ groups:
           runbook: docs/reference/alerts.md#sealiftsetaside
 
       - alert: SealiftRegionWithoutAgents
-        expr: max by (region) (sealift_agents{state="alive"}) == 0
+        expr: >-
+          max by (region) (sealift_agents{state="alive"}) == 0
+          unless on () max(sealift_problems{code="KAFKA_UNAVAILABLE"}) > 0
         for: 1m
         labels:
           severity: critical
@@ -362,7 +364,9 @@ groups:
             The scrub of region {{ $labels.region }} is {{ $value | humanizeDuration }} late
           runbook: docs/reference/alerts.md#sealiftscrublate
       - alert: SealiftRegionLags
-        expr: max by (region) (sealift_replication_lag_seconds) > 6 * 3600
+        expr: >-
+          max by (region) (sealift_replication_lag_seconds) > 6 * 3600
+          unless on (region) max by (region) (sealift_agents{state="alive"}) == 0
         for: 1h
         labels:
           severity: warning

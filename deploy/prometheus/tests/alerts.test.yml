@@ -931,6 +931,20 @@ tests:
             exp_annotations:
               summary: "Region west lacks a version that is 8h 0m 0s old"
               runbook: "docs/reference/alerts.md#sealiftregionlags"
+  - name: A cause silences its consequences
+    interval: 1m
+    input_series:
+      - series: 'sealift_problems{code="KAFKA_UNAVAILABLE",severity="NEEDS_PERSON"}'
+        values: '1x90'
+      - series: 'sealift_agents{region="south",state="alive"}'
+        values: '0x90'
+      - series: 'sealift_replication_lag_seconds{region="south"}'
+        values: '90000x90'
+    alert_rule_test:
+      - eval_time: 80m
+        alertname: SealiftRegionWithoutAgents
+      - eval_time: 80m
+        alertname: SealiftRegionLags
   - name: SealiftRegionLags is quiet
     interval: 1m
     input_series:

@@ -7,6 +7,7 @@ import io.sealift.backup.RecoveryKey;
 import io.sealift.backup.RecoveryKeys;
 import io.sealift.backup.SealedBackup;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import java.io.IOException;
 import java.io.InputStream;
@@ -67,7 +68,7 @@ public record StoredBackups(
    */
   public SealedBackup.Label open(BackupFileJson file, OutputStream content)
       throws IOException, InterruptedException {
-    String name = "the backup of " + file.storedAt();
+    String name = "the backup of " + ReadableTime.withSeconds(file.storedAt());
     // Only encrypted bytes reach this file. A large journal would not fit into memory.
     Path copy = Files.createTempFile("sealift", ".backup");
     try {

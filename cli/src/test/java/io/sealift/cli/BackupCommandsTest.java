@@ -41,10 +41,10 @@ class BackupCommandsTest extends WithCoordinator {
 
   @Test
   void aCheckEndsTheWarningAndSendsNoKey() throws IOException {
-    assertThat(run("status").out()).contains("never checked", "ON ANOTHER MACHINE");
+    assertThat(run("status").out()).contains("key is unchecked", "ON ANOTHER MACHINE");
 
     assertThat(runWith(recoveryKey, "backup check").out()).contains("It opens all of them");
-    assertThat(run("status").out()).doesNotContain("never checked");
+    assertThat(run("status").out()).doesNotContain("key is unchecked");
     assertThat(proxy.bodies("POST .*").toString()).doesNotContain(recoveryKey.substring(5, 69));
   }
 

@@ -179,8 +179,8 @@ class VersionCommandsTest extends WithCoordinator {
     CliRun text = run("status");
     CliRun json = run("status --json");
 
-    assertThat(text.out()).contains("Problem: The rule cannot bring web:1 to ");
-    assertThat(json.out()).contains("\"code\":\"RULE_STUCK\"", "The rule cannot bring web:1 to ");
+    assertThat(text.out()).contains("Problem: web:1 cannot reach ");
+    assertThat(json.out()).contains("\"code\":\"RULE_STUCK\"", "web:1 cannot reach ");
     assertThat(text.exitCode()).isEqualTo(json.exitCode()).isEqualTo(1);
   }
 

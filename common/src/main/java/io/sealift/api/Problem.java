@@ -5,6 +5,8 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Something that is wrong in the cluster now. Its code and its subject identify it while it lasts.
@@ -35,6 +37,21 @@ public record Problem(
     List<Consequence> consequences)
     implements ProblemBuilder.With {
 
+  /** With {@code Problem: } and a time of 16 characters, {@link #firstLine} then has 80. */
+  public static final int MAX_MESSAGE = 47;
+
+  /** Returns a line such as {@code Problem: shop is offline since 08:50.} */
+  public String firstLine(Function<Instant, String> times) {
+    return "%s: %s since %s."
+        .formatted(needsPerson() ? "Problem" : "Warning", message, times.apply(since));
+  }
+
+  /** Returns the sentences after the first line, if there are any. */
+  public Optional<String> explanation(Function<Instant, String> times) {
+    Optional<String> wait = until.map(end -> "It waits until " + times.apply(end) + ".");
+    return Stream.concat(detail.stream(), wait.stream()).reduce((a, b) -> a + " " + b);
+  }
+
   /** A severity of a later release counts as urgent, so that it is not overlooked. */
   public boolean needsPerson() {
     return !severity.is(Severity.WARNING);
@@ -51,7 +68,12 @@ public record Problem(
       Optional<Remedy> remedy,
       Optional<RegionId> region,
       Optional<String> image)
-      implements ProblemConsequenceBuilder.With {}
+      implements ProblemConsequenceBuilder.With {
+    /** Returns a line such as {@code web:3 waits for it until tomorrow 08:50.} */
+    public String line(Function<Instant, String> times) {
+      return message + until.map(end -> " until " + times.apply(end)).orElse("") + ".";
+    }
+  }
 
   /** How urgent a problem is. */
   public enum Severity {

@@ -1,13 +1,11 @@
 package io.sealift.tls;
 
+import io.sealift.model.ReadableTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.util.Locale;
 
 /** Checks when certificates expire, and describes it in messages. */
 public final class Expiry {
@@ -18,9 +16,6 @@ public final class Expiry {
       "replace it, or repeat 'sealift server init' at the server, or 'sealift join' with a new"
           + " token at a site";
 
-  private static final DateTimeFormatter DATE =
-      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm 'UTC'", Locale.ROOT).withZone(ZoneOffset.UTC);
-
   private Expiry() {}
 
   public static Instant of(X509Certificate certificate) {
@@ -29,7 +24,7 @@ public final class Expiry {
 
   /** Returns "expired on DATE" or "expires on DATE". */
   public static String words(Instant end, Instant now) {
-    return (end.isAfter(now) ? "expires on " : "expired on ") + DATE.format(end);
+    return (end.isAfter(now) ? "expires on " : "expired on ") + ReadableTime.utc(end);
   }
 
   /** Refuses the certificate of a file if it has expired, and says how to get a new one. */

@@ -17,6 +17,7 @@ import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.backup.BackupTable;
 import io.sealift.cli.command.region.LinkTable;
 import io.sealift.cli.command.region.StoreAndKeys;
+import io.sealift.cli.terminal.ProblemLines;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.Amounts;
@@ -132,8 +133,6 @@ public final class StatusCommand extends ClientCommand {
 
   private void print(Problem problem) {
     printout.line("");
-    printout.line((problem.needsPerson() ? "Problem: " : "Warning: ") + problem.message());
-    String began = "  began " + Amounts.age(problem.since(), Instant.now());
-    printout.line(program().after(began, problem.remedy()));
+    ProblemLines.of(problem, program(), Instant.now()).forEach(printout::line);
   }
 }

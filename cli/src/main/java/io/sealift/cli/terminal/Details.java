@@ -16,10 +16,9 @@ import io.sealift.api.TargetJson.TargetDisk;
 import io.sealift.api.TargetStateName;
 import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.client.report.Amounts;
+import io.sealift.model.ReadableTime;
 import io.sealift.protocol.Quotation;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,8 +28,6 @@ import java.util.stream.Stream;
 
 /** One object of the API as lines for people: the name first, sizes with units, times as ages. */
 public final class Details {
-  private static final DateTimeFormatter DATE =
-      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm 'UTC'").withZone(ZoneOffset.UTC);
 
   private final Map<String, Object> values = new LinkedHashMap<>();
   private final Map<String, List<Details>> lists = new LinkedHashMap<>();
@@ -230,7 +227,7 @@ public final class Details {
 
   private static String text(Object value, Instant now) {
     return value instanceof Instant time
-        ? "%s (%s)".formatted(Amounts.age(time, now), DATE.format(time))
+        ? "%s (%s)".formatted(Amounts.age(time, now), ReadableTime.utc(time))
         : value.toString();
   }
 }

@@ -12,6 +12,7 @@ import io.sealift.client.report.Notes;
 import io.sealift.client.site.SavedSites.SavedSite;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
+import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import io.sealift.network.Dialer;
 import io.sealift.network.HiddenFaults;
@@ -28,7 +29,6 @@ import io.sealift.view.HostApi.SiteImages;
 import io.sealift.view.SiteImage;
 import java.io.IOException;
 import java.net.UnknownHostException;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -220,7 +220,7 @@ public final class Site {
     if (alone.isPresent()) {
       notes.warn(
           "region %s has been without the head office since %s, and does not know later changes"
-              .formatted(region(), alone.get().since().truncatedTo(ChronoUnit.SECONDS)));
+              .formatted(region(), ReadableTime.utc(alone.get().since())));
     } else {
       notes.accept("region %s hears the head office again".formatted(region()));
     }

@@ -7,6 +7,7 @@ import io.sealift.coordinator.account.Credentials.Credential;
 import io.sealift.coordinator.account.Credentials.Status;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.model.Hex;
+import io.sealift.model.ReadableTime;
 import io.sealift.signature.Acs3Signature;
 import io.sealift.signature.Acs3Signature.Authorization;
 import io.sealift.signature.Hashes;
@@ -14,7 +15,6 @@ import io.sealift.signature.RpcSignature;
 import io.sealift.signature.SignedRequest;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -248,8 +248,7 @@ public final class Authenticator {
   }
 
   private static RefusedException outOfTime(Instant now) {
-    return new RefusedException(
-        Reason.OUT_OF_TIME, "x-acs-date", now.truncatedTo(ChronoUnit.SECONDS));
+    return new RefusedException(Reason.OUT_OF_TIME, "x-acs-date", ReadableTime.utc(now));
   }
 
   private static RefusedException malformed(String field, String text) {

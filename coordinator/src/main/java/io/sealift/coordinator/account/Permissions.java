@@ -24,6 +24,7 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.model.AccountId;
+import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import java.time.Instant;
 import java.util.Map;
@@ -158,7 +159,7 @@ public final class Permissions {
   static void requireAction(Identity caller, String action, Instant now) {
     if (caller.hasExpired(now)) {
       throw new RefusedException(
-          Reason.EXPIRED_ACCESS_KEY, FIELD, caller.expiresAt().orElseThrow());
+          Reason.EXPIRED_ACCESS_KEY, FIELD, ReadableTime.utc(caller.expiresAt().orElseThrow()));
     }
     require(
         caller,
@@ -249,7 +250,7 @@ public final class Permissions {
       throw RefusedException.notPermitted(
           FIELD,
           "this access key expires on %s, and cannot create one that works longer"
-              .formatted(caller.expiresAt().orElseThrow()));
+              .formatted(ReadableTime.utc(caller.expiresAt().orElseThrow())));
     }
   }
 

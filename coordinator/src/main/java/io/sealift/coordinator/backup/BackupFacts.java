@@ -137,7 +137,7 @@ record BackupFacts(
         BackupState.UNSENT,
         own.get(0).backup().size() > ViewMessage.BackupPiece.MAX_SIZE
             ? "it is too large for the branches, so set coordinator.backup-directory"
-            : "no branch has received it yet");
+            : ClusterBackups.NOT_RECEIVED);
   }
 
   /** The result for the newest backup. */

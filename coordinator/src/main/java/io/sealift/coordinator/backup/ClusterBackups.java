@@ -49,6 +49,9 @@ import java.util.stream.Stream;
  * Thread-safe; has a thread.
  */
 public final class ClusterBackups implements AutoCloseable {
+  /** Why the backup of the head office is unsent while no branch takes it. */
+  public static final String NOT_RECEIVED = "no branch has received it yet";
+
   private static final Duration STEP = Duration.ofMillis(500);
 
   /** Without news, only every so many steps have a round. */

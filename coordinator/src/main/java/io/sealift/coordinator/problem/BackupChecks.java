@@ -4,8 +4,11 @@ import io.sealift.api.BackupApi;
 import io.sealift.api.BackupApi.BackupState;
 import io.sealift.api.BackupApi.MachineBackupJson;
 import io.sealift.api.Remedy;
+import io.sealift.coordinator.backup.ClusterBackups;
+import io.sealift.model.RegionId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** The problems of backups and of the recovery key. Only administrators see them. */
 final class BackupChecks {
@@ -14,25 +17,22 @@ final class BackupChecks {
 
   private BackupChecks() {}
 
-  static void check(BackupApi.BackupsJson backups, List<Finding> found) {
+  /** Adds the problems. Each of the branches could keep the backup of the head office. */
+  static void check(BackupApi.BackupsJson backups, List<RegionId> branches, List<Finding> found) {
     for (MachineBackupJson machine : backups.machines()) {
-      if (machine.state().is(BackupState.FAILED)
-          && found.stream()
-              .anyMatch(
-                  one ->
-                      one.identity()
-                          .equals(ProblemCode.SITE_CANNOT_WRITE + " " + machine.machine()))) {
-        continue; // That problem names the cause.
-      }
+
       Optional<Finding> finding =
           ofMachine(machine)
-              .or(() -> machine.region().isEmpty() ? ofCluster(machine) : Optional.empty());
+              .or(
+                  () ->
+                      machine.region().isEmpty() ? ofCluster(machine, branches) : Optional.empty());
       finding.map(one -> machine.region().map(one::in).orElse(one)).ifPresent(found::add);
     }
     if (backups.recoveryKey().isPresent() && backups.checkedAt().isEmpty()) {
-      String message = "The recovery key was never checked. Without it, no backup opens.";
+
       found.add(
-          new Finding(ProblemCode.RECOVERY_KEY_UNCHECKED, CLUSTER, message)
+          new Finding(ProblemCode.RECOVERY_KEY_UNCHECKED, CLUSTER, "The recovery key is unchecked")
+              .detail("Without it, no backup opens.")
               .warning()
               .remedy(
                   Remedy.of("to check your copy", "backup check", "--recovery-key", "KEYFILE")));
@@ -41,16 +41,23 @@ final class BackupChecks {
 
   private static Optional<Finding> ofMachine(MachineBackupJson machine) {
     if (machine.state().is(BackupState.FAILED)) {
-      return Optional.of(finding(ProblemCode.BACKUP_FAILED, machine, "has failed").remedy(AGAIN));
+      return Optional.of(
+          finding(ProblemCode.BACKUP_FAILED, machine, "fails")
+              .remedy(AGAIN)
+              .causedBy(atItsSite(machine, ProblemCode.SITE_CANNOT_WRITE)));
     }
     if (machine.state().is(BackupState.OUTDATED)) {
       return Optional.of(
-          finding(ProblemCode.BACKUP_OUTDATED, machine, "is outdated").remedy(AGAIN));
+          finding(ProblemCode.BACKUP_OUTDATED, machine, "is outdated")
+              .remedy(AGAIN)
+              .causedBy(
+                  atItsSite(machine, ProblemCode.NO_AGENT, ProblemCode.SITE_CANNOT_WRITE)
+                      .or(Finding::cutsOffAll)));
     }
     if (machine.state().is(BackupState.OTHER_KEY)) {
       return Optional.of(
-          finding(ProblemCode.RECOVERY_KEY_DIFFERS, machine, "has stopped")
-              .detail(
+          finding(ProblemCode.RECOVERY_KEY_DIFFERS, machine, "is stopped")
+              .forAdministrators(
                   "If the site has your newest key, restore its last backup at the head office.")
               .remedy(
                   Remedy.of(
@@ -62,21 +69,43 @@ final class BackupChecks {
     return Optional.empty();
   }
 
+  /** A site's backup is its key ring, so it also needs the keys. */
+  private static Predicate<Finding> atItsSite(MachineBackupJson machine, ProblemCode... codes) {
+    return machine
+        .region()
+        .map(
+            region ->
+                Causes.in(region, codes)
+                    .or(
+                        Causes.in(
+                            region, ProblemCode.KEYS_UNAVAILABLE, ProblemCode.KEY_RING_MISSING)))
+        .orElse(Causes.NONE);
+  }
+
   /** A region has these states only together with the head office, so they are one problem. */
-  private static Optional<Finding> ofCluster(MachineBackupJson headOffice) {
+  private static Optional<Finding> ofCluster(
+      MachineBackupJson headOffice, List<RegionId> branches) {
     if (headOffice.state().is(BackupState.UNSENT)) {
-      return Optional.of(finding(ProblemCode.BACKUP_LOCAL, headOffice, "has not left its machine"));
+      Finding unsent = finding(ProblemCode.BACKUP_LOCAL, headOffice, "is not sent");
+      if (headOffice.reason().equals(Optional.of(ClusterBackups.NOT_RECEIVED))) {
+        branches.forEach(
+            branch ->
+                unsent.causedBy(
+                    Causes.in(branch, ProblemCode.NO_AGENT, ProblemCode.SITE_CANNOT_WRITE)));
+      }
+      return Optional.of(unsent);
     }
     if (headOffice.state().is(BackupState.LOCAL)) {
-      String message =
-          "The backups are only on this machine. Add a site, or set coordinator.backup-directory to"
-              + " another drive.";
-      return Optional.of(new Finding(ProblemCode.BACKUP_LOCAL, CLUSTER, message).warning());
+      return Optional.of(
+          new Finding(ProblemCode.BACKUP_LOCAL, CLUSTER, "The backups are only on this machine")
+              .detail("Add a site, or set coordinator.backup-directory to another drive.")
+              .warning());
     }
     if (headOffice.state().is(BackupState.OFF)) {
-      String message = "The cluster makes no backups, because it has no recovery key.";
+
       return Optional.of(
-          new Finding(ProblemCode.RECOVERY_KEY_MISSING, CLUSTER, message)
+          new Finding(ProblemCode.RECOVERY_KEY_MISSING, CLUSTER, "The cluster makes no backups")
+              .detail("It has no recovery key.")
               .warning()
               .remedy(Remedy.of("to create one", "backup new-key")));
     }
@@ -84,10 +113,8 @@ final class BackupChecks {
   }
 
   private static Finding finding(ProblemCode code, MachineBackupJson machine, String event) {
-    String name = machine.region().map(region -> "region " + region).orElse("the head office");
-    return new Finding(
-        code,
-        machine.machine(),
-        "The backup of %s %s: %s.".formatted(name, event, machine.reason().orElseThrow()));
+    String name = machine.region().map(RegionId::value).orElse("the head office");
+    return new Finding(code, machine.machine(), "The backup of %s %s".formatted(name, event))
+        .detail("The reason: %s.".formatted(machine.reason().orElseThrow()));
   }
 }

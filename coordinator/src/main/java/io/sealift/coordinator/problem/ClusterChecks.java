@@ -46,7 +46,9 @@ final class ClusterChecks {
           "The coordinator's clock is %s the time that the cluster has counted. Correct it if it is"
               + " wrong. After a correction or a long stop, this warning ends by itself.";
       found.add(
-          new Finding(ProblemCode.CLOCK_JUMPED, CLUSTER, message.formatted(words(jump))).warning());
+          new Finding(ProblemCode.CLOCK_JUMPED, CLUSTER, "The coordinator's clock is in doubt")
+              .detail(message.formatted(words(jump)))
+              .warning());
     }
     for (RegionId region : state.regions()) {
       for (var heard : agents.of(region)) {
@@ -55,7 +57,16 @@ final class ClusterChecks {
           String message =
               "The clock of agent %s in region %s is %s the coordinator's. Correct the wrong one."
                   .formatted(heard.agent().agentId(), region, words(error));
-          found.add(new Finding(ProblemCode.CLOCK_WRONG, region, message).in(region));
+          found.add(
+              new Finding(
+                      ProblemCode.CLOCK_WRONG, region, "The clock of %s differs".formatted(region))
+                  .detail(message)
+                  .in(region)
+                  // A clock that is right differs by as much as the coordinator's has jumped.
+                  .causedBy(
+                      isLarge(error.plus(jump))
+                          ? Causes.NONE
+                          : Causes.any(ProblemCode.CLOCK_JUMPED)));
           break;
         }
       }
@@ -84,7 +95,13 @@ final class ClusterChecks {
                           + " the coordinator's new administrator.env.")
               .orElse("Releases, and access keys and shares from a backup, wait for confirmation.");
       found.add(
-          new Finding(ProblemCode.RESTORE_UNCONFIRMED, CLUSTER, message)
+          new Finding(
+                  ProblemCode.RESTORE_UNCONFIRMED,
+                  CLUSTER,
+                  Restore.unconfirmedLoss(state).isPresent()
+                      ? "A loss of decisions waits for confirmation"
+                      : "A restore waits for confirmation")
+              .detail(message)
               .since(unconfirmed.get())
               .remedy(Remedy.of("to review and confirm them", "confirm-restore")));
     }
@@ -96,10 +113,16 @@ final class ClusterChecks {
     if (!held.isEmpty()) {
       String message =
           "Jobs wait until agents have checked the store of %s.".formatted(String.join(", ", held));
-      found.add(
-          new Finding(ProblemCode.RESTORE_COMPARING, CLUSTER, message)
+      Finding finding =
+          new Finding(
+                  ProblemCode.RESTORE_COMPARING,
+                  CLUSTER,
+                  "A restore waits for a check of the stores")
+              .detail(message)
               .since(Restore.of(state).orElseThrow().at())
-              .warning());
+              .warning();
+      held.forEach(region -> finding.causedBy(Causes.outageOf(new RegionId(region))));
+      found.add(finding);
     }
   }
 
@@ -108,7 +131,10 @@ final class ClusterChecks {
       Remedy test = Remedy.of("to test it", "notify test", hook.webhookId());
       hook.failure()
           .map(why -> "Messages to %s fail: %s.".formatted(hook.origin(), why))
-          .map(message -> new Finding(ProblemCode.WEBHOOK_FAILING, hook.webhookId(), message))
+          .map(
+              message ->
+                  new Finding(ProblemCode.WEBHOOK_FAILING, hook.webhookId(), "A webhook fails")
+                      .detail(message))
           .ifPresent(finding -> found.add(finding.warning().remedy(test)));
     }
   }
@@ -117,11 +143,16 @@ final class ClusterChecks {
     all.apiProblem()
         .map(
             reason ->
-                "The API cannot use its certificate: %s. Correct the files; the coordinator needs no restart."
+                "The reason: %s. Correct the files; the coordinator needs no restart."
                     .formatted(reason))
         .ifPresent(
             message ->
-                found.add(new Finding(ProblemCode.CERTIFICATE_UNUSABLE, "the API", message)));
+                found.add(
+                    new Finding(
+                            ProblemCode.CERTIFICATE_UNUSABLE,
+                            "the API",
+                            "The API cannot use its certificate")
+                        .detail(message)));
     all.list().stream()
         .filter(CertificateJson::needsUser)
         .forEach(one -> found.add(expiring(one, now)));
@@ -137,9 +168,31 @@ final class ClusterChecks {
                     ? "It was not renewed: check that the process runs, and search the logs for"
                         + " 'certificate'."
                     : "Replace its files; Sealift's processes need no restart.");
+    boolean hasExpired = !certificate.expiresAt().isAfter(now);
+    String holder =
+        certificate
+            .region()
+            .map(RegionId::value)
+            .orElse(certificate.holder().replaceFirst(" at .*", ""));
+    String headline =
+        "A certificate of %s is %s".formatted(holder, hasExpired ? "expired" : "expiring");
     Finding finding =
-        new Finding(ProblemCode.CERTIFICATE_EXPIRING, certificate.holder(), message)
-            .since(certificate.warnsFrom());
+        new Finding(ProblemCode.CERTIFICATE_EXPIRING, certificate.holder(), headline)
+            .detail(message);
+    if (hasExpired) {
+      finding.exactlySince(certificate.expiresAt());
+      if (certificate.region().isPresent() || holder.equals("Kafka")) {
+        finding.cuttingOff();
+      } else if (holder.equals("the API")) {
+        finding.causedBy(Causes.any(ProblemCode.CERTIFICATE_UNUSABLE));
+      }
+    } else {
+      finding.since(certificate.warnsFrom());
+      certificate
+          .region()
+          .filter(any -> certificate.renews())
+          .ifPresent(region -> finding.causedBy(Causes.in(region, ProblemCode.NO_AGENT)));
+    }
     certificate.region().ifPresent(finding::in);
     certificate
         .region()
@@ -177,7 +230,14 @@ final class ClusterChecks {
     String message =
         "Copies wait, because %s. Open that port or repair the path, or cancel them and copy through a hub."
             .formatted(link.why());
-    return new Finding(ProblemCode.LINK_CLOSED, link.source() + "/" + link.target(), message)
+    return new Finding(
+            ProblemCode.LINK_CLOSED,
+            link.source() + "/" + link.target(),
+            "%s cannot reach %s".formatted(link.target(), link.source()))
+        .detail(message)
+        .causedBy(
+            Causes.in(link.source(), ProblemCode.NO_AGENT)
+                .or(Causes.in(link.target(), ProblemCode.NO_AGENT)))
         .in(link.target())
         .remedy(
             Remedy.of(

@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Whether this coordinator and its Kafka work. Every caller sees these problems. Thread-safe. */
 public final class CoordinatorHealth {
@@ -52,32 +54,42 @@ public final class CoordinatorHealth {
                 });
   }
 
-  /** Adds its problems, and removes those of agents that only cannot be heard. */
+  /** Adds its problems in front of the others. */
   synchronized void check(Instant now, List<Finding> found) {
     Optional<String> reason = whyNotReady();
     notReadySince = reason.map(any -> notReadySince.orElse(now));
+    Predicate<Finding> causes = Causes.any(ProblemCode.KAFKA_DISK_FULL).or(Finding::cutsOffAll);
     if (kafka.isUnreachable()) {
-      found.removeIf(finding -> finding.code == ProblemCode.NO_AGENT);
-      String message =
-          "Kafka does not answer, so nothing can change and no agent is heard. Hosts still read at"
-              + " their sites. Check that Kafka runs and that its disk has space: run 'sealift"
-              + " doctor' on its machine.";
-      found.add(0, finding(ProblemCode.KAFKA_UNAVAILABLE, message));
+      found.add(
+          0,
+          finding(ProblemCode.KAFKA_UNAVAILABLE, "Kafka does not answer")
+              .detail(
+                  "Nothing can change, and no agent is heard. Hosts still read at their sites. Run"
+                      + " 'sealift doctor' on Kafka's machine.")
+              .cuttingOff()
+              .causedBy(causes));
     } else if (notReadySince.orElse(now).plus(DISTURBANCE).isBefore(now)) {
-      String message =
-          "This coordinator is not ready: %s. Run 'sealift doctor' on its machine."
-              .formatted(reason.get());
-      found.add(0, finding(ProblemCode.COORDINATOR_NOT_READY, message).since(notReadySince.get()));
+      found.add(
+          0,
+          finding(ProblemCode.COORDINATOR_NOT_READY, "This coordinator is not ready")
+              .detail(
+                  "The reason: %s. Run 'sealift doctor' on its machine.".formatted(reason.get()))
+              .since(notReadySince.get())
+              .causedBy(failure.get().isPresent() ? Causes.NONE : causes));
     }
     shortage
         .get()
-        .map("Kafka's disk is full, so no copy or import starts: %s. Free some space."::formatted)
-        .ifPresent(message -> found.add(0, finding(ProblemCode.KAFKA_DISK_FULL, message)));
+        .map("No copy or import starts: %s. Free some space."::formatted)
+        .map(finding(ProblemCode.KAFKA_DISK_FULL, "Kafka's disk is full")::detail)
+        .ifPresent(full -> found.add(0, full));
   }
 
   /** Whether other problems may be missing from a list that has this one. */
   static boolean blinds(Problem problem) {
-    return problem.code().matches("KAFKA_UNAVAILABLE|COORDINATOR_NOT_READY");
+    return Stream.concat(
+            Stream.of(problem.code()),
+            problem.consequences().stream().map(Problem.Consequence::code))
+        .anyMatch(code -> code.matches("KAFKA_UNAVAILABLE|COORDINATOR_NOT_READY"));
   }
 
   private static Finding finding(ProblemCode code, String message) {

@@ -11,7 +11,11 @@ import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.ForeignText;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -24,14 +28,23 @@ final class Finding {
   private final String message;
   private Severity severity = Severity.NEEDS_PERSON;
   private Predicate<Identity> audience = caller -> false;
+  private final List<Predicate<Finding>> parts = new ArrayList<>();
+  private Function<Finding, Optional<String>> wording = cause -> Optional.empty();
   private String detail = "";
+  private String secret = "";
+  private boolean cutsOff;
+  private boolean isDated;
+  private Optional<Instant> until = Optional.empty();
   private Instant since = Instant.MAX;
   private Optional<Remedy> remedy = Optional.empty();
   private Optional<RegionId> region = Optional.empty();
   private Optional<AccountId> owner = Optional.empty();
   private Optional<String> image = Optional.empty();
 
-  /** The subject must stay the same while the problem lasts. The message may change. */
+  /**
+   * The subject must stay the same while the problem lasts. The message may change. Clients append
+   * "since 08:50" to it, so it describes a state, and has no quotation.
+   */
   Finding(ProblemCode code, Object subject, String message) {
     this.code = code;
     this.subject = subject.toString();
@@ -48,15 +61,66 @@ final class Finding {
     return this;
   }
 
+  Finding detail(String sentences) {
+    detail = sentences;
+    return this;
+  }
+
   /** Adds a sentence that only administrators may read. */
-  Finding detail(String sentence) {
-    detail = " " + sentence;
+  Finding forAdministrators(String sentence) {
+    secret = " " + sentence;
+    return this;
+  }
+
+  /** Adds a part, such as one of the regions that a release waits for, and its possible causes. */
+  Finding causedBy(Predicate<Finding> causes) {
+    parts.add(causes);
+    return this;
+  }
+
+  List<Predicate<Finding>> parts() {
+    return parts;
+  }
+
+  /** Below some causes, other words replace the message and the detail. */
+  Finding wordedBelow(Function<Finding, Optional<String>> byCause) {
+    wording = byCause;
+    return this;
+  }
+
+  /** Says that no agent can be heard: in its region, or in all if it has none. */
+  Finding cuttingOff() {
+    cutsOff = true;
+    return this;
+  }
+
+  boolean cutsOff(RegionId where) {
+    return cutsOffAll() || (cutsOff && isIn(where));
+  }
+
+  boolean cutsOffAll() {
+    return cutsOff && region.isEmpty();
+  }
+
+  boolean isIn(RegionId where) {
+    return region.equals(Optional.of(where));
+  }
+
+  Finding until(Optional<Instant> end) {
+    until = end;
     return this;
   }
 
   /** The earliest of the given times counts. */
   Finding since(Instant time) {
-    since = time.isBefore(since) ? time : since;
+    since = time.isBefore(since) && !isDated ? time : since;
+    return this;
+  }
+
+  /** For a later stage of a problem, whose message would be wrong with the earlier start. */
+  Finding exactlySince(Instant time) {
+    since = time;
+    isDated = true;
     return this;
   }
 
@@ -90,18 +154,45 @@ final class Finding {
         || (audience.test(caller) && !(caller.onlySeeds() && owner.isPresent()));
   }
 
-  Problem seenBy(Identity caller) {
+  /** A problem is as urgent as its most urgent consequence. Those come first. */
+  Problem seenBy(Identity caller, List<Finding> consequences) {
+    String headline = Headline.fitted(message);
+    String whole =
+        (headline.equals(message) ? "" : message + ". ")
+            + detail
+            + (caller.role() == AccountRole.ADMINISTRATOR ? secret : "");
+    boolean isUrgent = consequences.stream().anyMatch(one -> one.severity == Severity.NEEDS_PERSON);
     AccountId account = owner.orElse(caller.account());
     boolean isOwn = account.equals(caller.account());
     return new Problem(
         code.name(),
         subject,
-        Open.of(severity),
-        ForeignText.printable(
-            caller.role() == AccountRole.ADMINISTRATOR ? message + detail : message),
+        Open.of(isUrgent ? Severity.NEEDS_PERSON : severity),
+        ForeignText.printable(headline),
+        Optional.of(ForeignText.printable(whole.strip())).filter(text -> !text.isEmpty()),
         since,
+        until,
         remedy.map(own -> Permissions.remedyFor(caller, account, own)),
         region,
-        image.map(name -> isOwn ? name : account + "/" + name));
+        image.map(name -> isOwn ? name : account + "/" + name),
+        consequences.stream()
+            .sorted(Comparator.comparing(one -> one.severity))
+            .map(one -> one.below(this, caller))
+            .toList());
+  }
+
+  private Problem.Consequence below(Finding cause, Identity caller) {
+    Problem own = seenBy(caller, List.of());
+    Optional<String> words = wording.apply(cause);
+    return new Problem.Consequence(
+        own.code(),
+        subject,
+        words.orElse(own.message()),
+        own.detail().filter(any -> words.isEmpty()),
+        until,
+        // The log of a site says nothing new once the cause of its silence is known.
+        own.remedy().filter(any -> code != ProblemCode.NO_AGENT),
+        region,
+        own.image());
   }
 }

@@ -4,12 +4,13 @@ import io.sealift.api.FollowApi;
 import io.sealift.api.FollowApi.FollowerState;
 import io.sealift.api.FollowApi.HostReport;
 import io.sealift.api.Remedy;
-import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Follower;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionAbsence;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.model.RegionId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,24 +33,30 @@ final class HostChecks {
 
   /** Adds one problem for each kind, account and image, so that thirty hosts fill no page. */
   void check(ClusterState state, List<Finding> found) {
-    Instant time = ClockReading.of(state).map(ClockReading::engineTime).orElse(Instant.EPOCH);
+    Map<List<Object>, List<Follower>> unknown = new LinkedHashMap<>();
     Map<String, Instant> behind = new HashMap<>();
     Map<List<Object>, List<Follower>> groups = new LinkedHashMap<>();
     for (Follower host : state.all(Follower.class, Follower.KIND)) {
-      // An absent site has its own problem, and its hosts cannot report.
-      if (RegionAbsence.of(state, host.report().region()).isPresent()
-          || new NamedVersions(state, host.nameId(), host.account())
-              .newestFirst()
-              .findAny()
-              .isEmpty()) {
+      if (new NamedVersions(state, host.nameId(), host.account())
+          .newestFirst()
+          .findAny()
+          .isEmpty()) {
         continue;
       }
-      FollowerState now = host.state(state);
-      boolean isLate = host.report().error().isPresent();
+      FollowerState now = host.lastKnownState(state);
+      RegionId region = host.report().region();
+      boolean isAbsent = RegionAbsence.of(state, region).isPresent();
+      // Time stops with an absence: it neither starts nor ends the problem of a host.
+      Instant time = host.knownUntil(state);
+      boolean isLate =
+          host.report().error().isPresent() && !(isAbsent && host.heardAt().isAfter(time));
       if (now == FollowerState.BEHIND) {
         String id = host.key() + host.report().version();
-        Instant since = behind.computeIfAbsent(id, any -> behindSince.getOrDefault(id, time));
+        Instant since = behindSince.getOrDefault(id, time);
         isLate |= since.plus(ALLOWED).isBefore(time);
+        if (isLate || !isAbsent) {
+          behind.put(id, since);
+        }
       }
       if (now == FollowerState.SILENT || isLate) {
         groups
@@ -57,11 +64,35 @@ final class HostChecks {
                 List.of(now == FollowerState.SILENT, host.account(), host.nameId()),
                 any -> new ArrayList<>())
             .add(host);
+      } else if (isAbsent && found.stream().anyMatch(Causes.in(region, ProblemCode.NO_AGENT))) {
+        unknown
+            .computeIfAbsent(
+                List.of(region, host.account(), host.nameId()), any -> new ArrayList<>())
+            .add(host);
       }
     }
     behindSince = behind;
     groups.values().forEach(hosts -> found.add(finding(state, hosts)));
+    unknown.values().forEach(hosts -> found.add(unknown(hosts)));
     checkWithdrawn(state, found);
+  }
+
+  private static Finding unknown(List<Follower> hosts) {
+    Follower first = hosts.get(0);
+    RegionId region = first.report().region();
+    String subject = "%s/%s/%s".formatted(first.account(), imageOf(first), region);
+    String message = "The version of %s on %s is unknown".formatted(imageOf(first), briefly(hosts));
+    return forTheirAccount(
+        new Finding(ProblemCode.HOST_UNKNOWN, subject, message)
+            .in(region)
+            .warning()
+            .causedBy(Causes.in(region, ProblemCode.NO_AGENT))
+            .wordedBelow(any -> Optional.of(message)),
+        hosts);
+  }
+
+  private static String briefly(List<Follower> hosts) {
+    return hosts.size() > 1 ? hosts.size() + " hosts" : "host " + hosts.get(0).report().host();
   }
 
   /** Also counts the hosts of an absent site. Otherwise a site could hide them by going silent. */
@@ -92,11 +123,15 @@ final class HostChecks {
             .formatted(who(report, hosts), image, report.version().orElseThrow());
     var gone = new FollowApi.HostRemoval(image, report.region(), report.host(), Optional.empty());
     Remedy remedy =
-        report.hasTimer() && first.state(state) != FollowerState.SILENT
+        report.hasTimer() && first.lastKnownState(state) != FollowerState.SILENT
             ? Remedy.of("to see all hosts", "image list", image)
             : gone.remedy("make a pass on the host; or, if it is gone");
     return forTheirAccount(
-        new Finding(ProblemCode.HOST_WITHDRAWN, first.account() + "/" + image, message)
+        new Finding(
+                ProblemCode.HOST_WITHDRAWN,
+                first.account() + "/" + image,
+                "A withdrawn %s is on %s".formatted(image, briefly(hosts)))
+            .detail(message)
             .remedy(remedy),
         hosts);
   }
@@ -116,7 +151,9 @@ final class HostChecks {
 
   private static Finding finding(ClusterState state, List<Follower> hosts) {
     Optional<Follower> lacking =
-        hosts.stream().filter(host -> host.state(state) == FollowerState.BEHIND).findFirst();
+        hosts.stream()
+            .filter(host -> host.lastKnownState(state) == FollowerState.BEHIND)
+            .findFirst();
     Follower first = lacking.orElse(hosts.get(0));
     HostReport report = first.report();
     String image = imageOf(first);
@@ -124,11 +161,20 @@ final class HostChecks {
     String subject = first.account() + "/" + image;
     var gone = new FollowApi.HostRemoval(image, report.region(), report.host(), Optional.empty());
     Finding finding;
-    if (first.state(state) == FollowerState.SILENT) {
+    if (first.lastKnownState(state) == FollowerState.SILENT) {
       String message =
           "%s has not reported on %s for three hours. Check 'sealift image follow' there.";
       finding =
-          new Finding(ProblemCode.HOST_SILENT, subject, message.formatted(who, image))
+          new Finding(
+                  ProblemCode.HOST_SILENT,
+                  subject,
+                  "%s has no report from %s".formatted(image, briefly(hosts)))
+              .detail(message.formatted(who, image))
+              // The keys of hosts wait for the confirmation too.
+              .causedBy(
+                  Restore.isUnconfirmed(state)
+                      ? Causes.any(ProblemCode.RESTORE_UNCONFIRMED)
+                      : Causes.NONE)
               .remedy(gone.remedy("if the host is gone"));
     } else {
       String message =
@@ -139,11 +185,24 @@ final class HostChecks {
                   image,
                   report.quotedError().orElse("it has not taken it within an hour"));
       finding =
-          new Finding(ProblemCode.HOST_LATE, subject, message)
+          new Finding(
+                  ProblemCode.HOST_LATE,
+                  subject,
+                  "%s %s on %s"
+                      .formatted(
+                          image,
+                          lacking.isPresent() ? "is outdated" : "cannot update",
+                          briefly(hosts)))
+              .detail(message)
               .remedy(
                   report.hasTimer()
                       ? Remedy.of("to see all hosts", "image list", image)
                       : gone.remedy("it has no timer; to forget it"));
+      for (RegionId region :
+          hosts.stream().map(host -> host.report().region()).distinct().toList()) {
+        finding.causedBy(
+            Causes.in(region, ProblemCode.STORE_UNAVAILABLE, ProblemCode.KEYS_UNAVAILABLE));
+      }
       // These hosts have all that they can get, but would miss the next version.
       finding = lacking.isPresent() ? finding : finding.warning();
     }

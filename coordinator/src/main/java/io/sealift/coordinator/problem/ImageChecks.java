@@ -6,36 +6,26 @@ import static java.util.stream.Collectors.toList;
 import io.sealift.api.ImageStatus;
 import io.sealift.api.RegionJson;
 import io.sealift.api.Remedy;
-import io.sealift.coordinator.progress.LiveAgents;
-import io.sealift.coordinator.query.NameReader;
-import io.sealift.coordinator.rules.CatalogPolicy;
-import io.sealift.coordinator.rules.KeptVersions;
-import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Mismatch;
-import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Version;
-import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
 import io.sealift.model.Counted;
 import io.sealift.model.RegionId;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The problems of an account's images and rules. Other accounts do not see them. */
-record ImageChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, Instant now) {
+/** The problems of an account's images. Other accounts do not see them. */
+record ImageChecks(ClusterState state) {
   private static final int MOST_NAMED = 10;
 
   void checkRegion(RegionJson shown, List<Finding> found) {
@@ -196,79 +186,17 @@ record ImageChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, 
     String message =
         "In region %s, account %s has %s%s."
             .formatted(region, owner, what, images.isEmpty() ? "" : ": " + names);
-    return new Finding(code, owner + "/" + region, message)
+    String headline =
+        switch (code) {
+          case DISKS_DAMAGED -> " has damaged disks";
+          case SOURCE_FAULTY -> " is a faulty source";
+          case IMAGES_LOST -> " has lost images";
+          default -> " has images outside Vault";
+        };
+    return new Finding(code, owner + "/" + region, region + headline)
+        .detail(message)
         .in(region)
         .ownedBy(owner, Optional.empty())
         .shownTo(caller -> caller.account().equals(owner) && caller.scope().isEmpty());
-  }
-
-  /**
-   * Names the newest version that needs a user, or else a release that is held up, or else an
-   * unsigned version.
-   */
-  Optional<Finding> stuckRule(NamedVersions named, KeptVersions kept) {
-    RuleCopies copies = NameReader.copies(named, named.rule().orElseThrow(), policy, agents, now);
-    for (VersionId version : kept.wanted().stream().sorted(Comparator.reverseOrder()).toList()) {
-      var stuck = copies.stuckRegions(version, kept.awaited(version));
-      if (!stuck.isEmpty()) {
-        return Optional.of(stuckRule(version, stuck));
-      }
-    }
-    return kept.wanted().stream()
-        .filter(version -> Version.of(state, version).has(Version.Status.CANDIDATE))
-        .findFirst()
-        .flatMap(candidate -> blockedRelease(candidate, copies))
-        .or(() -> SignatureChecks.of(named));
-  }
-
-  private Optional<Finding> blockedRelease(VersionId version, RuleCopies copies) {
-    Map<RegionId, RuleCopies.Blocked> late = new TreeMap<>();
-    for (RegionId region : copies.named().lacking(version, copies.rule().awaited(state))) {
-      copies.holdUp(version, region).ifPresent(why -> late.put(region, why));
-    }
-    if (late.isEmpty()) {
-      return Optional.empty();
-    }
-    String optional =
-        Stream.concat(copies.rule().optional().stream(), late.keySet().stream())
-            .map(RegionId::value)
-            .collect(Collectors.joining(","));
-    return Optional.of(
-        ofRule(ProblemCode.RELEASE_BLOCKED, "The release of %s waits for", version, late)
-            .remedy(
-                Remedy.of(
-                    "to release without waiting, now and later",
-                    "image replicate",
-                    version.nameId().name(),
-                    "--optional",
-                    optional)));
-  }
-
-  private static Finding stuckRule(VersionId version, Map<RegionId, RuleCopies.Blocked> stuck) {
-    Remedy seeAll = Remedy.of("to see all regions", "image list", version.nameId().name());
-    return ofRule(ProblemCode.RULE_STUCK, "The rule cannot bring %s to", version, stuck)
-        .remedy(stuck.values().iterator().next().remedy().orElse(seeAll));
-  }
-
-  private static Finding ofRule(
-      ProblemCode code, String start, VersionId version, Map<RegionId, RuleCopies.Blocked> stuck) {
-    NameId nameId = version.nameId();
-    Map.Entry<RegionId, RuleCopies.Blocked> first = stuck.entrySet().iterator().next();
-    String message =
-        "%s %s%s: %s."
-            .formatted(
-                start.formatted(version),
-                first.getKey(),
-                stuck.size() > 1 ? " (and %d more)".formatted(stuck.size() - 1) : "",
-                first.getValue().reason());
-    return new Finding(code, nameId, message)
-        .ownedBy(nameId.account(), Optional.of(nameId.name()))
-
-        // A key that pushes waits for releases. A key that pulls sees only its own regions.
-        .shownTo(
-            caller ->
-                caller.account().equals(nameId.account())
-                    && caller.covers(nameId)
-                    && (caller.mayChange() || stuck.keySet().stream().allMatch(caller::covers)));
   }
 }

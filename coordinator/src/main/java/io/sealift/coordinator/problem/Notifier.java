@@ -94,6 +94,16 @@ public final class Notifier {
       boolean flaps = old.flaps() || (!goesOn && old.hasLasted());
       sightings.put(key, new Sighting(goesOn ? old.first() : steady, steady, flaps));
     }
+    // A consequence has not ended. It is announced only if it outlasts its cause by LASTING.
+    problems.stream()
+        .flatMap(problem -> problem.consequences().stream())
+        .map(one -> one.code() + " " + one.subject())
+        .forEach(
+            key ->
+                sightings.merge(
+                    key,
+                    new Sighting(steady, steady, false),
+                    (old, any) -> new Sighting(steady, steady, old.flaps())));
     sightings.values().removeIf(old -> old.last().plus(FLAPPING).isBefore(steady));
     lastRound = steady;
   }
@@ -114,8 +124,9 @@ public final class Notifier {
       Sighting seen = sightings.get(key(problem));
       boolean isNew = open.stream().map(Notifier::key).noneMatch(key(problem)::equals);
       if (isNew && seen != null && seen.hasLasted() && open.size() < Webhook.MOST) {
-        open.add(problem);
-        news.add(new Event(EventType.PROBLEM_BEGAN, now, Optional.of(problem), Optional.empty()));
+        Problem brief = WebhookClient.brief(problem);
+        open.add(brief.withConsequences(List.of()));
+        news.add(new Event(EventType.PROBLEM_BEGAN, now, Optional.of(brief), Optional.empty()));
       }
     }
     return hook.withAnnounced(List.copyOf(open)).queue(news, List.of());

@@ -10,6 +10,7 @@ import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.query.RuleScan;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.Webhook;
+import io.sealift.model.RegionId;
 import io.sealift.schedule.Schedule;
 import io.sealift.schedule.SteadyClock;
 import java.time.Duration;
@@ -32,7 +33,7 @@ public final class ProblemList implements AutoCloseable {
   private final CatalogPolicy policy;
   private final OwnParts own;
   private final InstantSource clock;
-  private final RuleScan<Finding> rules = new RuleScan<>();
+  private final RuleScan<List<Finding>> rules = new RuleScan<>();
   private final HostChecks hosts = new HostChecks();
   private final Map<String, Instant> firstSeen = new HashMap<>();
   private final Schedule timer = new Schedule("problems");
@@ -66,16 +67,15 @@ public final class ProblemList implements AutoCloseable {
 
   /** Returns the problems that the caller may see. Those that need a person are first. */
   public synchronized List<Problem> seenBy(Identity caller) {
-    return check().stream()
-        .filter(finding -> finding.isShownTo(caller))
-        .map(finding -> finding.seenBy(caller))
+    List<Finding> visible = check().stream().filter(finding -> finding.isShownTo(caller)).toList();
+    return Causes.fold(visible, caller).stream()
         .sorted(Comparator.comparing(problem -> !problem.needsPerson()))
         .toList();
   }
 
   /** Returns the problems of all accounts, without the details for administrators. */
   public synchronized List<Problem> all() {
-    return check().stream().map(finding -> finding.seenBy(Identity.NOBODY)).toList();
+    return Causes.fold(check(), Identity.NOBODY);
   }
 
   private synchronized List<Finding> check() {
@@ -89,17 +89,21 @@ public final class ProblemList implements AutoCloseable {
                   new RegionChecks(state, region, own.backups().isLocal(region.region()), found)
                       .run(regions.agents(), now));
           ClusterChecks.links(state, regions, now, found);
-          ImageChecks images = new ImageChecks(state, regions.agents(), policy, now);
+          ImageChecks images = new ImageChecks(state);
           all.forEach(region -> images.checkRegion(region, found));
           images.faultySources(found);
-          found.addAll(rules.next(state, images::stuckRule));
+          rules
+              .next(state, new RuleChecks(state, regions.agents(), policy, now)::check)
+              .forEach(found::addAll);
           hosts.check(state, found);
           ClusterChecks.clocks(state, regions.agents(), now, found);
           ClusterChecks.restore(state, found);
 
           ClusterChecks.webhooks(state, found);
         });
-    BackupChecks.check(own.backups().status(), found);
+    List<RegionId> branches =
+        view.regions().stream().filter(region -> !own.backups().isLocal(region)).toList();
+    BackupChecks.check(own.backups().status(), branches, found);
     ClusterChecks.certificates(own.certificates(), now, found);
     own.health().check(now, found);
     Map<String, Instant> before = Map.copyOf(firstSeen);

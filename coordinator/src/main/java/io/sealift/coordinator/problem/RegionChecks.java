@@ -13,6 +13,7 @@ import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionStore;
+import io.sealift.coordinator.state.Restore;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.KeyProtection;
@@ -43,7 +44,7 @@ record RegionChecks(
     store(unwritable);
     keys();
     if (region.agents() == 0) {
-      noAgent(agents);
+      noAgent();
     }
     agents.cloneIn(region.region(), now).ifPresent(this::cloned);
     // A key changes in the site's ring first, so the view does not show its pending withdrawal.
@@ -58,16 +59,16 @@ record RegionChecks(
                                 "it has not disabled a key yet", change.createdAt())))
             .min(Comparator.comparing(KnownViews.Behind::since))
             .filter(behind -> behind.since().plus(PROPAGATION).isBefore(now));
-    unwritable.ifPresentOrElse(
-        problem -> cannotWrite(problem, lag), () -> lag.ifPresent(this::behind));
+    unwritable.ifPresent(this::cannotWrite);
+    lag.ifPresent(this::behind);
   }
 
-  private void cannotWrite(WriteProblem problem, Optional<KnownViews.Behind> lag) {
+  private void cannotWrite(WriteProblem problem) {
     boolean isBucket = problem.target() == WriteProblem.Target.BUCKET;
     add(
         ProblemCode.SITE_CANNOT_WRITE,
-        "Region %s cannot write, because %s. It still serves its images and disk keys, but %s."
-            + " %s.%s",
+        "%s cannot write",
+        "The reason: %s. It still serves its images and disk keys, but %s. %s.",
         problem.words(),
         switch (problem.target()) {
           case BUCKET, STORE -> "takes no copies or imports";
@@ -85,8 +86,7 @@ record RegionChecks(
                   : "Repair the file system, and mount it writable. If this problem stays, restart"
                       + " the agent";
           case DENIED -> "Give the agent the right to write there";
-        },
-        lag.map(behind -> " It is behind, because " + behind.reason() + ".").orElse(""));
+        });
   }
 
   private static boolean withdrawsKey(Operation operation) {
@@ -96,10 +96,31 @@ record RegionChecks(
   private void behind(KnownViews.Behind behind) {
     add(
             ProblemCode.SITE_BEHIND,
-            "Region %s is behind%s. Until it catches up, releases, rollbacks and disabled keys do"
-                + " not reach its hosts.",
-            // NO_AGENT gives the reason.
-            region.agents() == 0 ? "" : ", because " + behind.reason())
+            "%s is behind",
+            "The reason: %s. Until it catches up, releases, rollbacks and disabled keys do not"
+                + " reach its hosts.",
+            behind.reason())
+        .causedBy(
+            Causes.in(
+                    region.region(),
+                    ProblemCode.NO_AGENT,
+                    ProblemCode.SITE_CANNOT_WRITE,
+                    ProblemCode.STORE_UNKNOWN)
+                .or(Finding::cutsOffAll)
+                .or(
+                    Restore.isUnconfirmed(state)
+                        ? Causes.any(ProblemCode.RESTORE_UNCONFIRMED)
+                        : Causes.NONE)
+                .or(
+                    Restore.holds(state, region.region())
+                        ? Causes.any(ProblemCode.RESTORE_COMPARING)
+                        : Causes.NONE))
+        .wordedBelow(
+            cause ->
+                Optional.of(
+                        region.region()
+                            + " is behind: releases, rollbacks and disabled keys do not reach it")
+                    .filter(any -> region.agents() == 0))
         .since(behind.since())
         .warning();
   }
@@ -108,7 +129,8 @@ record RegionChecks(
   private void cloned(AgentMessage.IdClaimed second) {
     add(
         ProblemCode.AGENT_CLONED,
-        "Region %s has two machines that run agent %s: the first at %s, and a second at %s, which"
+        "%s has a cloned machine",
+        "Two machines run agent %s: the first at %s, and a second at %s, which"
             + " takes no work. Stop the one that is a clone. If you stop the first, reboot the"
             + " second.",
         second.agentId(),
@@ -116,25 +138,32 @@ record RegionChecks(
         second.address());
   }
 
-  private void noAgent(LiveAgents agents) {
+  private void noAgent() {
     RegionId id = region.region();
     // The journal learns of the store from the region's first agent.
     if (RegionStore.of(state, id).isEmpty()
         && Region.of(state, id).filter(own -> own.status() == Region.Status.ADDED).isPresent()) {
       add(
               ProblemCode.NO_AGENT,
-              "Region %s has no running agent yet. Join a machine, and start its agent.")
+              "%s waits for its first agent",
+              "Join a machine, and start its agent.")
           .remedy(Remedy.of("to get the command that joins it", "region add", id));
       return;
     }
     Finding finding =
         add(
                 ProblemCode.NO_AGENT,
-                "Region %s has no running agent that reaches the head office, so its copies wait."
-                    + " If only the link is down, its hosts still read. Otherwise run 'sealift"
-                    + " doctor' on its machine.")
+                "%s is offline",
+                "If only its link is down, its hosts still read.")
+            .causedBy(cause -> cause.cutsOff(id))
+            .wordedBelow(
+                cause ->
+                    Optional.of(
+                        cause.isIn(id)
+                            ? id + " is offline"
+                            : "The state of %s is unknown".formatted(id)))
             .remedy(Remedy.of("to see its last checks and log", "region logs", id));
-    agents.lastHeard(id).ifPresent(finding::since);
+    region.lastSeenAt().ifPresent(finding::since);
   }
 
   private void store(Optional<WriteProblem> unwritable) {
@@ -143,10 +172,12 @@ record RegionChecks(
             missing ->
                 add(
                         ProblemCode.STORE_MISSING,
-                        "The store of region %s is missing, so its images cannot be used. Mount it."
+                        "The store of %s is missing",
+                        "Its images cannot be used. Mount it."
                             + " The agent's service then starts by itself."
                             + IN_A_TRIAL)
                     .since(missing.since())
+                    .cuttingOff()
                     .remedy(
                         Remedy.of(
                             "if it is lost, start them with an empty store, and run",
@@ -156,14 +187,16 @@ record RegionChecks(
     if (outage.isPresent()) {
       add(
           ProblemCode.STORE_UNAVAILABLE,
-          "The store of region %s is unavailable: %s. Copies wait. Check its %s.",
+          "The store of %s is unavailable",
+          "The reason: %s. Copies wait. Check its %s.",
           outage.get(),
           region.store().orElseThrow().kind().is(StoreStatus.Kind.S3) ? "S3 server" : "disk");
     }
     if (region.storeUnknown()) {
       add(
               ProblemCode.STORE_UNKNOWN,
-              "The store of region %s has images that the head office does not know. If the journal"
+              "The store of %s has unknown images",
+              "It has images that the head office does not know. If the journal"
                   + " was lost, stop the coordinators and restore a backup with --replace-journal.")
           .remedy(
               Remedy.of(
@@ -172,13 +205,17 @@ record RegionChecks(
                   "--region",
                   region.region()));
     }
-    if (unwritable.filter(problem -> problem.target() == WriteProblem.Target.STORE).isEmpty()
-        && region.storeFreeBytes() < region.storeTotalBytes() * NEARLY_FULL) {
+    if (region.storeFreeBytes() < region.storeTotalBytes() * NEARLY_FULL) {
       add(
               ProblemCode.STORE_NEARLY_FULL,
-              "The store of region %s is almost full: %d %% is free. Delete old images or add"
-                  + " space.",
+              "The store of %s is almost full",
+              "%d %% is free. Delete old images or add" + " space.",
               100 * region.storeFreeBytes() / region.storeTotalBytes())
+          .causedBy(
+              unwritable
+                  .filter(problem -> problem.target() == WriteProblem.Target.STORE)
+                  .map(any -> Causes.in(region.region(), ProblemCode.SITE_CANNOT_WRITE))
+                  .orElse(Causes.NONE))
           .warning();
     }
   }
@@ -188,7 +225,8 @@ record RegionChecks(
     if (outage.isPresent()) {
       add(
           ProblemCode.KEYS_UNAVAILABLE,
-          "The keys of region %s are unavailable: %s. Copies wait. Check %s.",
+          "The keys of %s are unavailable",
+          "The reason: %s. Copies wait. Check %s.",
           outage.get(),
           region.keyProtection().orElseThrow().kind().is(KeyProtection.Kind.VAULT)
               ? "that Vault is unsealed, and that the agents' token is valid"
@@ -199,25 +237,29 @@ record RegionChecks(
       Finding finding =
           add(
               ProblemCode.KEY_RING_MISSING,
-              "The key ring of region %s is missing or does not open, so its images cannot be used."
+              "The key ring of %s is unusable",
+              "It is missing or does not open, so the region's images cannot be used."
                   + " Put it back, and start the region's agents."
                   + IN_A_TRIAL);
-      finding.remedy(restore());
-      region.keyRingProblem().ifPresent(why -> finding.detail("The cause: " + why + "."));
+      finding.remedy(restore()).cuttingOff();
+      region
+          .keyRingProblem()
+          .ifPresent(why -> finding.forAdministrators("The cause: " + why + "."));
     } else if (ring == KeyRingCondition.OUTDATED) {
       add(
               ProblemCode.KEY_RING_OUTDATED,
-              "The key ring of region %s is outdated and lacks keys. Put the newest one back, and"
+              "The key ring of %s is outdated",
+              "It lacks keys. Put the newest one back, and"
                   + " start the region's agents. If it is lost, use 'region accept-key-ring'.")
           .remedy(restore());
     }
   }
 
-  /** The first place in the message is for the region's name. */
-  private Finding add(ProblemCode code, String message, Object... details) {
-    Object[] all = Stream.concat(Stream.of(region.region()), Stream.of(details)).toArray();
+  /** The only place in the message is for the region's name. */
+  private Finding add(ProblemCode code, String message, String detail, Object... details) {
     Finding finding =
-        new Finding(code, region.region(), message.formatted(all))
+        new Finding(code, region.region(), message.formatted(region.region()))
+            .detail(detail.formatted(details))
             .in(region.region())
             .shownTo(caller -> caller.covers(region.region()));
     found.add(finding);

@@ -76,7 +76,9 @@ final class SignatureChecks {
       remedy = signing("delete it; or, if it is yours", newest);
     }
     return Optional.of(
-        new Finding(ProblemCode.VERSION_UNSIGNED, named.id(), message).remedy(remedy));
+        new Finding(ProblemCode.VERSION_UNSIGNED, named.id(), newest.id() + " is unsigned")
+            .detail(message)
+            .remedy(remedy));
   }
 
   /**
@@ -88,9 +90,8 @@ final class SignatureChecks {
         .filter(named::lacksSignature)
         .map(
             version ->
-                new Finding(
-                        ProblemCode.VERSION_UNSIGNED,
-                        named.id(),
+                new Finding(ProblemCode.VERSION_UNSIGNED, named.id(), version.id() + " is unsigned")
+                    .detail(
                         "%s is the latest version, but no key of its rule has signed it. Hosts that trust only these keys refuse it."
                             .formatted(version.id()))
                     .warning()

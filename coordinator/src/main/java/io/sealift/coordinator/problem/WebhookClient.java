@@ -1,6 +1,5 @@
 package io.sealift.coordinator.problem;
 
-import static io.sealift.api.Problem.Severity.WARNING;
 import static java.util.stream.Collectors.joining;
 
 import io.sealift.api.Problem;
@@ -10,6 +9,7 @@ import io.sealift.coordinator.state.Webhook;
 import io.sealift.coordinator.state.Webhook.Event;
 import io.sealift.http.WebRequest;
 import io.sealift.model.IdSource;
+import io.sealift.model.ReadableTime;
 import io.sealift.network.Proxies;
 import io.sealift.protocol.Quotation;
 import io.sealift.protocol.StrictJson;
@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /** Seals URLs, and posts messages to them. No other class sees a whole URL. Thread-safe. */
@@ -33,7 +34,10 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
   /** Shorter than the command line waits for the result of a test. */
   private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
-  private static final int MOST_LINES = 10;
+  private static final int MOST_EVENTS = 10;
+
+  /** The journal stores the queue of a webhook as one record, so an event must be small. */
+  private static final int MOST_CONSEQUENCES = 3;
 
   private static final int MAX_ANSWER_BYTES = 1 << 20;
 
@@ -61,8 +65,8 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
     if (url.isEmpty()) {
       return CompletableFuture.completedFuture(Optional.of("secrets.key cannot decrypt its URL"));
     }
-    List<Event> own = events.stream().map(WebhookClient::withoutQuotations).toList();
-    String body = StrictJson.text(Map.of("text", text(own), "events", own));
+
+    String body = StrictJson.text(Map.of("text", text(events), "events", events));
     return send(url.get(), body)
         .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .thenApply(WebRequest.Reply::status)
@@ -93,36 +97,54 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
   }
 
   /**
-   * Every chat has its own markup, and receivers pass events on. So no escaping is safe for all,
-   * and the words of sites and hosts stay in {@code status}.
+   * Returns a problem as a webhook gets it. Every chat has its own markup, and receivers pass
+   * events on. So no escaping is safe for all, and the words of sites and hosts stay in {@code
+   * status}.
    */
-  private static Event withoutQuotations(Event event) {
-    Optional<Problem> problem =
-        event.problem().map(whole -> whole.withMessage(Quotation.leftOut(whole.message())));
-    return new Event(event.type(), event.at(), problem, event.version());
+  static Problem brief(Problem problem) {
+    return problem
+        .withDetail(problem.detail().map(Quotation::leftOut))
+        .withConsequences(
+            problem.consequences().stream()
+                .limit(MOST_CONSEQUENCES)
+                .map(one -> one.withDetail(Optional.empty()))
+                .toList());
   }
 
   private static String text(List<Event> events) {
     String lines =
-        events.stream().limit(MOST_LINES).map(WebhookClient::line).collect(joining("\n"));
-    int more = events.size() - MOST_LINES;
+        events.stream().limit(MOST_EVENTS).map(WebhookClient::line).collect(joining("\n"));
+    int more = events.size() - MOST_EVENTS;
     // Names in these lines must not mention people or hide links in a chat.
     return lines.replace("&", "&amp;").replace("<", "&lt;").replaceAll("[@\\]]", "$0\u200b")
         + (more > 0 ? "\nSealift: %d more events. See sealift status.".formatted(more) : "");
   }
 
-  private static String kind(Event event) {
-    return event.problem().orElseThrow().severity().is(WARNING) ? "warns" : "has a problem";
+  /** Consequences take the place of the detail, which {@code status} has. */
+  private static String began(Problem problem) {
+    Stream<String> more =
+        problem.consequences().isEmpty()
+            ? problem.explanation(ReadableTime::withoutYear).stream()
+            : problem.consequences().stream().map(one -> one.line(ReadableTime::withoutYear));
+    return problem.firstLine(ReadableTime::withoutYear)
+        + "\n"
+        + Stream.concat(more, Stream.of("See sealift status.")).collect(joining(" "));
+  }
+
+  /**
+   * Hosts and agents choose their names and addresses, and a chat makes a link of "fix.example".
+   */
+  private static String withoutLinks(String text) {
+    return text.replaceAll("\\.(?=\\p{L})", ".\u200b");
   }
 
   private static String line(Event event) {
-    // Hosts and agents choose their names and addresses, and a chat makes a link of "fix.example".
-    String problem =
-        event.problem().map(Problem::message).orElse("").replaceAll("\\.(?=\\p{L})", ".\u200b");
     return switch (event.type()) {
-      case PROBLEM_BEGAN -> "Sealift %s: %s See sealift status.".formatted(kind(event), problem);
-      // Later sentences give advice, which would make the end look like a new alarm.
-      case PROBLEM_ENDED -> "Sealift: this problem has ended: " + problem.split("(?<=\\.) ", 2)[0];
+      case PROBLEM_BEGAN -> withoutLinks(began(event.problem().orElseThrow()));
+      case PROBLEM_ENDED ->
+          withoutLinks(
+              "Sealift: a problem has ended: %s."
+                  .formatted(event.problem().orElseThrow().message()));
       case VERSION_RELEASED -> "Sealift has released %s.".formatted(event.version().orElseThrow());
       case VERSION_WITHDRAWN ->
           "Sealift has withdrawn %s.".formatted(event.version().orElseThrow());

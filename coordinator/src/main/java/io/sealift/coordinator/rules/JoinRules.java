@@ -6,10 +6,10 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.AccountId;
+import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,8 +66,7 @@ public final class JoinRules {
       throw refused("was used by another machine", all.region().value());
     }
     if (!token.expiresAt().plus(token.usedBy().isPresent() ? KEPT : Duration.ZERO).isAfter(now)) {
-      throw refused(
-          "expired on " + token.expiresAt().truncatedTo(ChronoUnit.SECONDS), all.region().value());
+      throw refused("expired on " + ReadableTime.utc(token.expiresAt()), all.region().value());
     }
     if (state.account(token.createdBy()).stream()
         .flatMap(account -> account.accessKeys().stream())

@@ -24,6 +24,7 @@ import io.sealift.coordinator.state.Unusable;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.KeyReference;
+import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.CopyTargetRequest;
@@ -31,7 +32,6 @@ import io.sealift.protocol.KeyState;
 import io.sealift.protocol.Transfer;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -105,35 +105,50 @@ public record RuleCopies(
 
   /** Says that a required region or its hub is absent, and what follows for releases. */
   public Optional<Blocked> absence(RegionId region) {
-    return RegionAbsence.onRouteTo(state(), region)
-        .filter(any -> rule.covers(region) && !rule.optional().contains(region))
-        .min(Comparator.comparing(RegionAbsence::since))
-        .map(absence -> new Blocked(words(absence, region), false));
+    return longestAbsence(region)
+        .map(absence -> new Blocked(words(absence, region) + effect(region), false));
   }
 
-  private String words(RegionAbsence absence, RegionId region) {
-    String who = absence.region().equals(region) ? "the region" : "its hub " + absence.region();
-    if (rule.leavesOut(state(), region)) {
-      return who + " is offline; releases leave it out";
-    }
-    Instant since =
-        ClockReading.timeOfDay(state(), absence.since()).truncatedTo(ChronoUnit.SECONDS);
-    return who
-        + " is offline; releases wait for it"
-        + rule.maxWaitSeconds().map(wait -> " until " + since.plusSeconds(wait)).orElse("");
+  private Optional<RegionAbsence> longestAbsence(RegionId region) {
+    return RegionAbsence.onRouteTo(state(), region)
+        .filter(any -> rule.covers(region) && !rule.optional().contains(region))
+        .min(Comparator.comparing(RegionAbsence::since));
+  }
+
+  private static String words(RegionAbsence absence, RegionId region) {
+    return (absence.region().equals(region) ? "the region" : "its hub " + absence.region())
+        + " is offline";
+  }
+
+  private String effect(RegionId region) {
+    return rule.leavesOut(state(), region)
+        ? "; releases leave it out"
+        : "; releases wait for it"
+            + waitEnd(region).map(end -> " until " + ReadableTime.utc(end)).orElse("");
+  }
+
+  /** Returns when releases stop waiting for a region that is absent, or whose hub is. */
+  public Optional<Instant> waitEnd(RegionId region) {
+    return longestAbsence(region)
+        .map(absence -> ClockReading.timeOfDay(state(), absence.since()))
+        .flatMap(since -> rule.maxWaitSeconds().map(since::plusSeconds));
+  }
+
+  /** Says that the region's bandwidth limit allows no copy at any time. */
+  public Optional<Blocked> switchedOff(RegionId region) {
+    BandwidthCalendar calendar = RegionSettings.of(state(), region).calendar();
+    return calendar
+        .whyOff(region, now)
+        .filter(any -> calendar.nextChange(now).isEmpty())
+        .map(why -> new Blocked(why, false));
   }
 
   /** Returns why a release waits for the region, unless it only waits for a copy that works. */
   public Optional<Blocked> holdUp(VersionId version, RegionId region) {
     Optional<Version.Copy> last = Version.of(state(), version).copyTo(region);
-    BandwidthCalendar calendar = RegionSettings.of(state(), region).calendar();
-    return absence(region)
-        .or(
-            () ->
-                calendar
-                    .whyOff(region, now)
-                    .filter(any -> calendar.nextChange(now).isEmpty())
-                    .map(why -> new Blocked(why, false)))
+    return longestAbsence(region)
+        .map(absence -> new Blocked(words(absence, region), false))
+        .or(() -> switchedOff(region))
         .or(
             () ->
                 last.isPresent() && step(version, region) instanceof Blocked failed

@@ -50,8 +50,25 @@ public record Follower(NameId nameId, AccountId account, HostReport report, Inst
         .isPresent();
   }
 
+  /** A withdrawn version still counts at an absent site, which could otherwise hide it. */
   public FollowerState state(ClusterState state) {
-    Instant known = ClockReading.of(state).map(ClockReading::engineTime).orElse(heardAt);
+    if (RegionAbsence.of(state, report.region()).isPresent()) {
+      return hasWithdrawn(state) ? FollowerState.WITHDRAWN : FollowerState.UNKNOWN;
+    }
+    return lastKnownState(state);
+  }
+
+  /** The {@code EngineTime} up to which its reports could arrive. */
+  public Instant knownUntil(ClusterState state) {
+    return RegionAbsence.of(state, report.region())
+        .map(RegionAbsence::since)
+        .or(() -> ClockReading.of(state).map(ClockReading::engineTime))
+        .orElse(heardAt);
+  }
+
+  /** Its state by its last report, also if its site is absent now. */
+  public FollowerState lastKnownState(ClusterState state) {
+    Instant known = knownUntil(state);
     if (report.hasTimer() && heardAt.plus(SILENCE).isBefore(known)) {
       return FollowerState.SILENT;
     }

@@ -23,6 +23,8 @@ final class CoordinatorProblemsTest extends ProblemsFixture {
     api.kafka.reportLasting("Kafka", "does not answer");
 
     assertThat(listed(BOB_KEY)).containsExactly("KAFKA_UNAVAILABLE cluster");
+    assertThat(consequences(BOB_KEY, ProblemCode.KAFKA_UNAVAILABLE))
+        .containsExactly("The state of east is unknown", "The state of west is unknown");
   }
 
   @Test
@@ -30,9 +32,10 @@ final class CoordinatorProblemsTest extends ProblemsFixture {
     api.diskShortage = Optional.of("the disk of Kafka's broker 1 has 0 MiB free");
     api.kafka.reportLasting("Kafka", "does not answer");
 
-    assertThat(listed(BOB_KEY))
-        .containsExactly("KAFKA_DISK_FULL cluster", "KAFKA_UNAVAILABLE cluster");
-    assertThat(problem(BOB_KEY, ProblemCode.KAFKA_DISK_FULL).path("message").asText())
+    assertThat(listed(BOB_KEY)).containsExactly("KAFKA_DISK_FULL cluster");
+    assertThat(consequences(BOB_KEY, ProblemCode.KAFKA_DISK_FULL))
+        .containsExactly("Kafka does not answer");
+    assertThat(problem(BOB_KEY, ProblemCode.KAFKA_DISK_FULL).path("detail").asText())
         .contains("broker 1 has 0 MiB free");
   }
 
@@ -42,7 +45,7 @@ final class CoordinatorProblemsTest extends ProblemsFixture {
     assertThat(listed(BOB_KEY)).isEmpty();
 
     pass(31, EAST, WEST);
-    assertThat(problem(BOB_KEY, ProblemCode.COORDINATOR_NOT_READY).path("message").asText())
+    assertThat(problem(BOB_KEY, ProblemCode.COORDINATOR_NOT_READY).path("detail").asText())
         .contains("the journal cannot be read");
 
     api.whyNotReady = Optional.empty();
@@ -65,7 +68,7 @@ final class CoordinatorProblemsTest extends ProblemsFixture {
             new AgentMessage.IdClaimed(copy.agentId(), EAST, "real", claim.address(), heldAt),
             api.now);
 
-    assertThat(problem(BOB_KEY, ProblemCode.AGENT_CLONED).path("message").asText())
+    assertThat(problem(BOB_KEY, ProblemCode.AGENT_CLONED).path("detail").asText())
         .contains("the first at 10.0.0.3:9102, and a second at 10.0.0.2:9102");
   }
 }

@@ -31,7 +31,7 @@ final class JoinRouteTest {
       ApiFixture.Reply refused = join(api, request);
 
       assertThat(refused.status()).isEqualTo(409);
-      assertThat(refused.message()).contains("clock shows 2025-12-31T23:59:59Z; correct it first");
+      assertThat(refused.message()).contains("clock shows 2025-12-31 23:59 UTC; correct it first");
       assertThat(api.engine.sent()).isEmpty();
 
       api.now = FakeJournal.NOW;

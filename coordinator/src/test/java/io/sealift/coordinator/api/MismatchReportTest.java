@@ -174,7 +174,7 @@ final class MismatchReportTest {
 
     JsonNode problem = problems(ALICE_KEY).get(0);
 
-    assertThat(problem.path("message").asText())
+    assertThat(problem.path("detail").asText())
         .isEqualTo(
             "In region east, account alice has 1 disk from which region west got wrong bytes:"
                 + " m-web:1 (m-web).");
@@ -189,7 +189,7 @@ final class MismatchReportTest {
 
     JsonNode problem = problems(ALICE_KEY).get(0);
 
-    assertThat(problem.path("message").asText())
+    assertThat(problem.path("detail").asText())
         .contains("account bob")
         .doesNotContain(BOB_KEY.id());
     assertThat(problem.path("severity").asText()).isEqualTo("WARNING");

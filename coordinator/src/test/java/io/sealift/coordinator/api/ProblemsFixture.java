@@ -69,6 +69,11 @@ abstract class ProblemsFixture {
         .toList();
   }
 
+  /** Returns the messages below the first problem with this code. */
+  List<String> consequences(AccessKey caller, ProblemCode code) throws Exception {
+    return problem(caller, code).path("consequences").findValuesAsText("message");
+  }
+
   JsonNode problem(AccessKey caller, ProblemCode code) throws Exception {
     return problems(caller)
         .filter(one -> one.path("code").asText().equals(code.name()))

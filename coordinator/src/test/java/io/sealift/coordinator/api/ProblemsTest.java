@@ -131,17 +131,18 @@ final class ProblemsTest extends ProblemsFixture {
   void aStuckRuleIsShownToItsOwnerAndToAdministrators() throws Exception {
     stuckRule();
 
-    JsonNode own = problem(ALICE_KEY, ProblemCode.RULE_STUCK);
+    JsonNode own = problem(ALICE_KEY, ProblemCode.STORE_UNKNOWN).at("/consequences/0");
 
     assertThat(own.path("subject").asText()).isEqualTo("alice/m-web");
-    assertThat(own.path("severity").asText()).isEqualTo("NEEDS_PERSON");
-    assertThat(own.path("message").asText()).startsWith("The rule cannot bring m-web:1 to west: ");
+    assertThat(own.path("code").asText()).isEqualTo("RULE_STUCK");
+    assertThat(own.path("message").asText()).isEqualTo("m-web:1 cannot reach west");
     assertThat(own.at("/remedy/command").asText()).isEqualTo("rebuild");
     assertThat(own.at("/remedy/arguments")).hasToString("[\"--region\",\"west\"]");
     assertThat(own.path("image").asText()).isEqualTo("m-web");
-    assertThat(problem(ADMIN_KEY, ProblemCode.RULE_STUCK).path("image").asText())
+    assertThat(problem(ADMIN_KEY, ProblemCode.STORE_UNKNOWN).at("/consequences/0/image").asText())
         .isEqualTo("alice/m-web");
     assertThat(listed(BOB_KEY)).containsExactly("STORE_UNKNOWN west");
+    assertThat(consequences(BOB_KEY, ProblemCode.STORE_UNKNOWN)).isEmpty();
   }
 
   @Test
@@ -164,16 +165,17 @@ final class ProblemsTest extends ProblemsFixture {
     assertThat(listed(ALICE_KEY)).isEmpty();
     var off = new BandwidthCalendar(Optional.of(0L), List.of(), "UTC");
     api.cluster.put(new RegionSettings(WEST, empty(), off, empty()));
-    assertThat(problem(ALICE_KEY, ProblemCode.RELEASE_BLOCKED).path("message").asText())
+    assertThat(problem(ALICE_KEY, ProblemCode.RELEASE_BLOCKED).path("detail").asText())
         .contains("until its bandwidth limit is changed");
     api.cluster.put(new RegionAbsence(WEST, NOW, empty(), 0));
 
     JsonNode own = problem(ALICE_KEY, ProblemCode.RELEASE_BLOCKED);
 
-    assertThat(own.path("message").asText())
-        .startsWith("The release of m-web:1 waits for west: the region is offline")
-        .endsWith("until 2026-03-02T12:00:00Z.");
-    assertThat(own.at("/remedy/arguments")).hasToString("[\"m-web\",\"--optional\",\"west\"]");
+    assertThat(own.path("message").asText()).isEqualTo("m-web:1 waits for west");
+    assertThat(own.path("detail").asText()).isEqualTo("In west: the region is offline.");
+    assertThat(own.path("until").asText()).isEqualTo("2026-03-02T12:00:00Z");
+    assertThat(remedy(ProblemCode.RELEASE_BLOCKED))
+        .isEqualTo("image release m-web:1 --force --account alice");
     api.cluster.put(new RegionAbsence(WEST, NOW, empty(), 86_400));
     assertThat(listed(ALICE_KEY)).isEmpty();
   }
@@ -188,7 +190,9 @@ final class ProblemsTest extends ProblemsFixture {
     assertThat(listed(scoped(KeyPermission.PUSH, EAST, "m-web")))
         .containsExactly("RULE_STUCK alice/m-web");
     assertThat(listed(scoped(KeyPermission.PULL, WEST, "m-web")))
-        .containsExactly("STORE_UNKNOWN west", "RULE_STUCK alice/m-web");
+        .containsExactly("STORE_UNKNOWN west");
+    assertThat(consequences(scoped(KeyPermission.PULL, WEST, "m-web"), ProblemCode.STORE_UNKNOWN))
+        .containsExactly("m-web:1 cannot reach west");
   }
 
   @Test
@@ -201,7 +205,7 @@ final class ProblemsTest extends ProblemsFixture {
         .containsExactly("DISKS_DAMAGED alice/east", "IMAGES_LOST alice/east");
     assertThat(listed(BOB_KEY)).isEmpty();
     JsonNode lost = problem(ADMIN_KEY, ProblemCode.IMAGES_LOST);
-    assertThat(lost.path("message").asText()).contains("1 lost image: m-gone:1 (m-gone)");
+    assertThat(lost.path("detail").asText()).contains("1 lost image: m-gone:1 (m-gone)");
     assertThat(remedy(ProblemCode.IMAGES_LOST)).isEqualTo("image delete m-gone --account alice");
 
     Version gone =
@@ -280,7 +284,7 @@ final class ProblemsTest extends ProblemsFixture {
         TestAgents.withBucket("a-east", EAST, Optional.of("no answer"), empty(), NOW), NOW);
 
     assertThat(listed(BOB_KEY)).containsExactly("STORE_UNAVAILABLE east");
-    assertThat(problem(BOB_KEY, ProblemCode.STORE_UNAVAILABLE).path("message").asText())
+    assertThat(problem(BOB_KEY, ProblemCode.STORE_UNAVAILABLE).path("detail").asText())
         .contains("no answer", "S3 server");
     pass(1, EAST);
     assertThat(listed(BOB_KEY)).isEmpty();
@@ -347,8 +351,7 @@ final class ProblemsTest extends ProblemsFixture {
     assertThat(listed(BOB_KEY)).isEmpty();
     JsonNode closed = problem(ALICE_KEY, ProblemCode.LINK_CLOSED);
     assertThat(closed.path("severity").asText()).isEqualTo("NEEDS_PERSON");
-    assertThat(closed.path("message").asText())
-        .contains("east cannot reach west at 127.0.0.1:7002");
+    assertThat(closed.path("detail").asText()).contains("east cannot reach west at 127.0.0.1:7002");
     assertThat(remedy(ProblemCode.LINK_CLOSED)).isEqualTo("region set east --via HUB");
 
     probeWestFromEast(empty());
@@ -376,6 +379,7 @@ final class ProblemsTest extends ProblemsFixture {
   @Test
   void theGaugeCountsTheProblemsOfAllAccounts() throws Exception {
     stuckRule();
+    api.cluster.image("gone", ALICE, ImageStatus.LOST, KeyReference.DEFAULT);
     URI metrics = URI.create("http://127.0.0.1:%d/metrics".formatted(api.metricsPort));
 
     String scraped =
@@ -385,7 +389,9 @@ final class ProblemsTest extends ProblemsFixture {
 
     assertThat(scraped)
         .contains(
-            "sealift_problems{code=\"RULE_STUCK\",severity=\"NEEDS_PERSON\"} 1",
+            "sealift_problems{code=\"IMAGES_LOST\",severity=\"NEEDS_PERSON\"} 1",
+            "sealift_problems{code=\"STORE_UNKNOWN\",severity=\"NEEDS_PERSON\"} 1",
+            "sealift_problems{code=\"RULE_STUCK\",severity=\"NEEDS_PERSON\"} 0",
             "sealift_problems{code=\"NO_AGENT\",severity=\"NEEDS_PERSON\"} 0");
   }
 }

@@ -36,8 +36,8 @@ final class SiteProblemTest {
 
       assertThat(problems.findValuesAsText("code")).containsExactly("SITE_BEHIND");
       JsonNode behind = problems.path(0);
-      assertThat(behind.path("message").asText())
-          .contains("east", "disabled keys", "not confirmed");
+      assertThat(behind.path("message").asText()).isEqualTo("east is behind");
+      assertThat(behind.path("detail").asText()).contains("disabled keys", "not confirmed");
       assertThat(Instant.parse(behind.path("since").asText())).isEqualTo(changed);
       api.agents.views().keeps(EAST, Optional.empty(), api.now);
       assertThat(problemsAfter(0, api)).isEmpty();

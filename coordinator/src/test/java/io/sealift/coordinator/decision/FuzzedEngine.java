@@ -3,6 +3,7 @@ package io.sealift.coordinator.decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.FollowApi;
+import io.sealift.api.Problem;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.NameCommand;
 import io.sealift.coordinator.decision.batch.Changes;
@@ -193,7 +194,8 @@ public final class FuzzedEngine {
     progress.sweep(cluster.state, cluster.now);
     RegionReader regions = new RegionReader(agents, progress);
     assertThat(FuzzedProblems.of(cluster.state, regions, cluster.policy.catalog(), cluster.now))
-        .allMatch(problem -> ForeignText.isPrintable(problem.message()));
+        .allMatch(problem -> ForeignText.isPrintable(problem.toString()))
+        .allMatch(problem -> problem.message().length() <= Problem.MAX_MESSAGE);
     cluster.pass(Duration.ofHours(1));
     for (Map.Entry<String, Optional<Entity>> record : cluster.journal) {
       record.getValue().ifPresent(FuzzedEngine::requireReadable);

@@ -12,6 +12,7 @@ import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.KeyId;
+import io.sealift.model.ReadableTime;
 import io.sealift.model.TaskId;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyRotation;
@@ -112,12 +113,12 @@ class KeyReportTest {
                 1)));
 
     assertThat(cluster.operation(operation).result().orElseThrow())
-        .contains("will be lost at " + deletion)
+        .contains("will be lost at " + ReadableTime.utc(deletion))
         .endsWith("sealift key cancel-deletion " + key);
     assertThat(
             cluster.refusal(
                 ACME, new Command.ChangeKey(key, KeyAction.SCHEDULE_DELETION, Optional.of(8))))
-        .contains("already scheduled for " + deletion);
+        .contains("already scheduled for " + ReadableTime.utc(deletion));
     cluster.done(ACME, new Command.ChangeKey(key, KeyAction.SCHEDULE_DELETION, Optional.of(7)));
   }
 

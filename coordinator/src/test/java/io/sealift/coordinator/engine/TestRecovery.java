@@ -156,11 +156,14 @@ final class TestRecovery {
             "NO_AGENT",
             "south",
             Open.of(Problem.Severity.NEEDS_PERSON),
-            "Region south has no running agent.",
+            "south is offline",
+            Optional.of("Its hosts still read."),
             TestEntities.AT,
+            Optional.empty(),
             Optional.of(Remedy.of("to join it", "region add", "south")),
             Optional.of(TestEntities.SOUTH),
-            Optional.empty());
+            Optional.empty(),
+            List.of());
     all.put(
         "webhook",
         new Webhook(

@@ -14,9 +14,9 @@ public final class BackupProblems {
   /** Returns the problems that need a person, as the notifier gets them. */
   public static List<String> urgent(BackupApi.BackupsJson backups) {
     List<Finding> found = new ArrayList<>();
-    BackupChecks.check(backups, found);
+    BackupChecks.check(backups, List.of(), found);
     return found.stream()
-        .map(finding -> finding.since(Instant.EPOCH).seenBy(Identity.NOBODY))
+        .map(finding -> finding.since(Instant.EPOCH).seenBy(Identity.NOBODY, List.of()))
         .filter(Problem::needsPerson)
         .map(problem -> problem.code() + " " + problem.subject())
         .toList();

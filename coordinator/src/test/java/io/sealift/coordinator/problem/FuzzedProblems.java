@@ -17,7 +17,7 @@ public final class FuzzedProblems {
   public static List<Problem> of(
       ClusterState state, RegionReader regions, CatalogPolicy policy, Instant now) {
     List<Finding> found = new ArrayList<>();
-    ImageChecks images = new ImageChecks(state, regions.agents(), policy, now);
+    ImageChecks images = new ImageChecks(state);
     List<RegionJson> all = regions.withoutTargets(state, now);
     for (RegionJson region : all) {
       new RegionChecks(state, region, false, found).run(regions.agents(), now);
@@ -28,6 +28,7 @@ public final class FuzzedProblems {
     ClusterChecks.links(state, regions, now, found);
     ClusterChecks.clocks(state, regions.agents(), now, found);
 
-    return found.stream().map(finding -> finding.since(now).seenBy(Identity.NOBODY)).toList();
+    found.forEach(finding -> finding.since(now));
+    return Causes.fold(found, Identity.NOBODY);
   }
 }

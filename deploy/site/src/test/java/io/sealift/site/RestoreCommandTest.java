@@ -16,6 +16,7 @@ import io.sealift.cli.CliRun;
 import io.sealift.coordinator.backup.SavedKeyRings;
 import io.sealift.file.Directories;
 import io.sealift.model.RandomIdSource;
+import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import io.sealift.site.layout.MachineLayout;
 import io.sealift.site.layout.SavedFiles;
@@ -161,7 +162,9 @@ class RestoreCommandTest {
     Path renamed =
         Files.move(backUp(Map.of()), home.resolve("backups/000000009_2999-01-01T00-00-00Z.backup"));
 
-    assertThat(restore().out()).contains("made it at " + SealedBackup.read(renamed).label().at());
+    assertThat(restore().out())
+        .contains(
+            "made it at " + ReadableTime.withSeconds(SealedBackup.read(renamed).label().at()));
   }
 
   @Test

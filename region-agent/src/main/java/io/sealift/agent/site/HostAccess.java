@@ -3,6 +3,7 @@ package io.sealift.agent.site;
 import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.digest.DiskDigest;
+import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.AgentMessage;
@@ -105,7 +106,8 @@ public final class HostAccess {
             .filter(found -> found.publicKey().equals(caller.publicKey()))
             .orElseThrow(HostAccess::unknownKey);
     if (key.expiresAt().filter(end -> !time.now().isBefore(end)).isPresent()) {
-      throw new RefusedException(Reason.EXPIRED_ACCESS_KEY, "", key.expiresAt().get());
+      throw new RefusedException(
+          Reason.EXPIRED_ACCESS_KEY, "", ReadableTime.utc(key.expiresAt().get()));
     }
     newest.head().maxOfflineSeconds().ifPresent(this::requireContact);
     return new Rights(newest, key);
@@ -130,7 +132,7 @@ public final class HostAccess {
       throw RefusedException.unavailable(
           "",
           "region %s has not reached the head office since %s, which is longer than its --max-offline limit"
-              .formatted(region, lastHeard()));
+              .formatted(region, ReadableTime.utc(lastHeard())));
     }
   }
 

@@ -21,6 +21,7 @@ import io.sealift.client.site.Site;
 import io.sealift.client.site.Sites;
 import io.sealift.client.trust.DigestCheck;
 import io.sealift.delta.NativeCode;
+import io.sealift.model.ReadableTime;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import java.io.IOException;
@@ -92,7 +93,8 @@ public final class ImageServe extends ClientCommand implements UsageAdvice {
     sites
         .session()
         .keyExpiresAt()
-        .ifPresent(at -> warn("all reads fail when the access key expires, at " + at));
+        .ifPresent(
+            at -> warn("all reads fail when the access key expires, at " + ReadableTime.utc(at)));
     try (RemoteImages images =
             new RemoteImages(
                 sites,

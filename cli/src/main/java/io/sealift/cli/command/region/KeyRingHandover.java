@@ -7,6 +7,7 @@ import io.sealift.backup.SealedBackup;
 import io.sealift.client.StoredBackups;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.KeyRingId;
+import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -41,7 +42,7 @@ record KeyRingHandover(BackupFileJson source, KeyRingId ringId, RecoveryKey key,
                         "the head office has no intact backup of region %s%s"
                             .formatted(
                                 region,
-                                at.map(time -> " up to " + time)
+                                at.map(time -> " up to " + ReadableTime.withSeconds(time))
                                     .orElse(
                                         "; to start it with new keys, leave out --recovery-key"))));
     ByteArrayOutputStream content = new ByteArrayOutputStream();

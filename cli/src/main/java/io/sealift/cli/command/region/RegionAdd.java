@@ -18,6 +18,7 @@ import io.sealift.client.StoredBackups;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.kafka.Principals;
+import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import java.io.IOException;
 import java.time.Instant;
@@ -111,11 +112,12 @@ public final class RegionAdd extends ClientCommand {
     if (!ring.source().inUse() && !(replace && force)) {
       throw CommandFailure.refused(
           "the backup of %s has a key ring that %s has given up, and that may be stolen; to use it in place of the present one, add --replace --force"
-              .formatted(storedAt, id));
+              .formatted(ReadableTime.withSeconds(storedAt), id));
     }
     note(
         "The keys of %s come from its backup of %s (%s)."
-            .formatted(id, storedAt, Amounts.age(storedAt, Instant.now())));
+            .formatted(
+                id, ReadableTime.withSeconds(storedAt), Amounts.age(storedAt, Instant.now())));
     if (!ring.source().inUse()) {
       note(
           program()

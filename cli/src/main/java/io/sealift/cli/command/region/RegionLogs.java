@@ -10,6 +10,7 @@ import io.sealift.cli.terminal.CheckLines;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
@@ -66,7 +67,12 @@ public final class RegionLogs extends ClientCommand {
     CheckLines.of(agent.checks()).forEach(printout::line);
     printout.line("");
     for (AbsenceJson away : agent.absences()) {
-      printout.line("Away from %s to %s: %s".formatted(away.from(), away.until(), away.reason()));
+      printout.line(
+          "Away from %s to %s: %s"
+              .formatted(
+                  ReadableTime.withSeconds(away.from()),
+                  ReadableTime.withSeconds(away.until()),
+                  away.reason()));
     }
     String state =
         agent.online()

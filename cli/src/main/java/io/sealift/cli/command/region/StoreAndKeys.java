@@ -24,7 +24,7 @@ public final class StoreAndKeys {
                         store.kind(),
                         store.problem(),
                         store.writeProblem().isPresent() ? "reads only" : "ok"))
-            .orElse("-");
+            .orElse("unknown");
   }
 
   /** Returns the kind and the health, as in {@code Vault, unavailable}. */
@@ -33,7 +33,7 @@ public final class StoreAndKeys {
         ? region
             .keyProtection()
             .map(keys -> kindAndHealth(keys.kind(), keys.problem(), "ok"))
-            .orElse("-")
+            .orElse("unknown")
         : Wording.constant(region.keyRing());
   }
 
@@ -50,7 +50,7 @@ public final class StoreAndKeys {
   /** Returns the free or total bytes of a store. Only a running agent knows them. */
   public static String space(RegionJson region, long bytes) {
     if (region.agents() == 0) {
-      return "-";
+      return "unknown";
     }
     return bytes == StoreStatus.UNLIMITED_BYTES ? "no limit" : Amounts.bytes(bytes);
   }

@@ -17,6 +17,7 @@ import io.sealift.cli.terminal.TerminalWidth;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.report.Amounts;
 import io.sealift.model.Counted;
+import io.sealift.model.ReadableTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -206,11 +207,25 @@ final class NameTable {
     }
     long current = hosts.stream().filter(host -> host.state().is(FollowerState.CURRENT)).count();
     String latest = named.latest().map(number -> ":" + number).orElse("");
+    long unknown = hosts.stream().filter(host -> host.state().is(FollowerState.UNKNOWN)).count();
     notes.add(
-        "%s%s is on %d of %s"
-            .formatted(named.name(), latest, current, Counted.of(hosts.size(), "host")));
+        "%s%s is on %d of %s%s"
+            .formatted(
+                named.name(),
+                latest,
+                current,
+                Counted.of(hosts.size(), "host"),
+                unknown == 0 ? "" : "; %d unknown".formatted(unknown)));
     for (FollowerJson host : hosts) {
-      if (!host.state().is(FollowerState.CURRENT) || host.error().isPresent()) {
+      if (host.state().is(FollowerState.UNKNOWN)) {
+        notes.add(
+            "  %s in %s (%s): unknown since %s"
+                .formatted(
+                    host.host(),
+                    host.region(),
+                    host.entry(),
+                    ReadableTime.local(host.reportedAt(), now)));
+      } else if (!host.state().is(FollowerState.CURRENT) || host.error().isPresent()) {
         String has = host.version().map(number -> named.name() + ":" + number).orElse("no version");
         notes.add(
             "  %s in %s (%s) has %s: %s"

@@ -29,6 +29,7 @@ import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.kafka.Principals;
+import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.signature.Hashes;
@@ -115,7 +116,8 @@ public record JoinResource(
     Instant now = confirmed.isAfter(call.now()) ? confirmed : call.now();
     if (now.isBefore(WRITTEN)) {
       throw RefusedException.conflict(
-          "clock", "the server's clock shows %s; correct it first".formatted(now));
+          "clock",
+          "the server's clock shows %s; correct it first".formatted(ReadableTime.utc(now)));
     }
     try {
       return Pem.of(

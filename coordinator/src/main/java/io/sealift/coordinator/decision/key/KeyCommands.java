@@ -16,6 +16,7 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.model.AccountId;
 import io.sealift.model.IdSource;
 import io.sealift.model.KeyId;
+import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyRotation;
@@ -23,7 +24,6 @@ import io.sealift.protocol.KeyState;
 import io.sealift.protocol.TaskMessage.KeyAction;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Optional;
@@ -95,8 +95,7 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
     if (Duration.between(deletion, now.plus(Duration.ofDays(days))).abs().toHours() >= 12) {
       throw RefusedException.conflict(
               "days",
-              "the deletion is already scheduled for %s"
-                  .formatted(deletion.truncatedTo(ChronoUnit.SECONDS)))
+              "the deletion is already scheduled for %s".formatted(ReadableTime.utc(deletion)))
           .remedy("to change that, first run", "key cancel-deletion", "KEY");
     }
   }

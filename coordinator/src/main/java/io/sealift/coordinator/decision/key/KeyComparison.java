@@ -3,9 +3,9 @@ package io.sealift.coordinator.decision.key;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.RegionKey;
+import io.sealift.model.ReadableTime;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.ReportMessage.ManifestPage;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /** Compares the keys of a region's key ring with the keys in the journal, during a rebuild. */
@@ -81,7 +81,7 @@ public record KeyComparison(Changes changes) {
               "%s will be destroyed from %s on, and after a restore not within %d days; to keep it, its owner runs: sealift key cancel-deletion %s"
                   .formatted(
                       name,
-                      after.deletionAt().get().truncatedTo(ChronoUnit.SECONDS),
+                      ReadableTime.utc(after.deletionAt().get()),
                       KeyCommands.LEAST_DELETION_DAYS,
                       key.keyId()));
     }

@@ -10,10 +10,10 @@ import io.sealift.coordinator.state.RegionKey;
 import io.sealift.model.Counted;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
+import io.sealift.model.ReadableTime;
 import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.KeyState;
 import io.sealift.protocol.ReportMessage.KeyChanged;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
@@ -141,7 +141,7 @@ public record KeyReports(DecisionContext context) implements Decider {
                 .map(
                     at ->
                         "and will be lost at %s; to undo this, run sealift key cancel-deletion %s"
-                            .formatted(at.truncatedTo(ChronoUnit.SECONDS), key.keyId()))
+                            .formatted(ReadableTime.utc(at), key.keyId()))
                 .orElse("until the key is enabled"));
   }
 }

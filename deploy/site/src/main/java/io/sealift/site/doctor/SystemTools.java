@@ -2,6 +2,7 @@ package io.sealift.site.doctor;
 
 import io.sealift.client.ClusterFinder;
 import io.sealift.file.Owners;
+import io.sealift.model.ReadableTime;
 import io.sealift.protocol.CheckResult;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -132,6 +132,6 @@ final class SystemTools {
         : CheckResult.notChecked(
             "clock",
             "neither a time server nor another machine confirms "
-                + Instant.now().truncatedTo(ChronoUnit.SECONDS));
+                + ReadableTime.utc(Instant.now()));
   }
 }

@@ -20,6 +20,7 @@ import io.sealift.file.AtomicFile;
 import io.sealift.file.Owners;
 import io.sealift.model.Generation;
 import io.sealift.model.RandomIdSource;
+import io.sealift.model.ReadableTime;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
 import io.sealift.site.restore.part.OpenedBackup;
@@ -28,7 +29,6 @@ import io.sealift.site.restore.part.RestoreRun;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -96,7 +96,9 @@ record JournalPart(CoordinatorFiles files, short replicas, JournalKafka kafka) i
                         : "; if Kafka's files are damaged, add --replace-journal"),
             e);
       }
-      run.report().changed(NAME, "restored (backup of %s)".formatted(backup.at()));
+      run.report()
+          .changed(
+              NAME, "restored (backup of %s)".formatted(ReadableTime.withSeconds(backup.at())));
       run.report().awaitsConfirmation();
     } finally {
       Owners.inheritAll(files.directory());
@@ -134,7 +136,7 @@ record JournalPart(CoordinatorFiles files, short replicas, JournalKafka kafka) i
               .formatted(
                   present
                       .createdAt()
-                      .map(at -> ", begun at " + at.truncatedTo(ChronoUnit.SECONDS))
+                      .map(at -> ", begun at " + ReadableTime.withSeconds(at))
                       .orElse("")));
     }
     boolean isCut =

@@ -12,6 +12,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.file.DataFormat;
 import io.sealift.file.Owners;
+import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import io.sealift.site.broker.KafkaOptions;
 import io.sealift.site.layout.MachineLayout;
@@ -82,7 +83,8 @@ public final class RestoreCommand extends Subcommand {
     report.unchanged(
         "backup",
         "the head office made it at %s (%s)"
-            .formatted(backup.at(), Amounts.age(backup.at(), Instant.now())));
+            .formatted(
+                ReadableTime.withSeconds(backup.at()), Amounts.age(backup.at(), Instant.now())));
     RestoreRun run = new RestoreRun(backup, replaceJournal, Instant.now(), report);
     try (GracefulStop stop = GracefulStop.ofThisThread()) {
       Installation installation = installation(run);

@@ -5,6 +5,7 @@ import io.sealift.authority.RoleCertificate;
 import io.sealift.backup.BackupContents;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Owners;
+import io.sealift.model.ReadableTime;
 import io.sealift.site.layout.SavedFiles;
 import io.sealift.site.restore.part.OpenedBackup;
 import io.sealift.site.restore.part.RestoreRun;
@@ -95,7 +96,7 @@ record SavedCertificates(Path directory) {
         throw new IOException(
             ("%s cannot be read, and may have a newer authority: move it away, and restore again."
                     + " If you have replaced the authority since %s, replace it again afterwards")
-                .formatted(file, run.chosen().at()),
+                .formatted(file, ReadableTime.withSeconds(run.chosen().at())),
             e);
       }
       BackupContents later =
@@ -112,7 +113,7 @@ record SavedCertificates(Path directory) {
           .unchanged(
               part,
               "the authority was replaced, so missing certificates come from the backup of "
-                  + newer.orElseThrow().at());
+                  + ReadableTime.withSeconds(newer.orElseThrow().at()));
       return later;
     }
     return saved;

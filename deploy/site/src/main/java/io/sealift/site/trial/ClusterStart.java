@@ -105,7 +105,7 @@ final class ClusterStart {
       }
       for (Problem problem : cluster.client().call(RegionApi.LIST_PROBLEMS).problems()) {
         if (problem.code().equals(ProblemCode.STORE_UNKNOWN.name())) {
-          err.println("sealift: " + problem.message());
+          err.println("sealift: " + problem.message() + ". " + problem.detail().orElse(""));
           problem.remedy().ifPresent(remedy -> err.println("sealift: " + program.hint(remedy)));
         }
       }

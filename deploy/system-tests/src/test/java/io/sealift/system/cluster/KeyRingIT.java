@@ -50,7 +50,7 @@ class KeyRingIT {
 
     restore(backup);
     awaitStatus(second, "KEY_MISSING");
-    assertThat(client.run("status").out()).contains("The key ring of region north is outdated");
+    assertThat(client.run("status").out()).contains("The key ring of north is outdated");
     assertThatThrownBy(() -> change(key, "rotate")).hasMessageContaining("is outdated");
     assertExported(first);
 
@@ -87,7 +87,7 @@ class KeyRingIT {
         .hasMessageEndingWith("sealift region accept-key-ring north");
     awaitStatus(image, "KEY_MISSING");
     assertThat(client.run("status").out())
-        .contains("The key ring of region north is missing", "reports: \"there is no key ring in");
+        .contains("The key ring of north is unusable", "reports: \"there is no key ring in");
 
     assertThat(accept("--yes")).contains("gave up its key ring; 2 images and 2 snapshots are lost");
 

@@ -279,7 +279,7 @@ class SiteAloneIT {
     Awaitility.await()
         .atMost(ClusterClient.TIMEOUT)
         .untilAsserted(
-            () -> assertThat(administrator.run("status").out()).contains("Region south is behind"));
+            () -> assertThat(administrator.run("status").out()).contains("south is behind"));
     narrow.assertExports("web", second);
     host.diskKey(oldDisk).succeeded();
   }

@@ -45,7 +45,8 @@ class StatusIT {
 
       JsonNode stuck = json.result().at("/problems/0");
       assertThat(stuck.path("subject").asText()).endsWith("/web");
-      assertThat(stuck.path("message").asText()).contains("web:2 to south", "prod is disabled");
+      assertThat(stuck.path("message").asText()).isEqualTo("web:2 cannot reach south");
+      assertThat(stuck.path("detail").asText()).contains("prod is disabled");
       assertThat(List.of(json.exitCode(), text.exitCode())).containsOnly(1);
       assertThat(text.out())
           .contains("Problem: " + stuck.path("message").asText())

@@ -106,7 +106,7 @@ class UnwritableSiteIT {
         () ->
             assertThatThrownBy(() -> client.assertUnwraps(SOUTH, diskKey))
                 .hasMessageContaining("disabled"));
-    awaitOnlyProblem("It is behind");
+    awaitOnlyProblem("south is behind");
     try (InputStream page = cluster.metricsEndpoint().resolve("/metrics").toURL().openStream()) {
       Scrape metrics = Scrape.of(new String(page.readAllBytes(), StandardCharsets.UTF_8));
       assertThat(metrics.value("sealift_write_problem", SOUTH, "read-only")).isOne();
@@ -137,7 +137,10 @@ class UnwritableSiteIT {
   }
 
   private List<JsonNode> problems() {
-    return client.get("/v1/problems").findParents("code").stream()
+    return client
+        .get("/v1/problems")
+        .path("problems")
+        .valueStream()
         .filter(problem -> problem.path("region").asText().equals(SOUTH))
         .toList();
   }

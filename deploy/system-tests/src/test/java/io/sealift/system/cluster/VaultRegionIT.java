@@ -129,7 +129,7 @@ class VaultRegionIT {
     try (S3Client bucket = s3.client()) {
       bucket.deleteObject(object -> object.bucket(S3Server.BUCKET).key("north/keys/keys.sealed"));
     }
-    awaitStatus("The key ring of region north is missing or does not open");
+    awaitStatus("The key ring of north is unusable");
     terminal.here(backup.restore("--config", file));
     awaitStatus("Vault, ok");
   }

@@ -172,7 +172,7 @@ class OperatorsConsoleIT {
 
     cluster.stopAgent(SOUTH, 1);
     try {
-      assertThat(user.page().locator("main")).containsText("has no running agent", user.inTime());
+      assertThat(user.page().locator("main")).containsText("south is offline", user.inTime());
       user.page().reload();
       assertThat(user.page().locator(".trouble")).hasAttribute("title", "Needs attention: south");
       user.examine("region-gone");

@@ -179,15 +179,14 @@ final class Branch {
             () ->
                 assertThat(office.run("sealift status || true"))
                     .contains("REGION")
-                    .doesNotContain("is behind", "no running agent", "is offline"));
+                    .doesNotContain("is behind", "its first agent", "is offline"));
     awaitReady(shop, AGENT, SERVE);
   }
 
   private void awaitWarning() {
     await()
         .untilAsserted(
-            () ->
-                assertThat(office.run("sealift status || true")).contains("Region shop is behind"));
+            () -> assertThat(office.run("sealift status || true")).contains("shop is behind"));
   }
 
   /** Returns when each unit has told systemd its state. */

@@ -41,9 +41,9 @@ class BackupPageIT {
 
       PageCommands.of(PAGE, "Back up a trial").forEach(this::run);
       assertThat(terminal.runHere("status").out())
-          .contains("only on this machine", "never checked");
+          .contains("only on this machine", "key is unchecked");
       PageCommands.of(PAGE, "Check your recovery key").forEach(this::run);
-      assertThat(terminal.runHere("status").out()).doesNotContain("never checked");
+      assertThat(terminal.runHere("status").out()).doesNotContain("key is unchecked");
 
       assertThat(terminal.get("/v1/jobs/" + job).path("state").asText()).isEqualTo("RUNNING");
       terminal.here("job", "limit", job, "--max-rate", "none");

@@ -85,7 +85,7 @@ class CloneIT {
     SealiftProcess original = startServer();
     SealiftProcess clone = startClone();
     original.signal("STOP");
-    until(() -> status().contains("no running agent"));
+    until(() -> status().contains("is offline"));
     assertThat(clone.out()).doesNotContain(WORKS);
     sites.stop(CLONE, AGENT);
     // To the agent, another lock file looks like a reboot. The old one keeps its inode in use.

@@ -244,7 +244,7 @@ class PortAttackIT {
                       .filter(problem -> problem.path("severity").asText().equals("NEEDS_PERSON"))
                       .toList();
               assertThat(urgent).extracting(one -> one.path("code").asText()).containsExactly(code);
-              assertThat(urgent.get(0).path("message").asText()).contains(words);
+              assertThat(urgent.get(0).toString()).contains(words);
             });
   }
 

@@ -132,9 +132,7 @@ class WrongClockIT {
     clocks.set(SHOP, Duration.ofDays(4_000));
     eventually(() -> assertThat(terminal.runHere("status").out()).doesNotContain("3 days behind"));
     clocks.set(SHOP, Duration.ofDays(3_000));
-    eventually(
-        () ->
-            assertThat(terminal.runHere("status").out()).containsIgnoringCase("no running agent"));
+    eventually(() -> assertThat(terminal.runHere("status").out()).contains("shop is offline"));
     clocks.set(SHOP, Duration.ZERO);
 
     eventually(

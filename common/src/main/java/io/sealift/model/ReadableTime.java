@@ -1,0 +1,49 @@
+package io.sealift.model;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.Map;
+
+/** Times in sentences for people. JSON and logs have the exact instant. */
+public final class ReadableTime {
+  private ReadableTime() {}
+
+  /**
+   * Returns {@code 2027-01-01 08:50 UTC}, for a text that is stored, or read on another machine.
+   */
+  public static String utc(Instant time) {
+    return format("yyyy-MM-dd HH:mm 'UTC'", time.atZone(ZoneOffset.UTC));
+  }
+
+  /** Like {@link #utc}, for events that may be less than a minute apart, such as backups. */
+  public static String withSeconds(Instant time) {
+    return format("yyyy-MM-dd HH:mm:ss 'UTC'", time.atZone(ZoneOffset.UTC));
+  }
+
+  /** Returns {@code 1 Jan 08:50 UTC}, for a chat, which dates its messages itself. */
+  public static String withoutYear(Instant time) {
+    return format("d MMM HH:mm 'UTC'", time.atZone(ZoneOffset.UTC));
+  }
+
+  /** Returns {@code 08:50}, {@code tomorrow 08:50} or a date, in the time zone of this machine. */
+  public static String local(Instant time, Instant now) {
+    return local(time, now, ZoneId.systemDefault());
+  }
+
+  static String local(Instant time, Instant now, ZoneId zone) {
+    ZonedDateTime local = time.atZone(zone);
+    long days = ChronoUnit.DAYS.between(now.atZone(zone).toLocalDate(), local.toLocalDate());
+    String day =
+        Map.of(-1L, "'yesterday' ", 0L, "", 1L, "'tomorrow' ").getOrDefault(days, "yyyy-MM-dd ");
+    return format(day + "HH:mm", local);
+  }
+
+  private static String format(String pattern, ZonedDateTime time) {
+    return DateTimeFormatter.ofPattern(pattern, Locale.ENGLISH).format(time);
+  }
+}

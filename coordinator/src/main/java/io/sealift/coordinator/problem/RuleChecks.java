@@ -1,0 +1,185 @@
+package io.sealift.coordinator.problem;
+
+import io.sealift.api.ImageStatus;
+import io.sealift.api.Remedy;
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.query.NameReader;
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.KeptVersions;
+import io.sealift.coordinator.rules.RuleCopies;
+import io.sealift.coordinator.rules.RuleCopies.Blocked;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.NamedVersions;
+import io.sealift.coordinator.state.RegionAbsence;
+import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.model.RegionId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The problems of an account's rules and releases. Other accounts do not see them. */
+record RuleChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, Instant now) {
+  private static final int MOST_REASONS = 3;
+
+  /**
+   * Names the newest version that needs a user, a release that is held up, and an unsigned version.
+   */
+  Optional<List<Finding>> check(NamedVersions named, KeptVersions kept) {
+    RuleCopies copies = NameReader.copies(named, named.rule().orElseThrow(), policy, agents, now);
+    List<Finding> found = new ArrayList<>();
+    for (VersionId version : kept.wanted().stream().sorted(Comparator.reverseOrder()).toList()) {
+      var stuck = copies.stuckRegions(version, kept.awaited(version));
+      if (!stuck.isEmpty()) {
+        found.add(stuckRule(version, stuck, named));
+        break;
+      }
+    }
+    kept.wanted().stream()
+        .filter(version -> Version.of(state, version).has(Version.Status.CANDIDATE))
+        .findFirst()
+        .flatMap(candidate -> blockedRelease(candidate, copies))
+        .ifPresent(found::add);
+    SignatureChecks.of(named).ifPresent(found::add);
+    return found.isEmpty() ? Optional.empty() : Optional.of(found);
+  }
+
+  private Optional<Finding> blockedRelease(VersionId version, RuleCopies copies) {
+    List<RegionId> lacking = copies.named().lacking(version, copies.rule().awaited(state));
+    Map<RegionId, Blocked> late = new TreeMap<>();
+    List<RegionId> sources = holders(version, copies.named());
+    Optional<Blocked> noSource =
+        Optional.of(new Blocked("each region that has it is offline", false))
+            .filter(
+                any ->
+                    !sources.isEmpty()
+                        && sources.stream()
+                            .allMatch(source -> RegionAbsence.of(state, source).isPresent()));
+    for (RegionId region : lacking) {
+      copies.holdUp(version, region).or(() -> noSource).ifPresent(why -> late.put(region, why));
+    }
+    late.keySet().removeAll(copies.stuckRegions(version, List.copyOf(late.keySet())).keySet());
+    if (late.isEmpty()) {
+      return Optional.empty();
+    }
+    List<Instant> ends =
+        late.keySet().stream().flatMap(region -> copies.waitEnd(region).stream()).toList();
+    Finding finding =
+        ofRule(ProblemCode.RELEASE_BLOCKED, "waits for", version, late)
+            .until(
+                ends.stream()
+                    .max(Comparator.naturalOrder())
+                    .filter(any -> ends.size() == late.size()))
+            .wordedBelow(
+                cause ->
+                    Optional.of(version + " waits for it")
+                        .filter(any -> cause.code == ProblemCode.NO_AGENT))
+            .remedy(Remedy.of("to release it now", "image release", version, "--force"));
+    late.keySet().forEach(region -> finding.causedBy(whyLate(version, region, copies)));
+    return Optional.of(finding);
+  }
+
+  private Predicate<Finding> whyLate(VersionId version, RegionId region, RuleCopies copies) {
+    if (copies.absence(region).isPresent()) {
+      return anyOf(route(region).map(hop -> Causes.in(hop, ProblemCode.NO_AGENT)));
+    }
+    if (copies.switchedOff(region).isPresent()) {
+      return Causes.NONE;
+    }
+    List<RegionId> sources = holders(version, copies.named());
+    boolean hasNoOther = sources.size() == 1 || copies.sources(version).isEmpty();
+    return anyOf(
+            route(region)
+                .map(
+                    hop ->
+                        Causes.outageOf(hop)
+                            .or(
+                                Causes.in(
+                                    hop, ProblemCode.SITE_CANNOT_WRITE, ProblemCode.LINK_CLOSED))))
+        .or(hasNoOther ? anyOf(sources.stream().map(Causes::outageOf)) : Causes.NONE)
+        .or(Restore.holds(state, region) ? Causes.any(ProblemCode.RESTORE_COMPARING) : Causes.NONE);
+  }
+
+  /** An offline site explains no stuck rule: the rule still needs a user when the site returns. */
+  private Finding stuckRule(VersionId version, Map<RegionId, Blocked> stuck, NamedVersions named) {
+    Remedy seeAll = Remedy.of("to see all regions", "image list", version.nameId().name());
+    Finding finding =
+        ofRule(ProblemCode.RULE_STUCK, "cannot reach", version, stuck)
+            .remedy(stuck.values().iterator().next().remedy().orElse(seeAll));
+    for (RegionId region : stuck.keySet()) {
+      Optional<Image> there =
+          named.in(version, region).filter(image -> !NamedVersions.isVacant(image));
+      boolean lacksKey =
+          there.stream()
+              .flatMap(image -> image.disks(state))
+              .anyMatch(disk -> Unusable.lacksKey(state, disk));
+      finding.causedBy(
+          there.isEmpty()
+              ? anyOf(
+                  route(region)
+                      .map(
+                          hop ->
+                              Causes.in(
+                                  hop, ProblemCode.KEY_RING_MISSING, ProblemCode.STORE_UNKNOWN)))
+              : Causes.in(region, ProblemCode.KEY_RING_MISSING)
+                  .or(lacksKey ? Causes.in(region, ProblemCode.KEY_RING_OUTDATED) : Causes.NONE));
+    }
+    return finding;
+  }
+
+  private static List<RegionId> holders(VersionId version, NamedVersions named) {
+    return named
+        .images(version)
+        .filter(image -> image.status() == ImageStatus.AVAILABLE)
+        .map(Image::region)
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the region and its hubs. */
+  private Stream<RegionId> route(RegionId region) {
+    return Stream.concat(
+        Stream.of(region), RegionSettings.of(state, region).via().stream().flatMap(this::route));
+  }
+
+  private static Predicate<Finding> anyOf(Stream<Predicate<Finding>> causes) {
+    return causes.reduce(Causes.NONE, Predicate::or);
+  }
+
+  private Finding ofRule(
+      ProblemCode code, String verb, VersionId version, Map<RegionId, Blocked> stuck) {
+    NameId nameId = version.nameId();
+    String where =
+        stuck.size() > 1 ? stuck.size() + " regions" : stuck.keySet().iterator().next().value();
+    // Offline sites come last, because they have their own problems.
+    String reasons =
+        stuck.entrySet().stream()
+            .sorted(
+                Comparator.comparing(
+                    one -> RegionAbsence.onRouteTo(state, one.getKey()).findAny().isPresent()))
+            .limit(MOST_REASONS)
+            .map(one -> "In %s: %s.".formatted(one.getKey(), one.getValue().reason()))
+            .collect(Collectors.joining(" "));
+    return new Finding(code, nameId, "%s %s %s".formatted(version, verb, where))
+        .detail(reasons)
+        .ownedBy(nameId.account(), Optional.of(nameId.name()))
+        // A key that pushes waits for releases. A key that pulls sees only its own regions.
+        .shownTo(
+            caller ->
+                caller.account().equals(nameId.account())
+                    && caller.covers(nameId)
+                    && (caller.mayChange() || stuck.keySet().stream().allMatch(caller::covers)));
+  }
+}
