@@ -152,7 +152,7 @@ class NewerCoordinatorTest extends WithTransfers {
     addFields();
     replaceValues("");
 
-    assertThat(run("status").out()).contains("south", "west", "agent");
+    assertThat(run("status").out()).contains("south", "Problem: west is offline");
     assertThat(run("status --json").json().toString()).contains(FIELD, VALUE);
   }
 

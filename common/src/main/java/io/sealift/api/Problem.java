@@ -40,7 +40,7 @@ public record Problem(
   /** With {@code Problem: } and a time of 16 characters, {@link #firstLine} then has 80. */
   public static final int MAX_MESSAGE = 47;
 
-  /** Returns a line such as {@code Problem: shop is offline since 08:50.} */
+  /** Returns a line such as {@code Problem: shop is offline since 08:50}. */
   public String firstLine(Function<Instant, String> times) {
     return "%s: %s since %s."
         .formatted(needsPerson() ? "Problem" : "Warning", message, times.apply(since));
@@ -69,7 +69,7 @@ public record Problem(
       Optional<RegionId> region,
       Optional<String> image)
       implements ProblemConsequenceBuilder.With {
-    /** Returns a line such as {@code web:3 waits for it until tomorrow 08:50.} */
+    /** Returns a line such as {@code web:3 waits for it until tomorrow 08:50}. */
     public String line(Function<Instant, String> times) {
       return message + until.map(end -> " until " + times.apply(end)).orElse("") + ".";
     }
