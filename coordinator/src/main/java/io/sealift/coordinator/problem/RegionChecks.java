@@ -65,28 +65,28 @@ record RegionChecks(
 
   private void cannotWrite(WriteProblem problem) {
     boolean isBucket = problem.target() == WriteProblem.Target.BUCKET;
-    add(
-        ProblemCode.SITE_CANNOT_WRITE,
-        "%s cannot write",
-        "The reason: %s. It still serves its images and disk keys, but %s. %s.",
-        problem.words(),
-        switch (problem.target()) {
-          case BUCKET, STORE -> "takes no copies or imports";
-          case KEY_RING -> "saves no key changes or backups";
-          case AUDIT_LOG -> "its audit records go into its log";
-        },
-        switch (problem.cause()) {
-          case FULL ->
-              isBucket
-                  ? "Delete old images, or raise the bucket's quota"
-                  : "Free some space or inodes on that disk";
-          case READ_ONLY ->
-              isBucket
-                  ? "Check its S3 server"
-                  : "Repair the file system, and mount it writable. If this problem stays, restart"
-                      + " the agent";
-          case DENIED -> "Give the agent the right to write there";
-        });
+    add(ProblemCode.SITE_CANNOT_WRITE, "%s cannot write")
+        .detail(
+            "The reason: %s. It still serves its images and disk keys, but %s. %s."
+                .formatted(
+                    problem.words(),
+                    switch (problem.target()) {
+                      case BUCKET, STORE -> "takes no copies or imports";
+                      case KEY_RING -> "saves no key changes or backups";
+                      case AUDIT_LOG -> "its audit records go into its log";
+                    },
+                    switch (problem.cause()) {
+                      case FULL ->
+                          isBucket
+                              ? "Delete old images, or raise the bucket's quota"
+                              : "Free some space or inodes on that disk";
+                      case READ_ONLY ->
+                          isBucket
+                              ? "Check its S3 server"
+                              : "Repair the file system, and mount it writable. If this problem"
+                                    + " stays, restart the agent";
+                      case DENIED -> "Give the agent the right to write there";
+                    }));
   }
 
   private static boolean withdrawsKey(Operation operation) {
@@ -94,12 +94,11 @@ record RegionChecks(
   }
 
   private void behind(KnownViews.Behind behind) {
-    add(
-            ProblemCode.SITE_BEHIND,
-            "%s is behind",
-            "The reason: %s. Until it catches up, releases, rollbacks and disabled keys do not"
-                + " reach its hosts.",
-            behind.reason())
+    add(ProblemCode.SITE_BEHIND, "%s is behind")
+        .detail(
+            ("The reason: %s. Until it catches up, releases, rollbacks and disabled keys do not"
+                    + " reach its hosts.")
+                .formatted(behind.reason()))
         .causedBy(
             Causes.in(
                     region.region(),
@@ -127,15 +126,11 @@ record RegionChecks(
 
   /** Either machine can be the copy, because the copy may have started first. */
   private void cloned(AgentMessage.IdClaimed second) {
-    add(
-        ProblemCode.AGENT_CLONED,
-        "%s has a cloned machine",
-        "Two machines run agent %s: the first at %s, and a second at %s, which"
-            + " takes no work. Stop the one that is a clone. If you stop the first, reboot the"
-            + " second.",
-        second.agentId(),
-        second.heldAt().orElseThrow(),
-        second.address());
+    add(ProblemCode.AGENT_CLONED, "%s has a cloned machine")
+        .detail(
+            ("Two machines run agent %s: the first at %s, and a second at %s, which takes no work."
+                 + " Stop the one that is a clone. If you stop the first, reboot the second.")
+                .formatted(second.agentId(), second.heldAt().orElseThrow(), second.address()));
   }
 
   private void noAgent() {
@@ -143,18 +138,14 @@ record RegionChecks(
     // The journal learns of the store from the region's first agent.
     if (RegionStore.of(state, id).isEmpty()
         && Region.of(state, id).filter(own -> own.status() == Region.Status.ADDED).isPresent()) {
-      add(
-              ProblemCode.NO_AGENT,
-              "%s waits for its first agent",
-              "Join a machine, and start its agent.")
+      add(ProblemCode.NO_AGENT, "%s waits for its first agent")
+          .detail("Join a machine, and start its agent.")
           .remedy(Remedy.of("to get the command that joins it", "region add", id));
       return;
     }
     Finding finding =
-        add(
-                ProblemCode.NO_AGENT,
-                "%s is offline",
-                "If only its link is down, its hosts still read.")
+        add(ProblemCode.NO_AGENT, "%s is offline")
+            .detail("If only its link is down, its hosts still read.")
             .causedBy(cause -> cause.cutsOff(id))
             .wordedBelow(
                 cause ->
@@ -170,9 +161,8 @@ record RegionChecks(
     RegionStore.missing(state, region.region())
         .ifPresent(
             missing ->
-                add(
-                        ProblemCode.STORE_MISSING,
-                        "The store of %s is missing",
+                add(ProblemCode.STORE_MISSING, "The store of %s is missing")
+                    .detail(
                         "Its images cannot be used. Mount it."
                             + " The agent's service then starts by itself."
                             + IN_A_TRIAL)
@@ -185,17 +175,18 @@ record RegionChecks(
                             region.region())));
     Optional<String> outage = region.store().flatMap(StoreJson::problem);
     if (outage.isPresent()) {
-      add(
-          ProblemCode.STORE_UNAVAILABLE,
-          "The store of %s is unavailable",
-          "The reason: %s. Copies wait. Check its %s.",
-          outage.get(),
-          region.store().orElseThrow().kind().is(StoreStatus.Kind.S3) ? "S3 server" : "disk");
+      add(ProblemCode.STORE_UNAVAILABLE, "The store of %s is unavailable")
+          .detail(
+              "The reason: %s. Copies wait. Check its %s."
+                  .formatted(
+                      outage.get(),
+                      region.store().orElseThrow().kind().is(StoreStatus.Kind.S3)
+                          ? "S3 server"
+                          : "disk"));
     }
     if (region.storeUnknown()) {
-      add(
-              ProblemCode.STORE_UNKNOWN,
-              "The store of %s has unknown images",
+      add(ProblemCode.STORE_UNKNOWN, "The store of %s has unknown images")
+          .detail(
               "It has images that the head office does not know. If the journal"
                   + " was lost, stop the coordinators and restore a backup with --replace-journal.")
           .remedy(
@@ -206,11 +197,10 @@ record RegionChecks(
                   region.region()));
     }
     if (region.storeFreeBytes() < region.storeTotalBytes() * NEARLY_FULL) {
-      add(
-              ProblemCode.STORE_NEARLY_FULL,
-              "The store of %s is almost full",
-              "%d %% is free. Delete old images or add" + " space.",
-              100 * region.storeFreeBytes() / region.storeTotalBytes())
+      add(ProblemCode.STORE_NEARLY_FULL, "The store of %s is almost full")
+          .detail(
+              ("%d %% is free. Delete old images or add" + " space.")
+                  .formatted(100 * region.storeFreeBytes() / region.storeTotalBytes()))
           .causedBy(
               unwritable
                   .filter(problem -> problem.target() == WriteProblem.Target.STORE)
@@ -223,32 +213,30 @@ record RegionChecks(
   private void keys() {
     Optional<String> outage = region.keyProtection().flatMap(KeyProtectionJson::problem);
     if (outage.isPresent()) {
-      add(
-          ProblemCode.KEYS_UNAVAILABLE,
-          "The keys of %s are unavailable",
-          "The reason: %s. Copies wait. Check %s.",
-          outage.get(),
-          region.keyProtection().orElseThrow().kind().is(KeyProtection.Kind.VAULT)
-              ? "that Vault is unsealed, and that the agents' token is valid"
-              : "the agent's keys.* settings");
+      add(ProblemCode.KEYS_UNAVAILABLE, "The keys of %s are unavailable")
+          .detail(
+              "The reason: %s. Copies wait. Check %s."
+                  .formatted(
+                      outage.get(),
+                      region.keyProtection().orElseThrow().kind().is(KeyProtection.Kind.VAULT)
+                          ? "that Vault is unsealed, and that the agents' token is valid"
+                          : "the agent's keys.* settings"));
     }
     KeyRingCondition ring = KeyRingRecord.of(state, region.region()).condition();
     if (ring == KeyRingCondition.MISSING) {
       Finding finding =
-          add(
-              ProblemCode.KEY_RING_MISSING,
-              "The key ring of %s is unusable",
-              "It is missing or does not open, so the region's images cannot be used."
-                  + " Put it back, and start the region's agents."
-                  + IN_A_TRIAL);
+          add(ProblemCode.KEY_RING_MISSING, "The key ring of %s is unusable")
+              .detail(
+                  "It is missing or does not open, so the region's images cannot be used."
+                      + " Put it back, and start the region's agents."
+                      + IN_A_TRIAL);
       finding.remedy(restore()).cuttingOff();
       region
           .keyRingProblem()
           .ifPresent(why -> finding.forAdministrators("The cause: " + why + "."));
     } else if (ring == KeyRingCondition.OUTDATED) {
-      add(
-              ProblemCode.KEY_RING_OUTDATED,
-              "The key ring of %s is outdated",
+      add(ProblemCode.KEY_RING_OUTDATED, "The key ring of %s is outdated")
+          .detail(
               "It lacks keys. Put the newest one back, and"
                   + " start the region's agents. If it is lost, use 'region accept-key-ring'.")
           .remedy(restore());
@@ -256,10 +244,9 @@ record RegionChecks(
   }
 
   /** The only place in the message is for the region's name. */
-  private Finding add(ProblemCode code, String message, String detail, Object... details) {
+  private Finding add(ProblemCode code, String message) {
     Finding finding =
         new Finding(code, region.region(), message.formatted(region.region()))
-            .detail(detail.formatted(details))
             .in(region.region())
             .shownTo(caller -> caller.covers(region.region()));
     found.add(finding);
