@@ -13,6 +13,7 @@ import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionStore;
+import io.sealift.coordinator.state.Restore;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.KeyProtection;
@@ -43,7 +44,7 @@ record RegionChecks(
     store(unwritable);
     keys();
     if (region.agents() == 0) {
-      noAgent(agents);
+      noAgent();
     }
     agents.cloneIn(region.region(), now).ifPresent(this::cloned);
     // A key changes in the site's ring first, so the view does not show its pending withdrawal.
@@ -58,35 +59,34 @@ record RegionChecks(
                                 "it has not disabled a key yet", change.createdAt())))
             .min(Comparator.comparing(KnownViews.Behind::since))
             .filter(behind -> behind.since().plus(PROPAGATION).isBefore(now));
-    unwritable.ifPresentOrElse(
-        problem -> cannotWrite(problem, lag), () -> lag.ifPresent(this::behind));
+    unwritable.ifPresent(this::cannotWrite);
+    lag.ifPresent(this::behind);
   }
 
-  private void cannotWrite(WriteProblem problem, Optional<KnownViews.Behind> lag) {
+  private void cannotWrite(WriteProblem problem) {
     boolean isBucket = problem.target() == WriteProblem.Target.BUCKET;
-    add(
-        ProblemCode.SITE_CANNOT_WRITE,
-        "Region %s cannot write, because %s. It still serves its images and disk keys, but %s."
-            + " %s.%s",
-        problem.words(),
-        switch (problem.target()) {
-          case BUCKET, STORE -> "takes no copies or imports";
-          case KEY_RING -> "saves no key changes or backups";
-          case AUDIT_LOG -> "its audit records go into its log";
-        },
-        switch (problem.cause()) {
-          case FULL ->
-              isBucket
-                  ? "Delete old images, or raise the bucket's quota"
-                  : "Free some space or inodes on that disk";
-          case READ_ONLY ->
-              isBucket
-                  ? "Check its S3 server"
-                  : "Repair the file system, and mount it writable. If this problem stays, restart"
-                      + " the agent";
-          case DENIED -> "Give the agent the right to write there";
-        },
-        lag.map(behind -> " It is behind, because " + behind.reason() + ".").orElse(""));
+    add(ProblemCode.SITE_CANNOT_WRITE, "%s cannot write")
+        .detail(
+            "The reason: %s. It still serves its images and disk keys, but %s. %s."
+                .formatted(
+                    problem.words(),
+                    switch (problem.target()) {
+                      case BUCKET, STORE -> "takes no copies or imports";
+                      case KEY_RING -> "saves no key changes or backups";
+                      case AUDIT_LOG -> "its audit records go into its log";
+                    },
+                    switch (problem.cause()) {
+                      case FULL ->
+                          isBucket
+                              ? "Delete old images, or raise the bucket's quota"
+                              : "Free some space or inodes on that disk";
+                      case READ_ONLY ->
+                          isBucket
+                              ? "Check its S3 server"
+                              : "Repair the file system, and mount it writable. If this problem"
+                                    + " stays, restart the agent";
+                      case DENIED -> "Give the agent the right to write there";
+                    }));
   }
 
   private static boolean withdrawsKey(Operation operation) {
@@ -94,59 +94,80 @@ record RegionChecks(
   }
 
   private void behind(KnownViews.Behind behind) {
-    add(
-            ProblemCode.SITE_BEHIND,
-            "Region %s is behind%s. Until it catches up, releases, rollbacks and disabled keys do"
-                + " not reach its hosts.",
-            // NO_AGENT gives the reason.
-            region.agents() == 0 ? "" : ", because " + behind.reason())
+    add(ProblemCode.SITE_BEHIND, "%s is behind")
+        .detail(
+            ("The reason: %s. Until it catches up, releases, rollbacks and disabled keys do not"
+                    + " reach its hosts.")
+                .formatted(behind.reason()))
+        .causedBy(
+            Causes.in(
+                    region.region(),
+                    ProblemCode.NO_AGENT,
+                    ProblemCode.SITE_CANNOT_WRITE,
+                    ProblemCode.STORE_UNKNOWN)
+                .or(Finding::cutsOffAll)
+                .or(
+                    Restore.isUnconfirmed(state)
+                        ? Causes.any(ProblemCode.RESTORE_UNCONFIRMED)
+                        : Causes.NONE)
+                .or(
+                    Restore.holds(state, region.region())
+                        ? Causes.any(ProblemCode.RESTORE_COMPARING)
+                        : Causes.NONE))
+        .wordedBelow(
+            cause ->
+                Optional.of(
+                        region.region()
+                            + " is behind: releases, rollbacks and disabled keys do not reach it")
+                    .filter(any -> region.agents() == 0))
         .since(behind.since())
         .warning();
   }
 
   /** Either machine can be the copy, because the copy may have started first. */
   private void cloned(AgentMessage.IdClaimed second) {
-    add(
-        ProblemCode.AGENT_CLONED,
-        "Region %s has two machines that run agent %s: the first at %s, and a second at %s, which"
-            + " takes no work. Stop the one that is a clone. If you stop the first, reboot the"
-            + " second.",
-        second.agentId(),
-        second.heldAt().orElseThrow(),
-        second.address());
+    add(ProblemCode.AGENT_CLONED, "%s has a cloned machine")
+        .detail(
+            ("Two machines run agent %s: the first at %s, and a second at %s, which takes no work."
+                 + " Stop the one that is a clone. If you stop the first, reboot the second.")
+                .formatted(second.agentId(), second.heldAt().orElseThrow(), second.address()));
   }
 
-  private void noAgent(LiveAgents agents) {
+  private void noAgent() {
     RegionId id = region.region();
     // The journal learns of the store from the region's first agent.
     if (RegionStore.of(state, id).isEmpty()
         && Region.of(state, id).filter(own -> own.status() == Region.Status.ADDED).isPresent()) {
-      add(
-              ProblemCode.NO_AGENT,
-              "Region %s has no running agent yet. Join a machine, and start its agent.")
+      add(ProblemCode.NO_AGENT, "%s waits for its first agent")
+          .detail("Join a machine, and start its agent.")
           .remedy(Remedy.of("to get the command that joins it", "region add", id));
       return;
     }
     Finding finding =
-        add(
-                ProblemCode.NO_AGENT,
-                "Region %s has no running agent that reaches the head office, so its copies wait."
-                    + " If only the link is down, its hosts still read. Otherwise run 'sealift"
-                    + " doctor' on its machine.")
+        add(ProblemCode.NO_AGENT, "%s is offline")
+            .detail("If only its link is down, its hosts still read.")
+            .causedBy(cause -> cause.cutsOff(id))
+            .wordedBelow(
+                cause ->
+                    Optional.of(
+                        cause.isIn(id)
+                            ? id + " is offline"
+                            : "The state of %s is unknown".formatted(id)))
             .remedy(Remedy.of("to see its last checks and log", "region logs", id));
-    agents.lastHeard(id).ifPresent(finding::since);
+    region.lastSeenAt().ifPresent(finding::since);
   }
 
   private void store(Optional<WriteProblem> unwritable) {
     RegionStore.missing(state, region.region())
         .ifPresent(
             missing ->
-                add(
-                        ProblemCode.STORE_MISSING,
-                        "The store of region %s is missing, so its images cannot be used. Mount it."
+                add(ProblemCode.STORE_MISSING, "The store of %s is missing")
+                    .detail(
+                        "Its images cannot be used. Mount it."
                             + " The agent's service then starts by itself."
                             + IN_A_TRIAL)
                     .since(missing.since())
+                    .cuttingOff()
                     .remedy(
                         Remedy.of(
                             "if it is lost, start them with an empty store, and run",
@@ -154,16 +175,19 @@ record RegionChecks(
                             region.region())));
     Optional<String> outage = region.store().flatMap(StoreJson::problem);
     if (outage.isPresent()) {
-      add(
-          ProblemCode.STORE_UNAVAILABLE,
-          "The store of region %s is unavailable: %s. Copies wait. Check its %s.",
-          outage.get(),
-          region.store().orElseThrow().kind().is(StoreStatus.Kind.S3) ? "S3 server" : "disk");
+      add(ProblemCode.STORE_UNAVAILABLE, "The store of %s is unavailable")
+          .detail(
+              "The reason: %s. Copies wait. Check its %s."
+                  .formatted(
+                      outage.get(),
+                      region.store().orElseThrow().kind().is(StoreStatus.Kind.S3)
+                          ? "S3 server"
+                          : "disk"));
     }
     if (region.storeUnknown()) {
-      add(
-              ProblemCode.STORE_UNKNOWN,
-              "The store of region %s has images that the head office does not know. If the journal"
+      add(ProblemCode.STORE_UNKNOWN, "The store of %s has unknown images")
+          .detail(
+              "It has images that the head office does not know. If the journal"
                   + " was lost, stop the coordinators and restore a backup with --replace-journal.")
           .remedy(
               Remedy.of(
@@ -172,13 +196,16 @@ record RegionChecks(
                   "--region",
                   region.region()));
     }
-    if (unwritable.filter(problem -> problem.target() == WriteProblem.Target.STORE).isEmpty()
-        && region.storeFreeBytes() < region.storeTotalBytes() * NEARLY_FULL) {
-      add(
-              ProblemCode.STORE_NEARLY_FULL,
-              "The store of region %s is almost full: %d %% is free. Delete old images or add"
-                  + " space.",
-              100 * region.storeFreeBytes() / region.storeTotalBytes())
+    if (region.storeFreeBytes() < region.storeTotalBytes() * NEARLY_FULL) {
+      add(ProblemCode.STORE_NEARLY_FULL, "The store of %s is almost full")
+          .detail(
+              ("%d %% is free. Delete old images or add" + " space.")
+                  .formatted(100 * region.storeFreeBytes() / region.storeTotalBytes()))
+          .causedBy(
+              unwritable
+                  .filter(problem -> problem.target() == WriteProblem.Target.STORE)
+                  .map(any -> Causes.in(region.region(), ProblemCode.SITE_CANNOT_WRITE))
+                  .orElse(Causes.NONE))
           .warning();
     }
   }
@@ -186,38 +213,40 @@ record RegionChecks(
   private void keys() {
     Optional<String> outage = region.keyProtection().flatMap(KeyProtectionJson::problem);
     if (outage.isPresent()) {
-      add(
-          ProblemCode.KEYS_UNAVAILABLE,
-          "The keys of region %s are unavailable: %s. Copies wait. Check %s.",
-          outage.get(),
-          region.keyProtection().orElseThrow().kind().is(KeyProtection.Kind.VAULT)
-              ? "that Vault is unsealed, and that the agents' token is valid"
-              : "the agent's keys.* settings");
+      add(ProblemCode.KEYS_UNAVAILABLE, "The keys of %s are unavailable")
+          .detail(
+              "The reason: %s. Copies wait. Check %s."
+                  .formatted(
+                      outage.get(),
+                      region.keyProtection().orElseThrow().kind().is(KeyProtection.Kind.VAULT)
+                          ? "that Vault is unsealed, and that the agents' token is valid"
+                          : "the agent's keys.* settings"));
     }
     KeyRingCondition ring = KeyRingRecord.of(state, region.region()).condition();
     if (ring == KeyRingCondition.MISSING) {
       Finding finding =
-          add(
-              ProblemCode.KEY_RING_MISSING,
-              "The key ring of region %s is missing or does not open, so its images cannot be used."
-                  + " Put it back, and start the region's agents."
-                  + IN_A_TRIAL);
-      finding.remedy(restore());
-      region.keyRingProblem().ifPresent(why -> finding.detail("The cause: " + why + "."));
+          add(ProblemCode.KEY_RING_MISSING, "The key ring of %s is unusable")
+              .detail(
+                  "It is missing or does not open, so the region's images cannot be used."
+                      + " Put it back, and start the region's agents."
+                      + IN_A_TRIAL);
+      finding.remedy(restore()).cuttingOff();
+      region
+          .keyRingProblem()
+          .ifPresent(why -> finding.forAdministrators("The cause: " + why + "."));
     } else if (ring == KeyRingCondition.OUTDATED) {
-      add(
-              ProblemCode.KEY_RING_OUTDATED,
-              "The key ring of region %s is outdated and lacks keys. Put the newest one back, and"
+      add(ProblemCode.KEY_RING_OUTDATED, "The key ring of %s is outdated")
+          .detail(
+              "It lacks keys. Put the newest one back, and"
                   + " start the region's agents. If it is lost, use 'region accept-key-ring'.")
           .remedy(restore());
     }
   }
 
-  /** The first place in the message is for the region's name. */
-  private Finding add(ProblemCode code, String message, Object... details) {
-    Object[] all = Stream.concat(Stream.of(region.region()), Stream.of(details)).toArray();
+  /** The only place in the message is for the region's name. */
+  private Finding add(ProblemCode code, String message) {
     Finding finding =
-        new Finding(code, region.region(), message.formatted(all))
+        new Finding(code, region.region(), message.formatted(region.region()))
             .in(region.region())
             .shownTo(caller -> caller.covers(region.region()));
     found.add(finding);
