@@ -180,11 +180,6 @@
       </dependency>
       <dependency>
         <groupId>com.deque.html.axe-core</groupId>
-        <artifactId>dequeutilites</artifactId>
-        <version>4.10.1</version>
-      </dependency>
-      <dependency>
-        <groupId>com.deque.html.axe-core</groupId>
         <artifactId>playwright</artifactId>
         <version>4.10.1</version>
       </dependency>

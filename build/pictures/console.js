@@ -10,7 +10,7 @@ async function main(executablePath, link) {
     await page.reload();
   };
   const save = async (name, most = Infinity) => {
-    await page.locator('main:not([aria-busy]) tbody').first().waitFor();
+    await page.locator('main:not([aria-busy]) :is(tbody, .tile)').first().waitFor();
     await page.mouse.move(0, 0);
     await page.waitForTimeout(1000);
     const bottom = await page
@@ -47,8 +47,8 @@ async function main(executablePath, link) {
   
   // Thirty sites do not fit on one machine, so this picture shows the examples of the console's tests.
   await page.addInitScript({ path: `${__dirname}/../../deploy/system-tests/src/test/resources/console/examples.js` });
-  await open('regions?thirty');
-  await save('regions', 640);
+  await open('overview?fleet=30&offline');
+  await save('regions');
   await browser.close();
 }
 

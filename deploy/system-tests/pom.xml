@@ -123,11 +123,6 @@
     </dependency>
     <dependency>
       <groupId>com.deque.html.axe-core</groupId>
-      <artifactId>dequeutilites</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.deque.html.axe-core</groupId>
       <artifactId>playwright</artifactId>
       <scope>test</scope>
     </dependency>

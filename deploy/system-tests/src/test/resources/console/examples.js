@@ -1,6 +1,7 @@
 // Answers the console's requests with examples: long names, running, failed and finished jobs, and a store that is almost
 // full. A page loads this script before its own. With `#empty` in the name of the window, the account has nothing. With
-// `thirty` in the address, it has 30 regions.
+// `thirty` in the address, it has 30 regions. `fleet=N` shows a quiet cluster of N regions instead, and `offline` takes one
+// of them away. `role=VIEWER` changes the role.
 (() => {
   const MIB = 2 ** 20;
   const GIB = 2 ** 30;
@@ -141,7 +142,7 @@
     const older = (names) => everywhere(names).map((each) => (each.region === OSAKA ? { ...each, state: osaka } : each));
     const ruled = [...complete, ZURICH].sort().map((name) => ({ region: name, keyName: 'default', optional: name === ZURICH, versionsBehind: { [ZURICH]: 2, 'site-17': 1 }[name] ?? running.filter((each) => each.region === name).length, ...(name === DUBLIN && under(keys[1])) }));
     const host = (name, where, more) => ({ host: name, region: where, entry: 'web-frontend-proxmox', state: 'CURRENT', version: 11, reportedAt: ago(20 * 60), ...more });
-    const hosts = [...complete.map((name) => host('pve1', name)), host('pve1', ZURICH, { state: 'WAITING', version: 9 }), host('pve3', DUBLIN, { state: 'SILENT', version: 9, reportedAt: ago(9 * DAY) }),
+    const hosts = [...complete.map((name) => host('pve1', name)), host('pve1', ZURICH, { state: 'UNKNOWN', version: 9, reportedAt: ago(3 * HOUR) }), host('pve3', DUBLIN, { state: 'SILENT', version: 9, reportedAt: ago(9 * DAY) }),
       host('pve2', FRANKFURT, { state: 'BEHIND', version: 9, error: 'qm set has failed with exit code 255: lvcreate: not enough free space in thin pool pve/data' })];
     return { name: web.name, owner: 'platform', hosts, latest: 11, versionCount: 6, shares: [{ account: 'partner' }, { account: 'qa', version: 11 }], rule: { allRegions: false, regions: ruled, keep: 2, graceSeconds: DAY, manual: false, held: false }, versions: [
       version(12, 2 * HOUR, [...[web, ...running].map(held), ...everywhere(further), missing(ZURICH)], { state: 'CANDIDATE', label: web.label, digest: web.digest, waitsFor: running.map((each) => each.region) }),
@@ -159,28 +160,54 @@
 
   const remedy = (purpose, command, ...values) => ({ purpose, command, arguments: values });
   const problem = (code, name, age, message, more) => ({ code, subject: name, region: name, severity: 'NEEDS_PERSON', since: ago(age), message, ...more });
+  const OFFLINE = "If only the link is down, its hosts still read. Otherwise run 'sealift doctor' on its machine.";
   const problems = [
-    problem('NO_AGENT', ZURICH, 3 * HOUR, `Region ${ZURICH} has no running agent that reaches the head office, so its copies wait. If only the link is down, its hosts still read. Otherwise run 'sealift doctor' on its machine.`),
-    problem('KEY_RING_OUTDATED', OSAKA, 2 * DAY, `The key ring of region ${OSAKA} is outdated and lacks keys. Put the newest one back, and start the region's agents. If it is lost, use 'region accept-key-ring'.`,
-      { remedy: remedy('to bring it back', 'region', 'add', OSAKA, '--recovery-key', 'KEYFILE') }),
-    problem('IMAGES_LOST', DUBLIN, DAY, `In region ${DUBLIN}, account platform has 1 lost image: build-cache:1 (m-3k9s5w1b7r2y6g4j8p0z).`,
+    problem('NO_AGENT', ZURICH, 3 * HOUR, `${ZURICH} is offline`, { detail: OFFLINE, remedy: remedy('to see its last checks and log', 'region logs', ZURICH) }),
+    problem('KEY_RING_OUTDATED', OSAKA, 2 * DAY, `The key ring of ${OSAKA} lacks keys`,
+      { detail: "Put the newest one back, and start the region's agents.", remedy: remedy('to bring it back', 'region add', OSAKA, '--recovery-key', 'KEYFILE') }),
+    problem('IMAGES_LOST', DUBLIN, DAY, `build-cache:1 is lost in ${DUBLIN}`,
       { subject: 'platform/' + DUBLIN, remedy: remedy('delete each, or repair it', 'image repair', 'build-cache:1', '--region', DUBLIN) }),
-    problem('SOURCE_FAULTY', VIRGINIA, HOUR, `In region ${VIRGINIA}, account platform has 1 disk from which ${OSAKA} got wrong bytes: web-frontend:9 (m-8c1x4n6s9t3ga7dq2v5k).`,
+    problem('SOURCE_FAULTY', VIRGINIA, HOUR, `${VIRGINIA} sends wrong bytes of web-frontend:9`,
       { subject: 'platform/' + VIRGINIA, remedy: remedy('remove the region if you do not trust it; otherwise check each image and use it again', 'image verify', 'web-frontend:9', '--region', VIRGINIA) }),
-    problem('RULE_STUCK', undefined, 20 * MINUTE, `The rule cannot bring web-frontend:12 to ${DUBLIN}: key customer's is disabled.`,
-      { subject: 'platform/web-frontend', image: web.name, remedy: remedy('give the rule another key, or enable this one', 'key enable', "customer's", '--region', DUBLIN) }),
-    problem('RELEASE_BLOCKED', undefined, 2 * HOUR, `The release of web-frontend:12 waits for ${SINGAPORE}, whose copy fails.`,
-      { subject: 'platform/web-frontend', image: web.name, remedy: remedy('to release without it', 'image replicate', web.name, '--optional', `${ZURICH},${SINGAPORE}`) }),
-    problem('STORE_NEARLY_FULL', SINGAPORE, 5 * DAY, `The store of region ${SINGAPORE} is almost full: 1 % is free. Delete old images or add space.`, { severity: 'WARNING' }),
-    problem('RECOVERY_KEY_UNCHECKED', undefined, 9 * DAY, 'The recovery key was never checked. Without it, no backup opens.',
-      { subject: 'cluster', severity: 'WARNING', remedy: remedy('to check your copy', 'backup', 'check', '--recovery-key', 'KEYFILE') }),
+    problem('RULE_STUCK', undefined, 20 * MINUTE, `The rule cannot bring web-frontend:12 to ${DUBLIN}`,
+      { detail: "Key customer's is disabled.", subject: 'platform/web-frontend', image: web.name, remedy: remedy('give the rule another key, or enable this one', 'key enable', "customer's", '--region', DUBLIN) }),
+    problem('RELEASE_BLOCKED', undefined, 2 * HOUR, `web-frontend:12 waits for ${SINGAPORE}`,
+      { detail: `Its copy failed at ${ago(HOUR)}.`, subject: 'platform/web-frontend', image: web.name, remedy: remedy('to release it now', 'image release', 'web-frontend:12', '--force') }),
+    problem('STORE_NEARLY_FULL', SINGAPORE, 5 * DAY, `The store of ${SINGAPORE} is almost full`, { detail: '1 % is free. Delete old images or add space.', severity: 'WARNING' }),
+    problem('RECOVERY_KEY_UNCHECKED', undefined, 9 * DAY, 'The recovery key is unchecked',
+      { detail: 'Without it, no backup opens.', subject: 'cluster', severity: 'WARNING', remedy: remedy('to check your copy', 'backup check', '--recovery-key', 'KEYFILE') }),
   ];
+
+  const option = (name) => new URLSearchParams(location.hash.split('?')[1]).get(name);
+  /** The lists of a cluster in which nothing is wrong, unless the shop is offline. */
+  function fleet() {
+    const sites = ['north', 'south', 'shop', ...Array.from({ length: option('fleet') - 3 }, (each, i) => `shop-${i + 2}`)];
+    const isAway = (name) => name === 'shop' && option('offline') !== null;
+    const named = (owner, name, newest, waits) => {
+      const latest = waits ? newest - 1 : newest;
+      const lacks = (site, n) => isAway(site) && n > latest;
+      return { owner, name, latest, versionCount: 2, shares: [],
+        rule: { allRegions: true, regions: sites.map((site) => ({ region: site, keyName: 'default', versionsBehind: Number(lacks(site, newest)) })), maxWaitSeconds: DAY },
+        hosts: sites.map((site) => ({ host: 'pve-' + site, region: site, entry: name + '-proxmox', state: isAway(site) ? 'UNKNOWN' : 'CURRENT', version: latest, reportedAt: ago(41 * MINUTE) })),
+        versions: [newest, newest - 1].map((n, i) => version(n, 30 * MINUTE + 7 * DAY * i, sites.map((site) => (lacks(site, n) ? missing(site) : held({ ...web, region: site }))),
+          { latest: n === latest, ...(n > latest && { state: 'CANDIDATE', waitsFor: ['shop'] }) })) };
+    };
+    const offline = problem('NO_AGENT', 'shop', 40 * MINUTE, 'shop is offline', { detail: OFFLINE, remedy: remedy('to see its last checks and log', 'region logs', 'shop'), consequences: [
+      { code: 'RELEASE_BLOCKED', subject: 'ci/web', image: 'ci/web', message: 'ci/web:3 waits for it', until: ago(40 * MINUTE - DAY), remedy: remedy('to release it now', 'image release', 'web:3', '--force', '--account', 'ci') }] });
+    return {
+      '/v1/regions': { regions: sites.map((site, i) => (isAway(site) ? region(site, 0, 0, 0, 0, 0) : region(site, 1, 380 - 37 * (i % 7), 480, 0, 0))) },
+      '/v1/names': list('names', [named('ci', 'web', 3, isAway('shop')), named('platform', 'router', 14, false)]),
+      '/v1/problems': list('problems', isAway('shop') ? [offline] : []),
+      '/v1/jobs': list('jobs', []),
+      '/v1/operations': list('operations', []),
+    };
+  }
 
   const isEmpty = window.name === '#empty';
   const list = (name, all) => (isEmpty ? { [name]: [], total: 0 } : { [name]: all, total: all.length });
   const checked = ({ region: name }, i) => ({ region: name, bytes: 12.4 * GIB, queuePlace: 0, route: [FRANKFURT, name], keyName: 'default', estimatedSeconds: 60 + 40 * i, ...(i === 0 && { estimatedTransferBytes: 0.8 * GIB, estimatedFullSeconds: 900 }), storeFreeBytes: regions.find((each) => each.region === name && each.agents > 0)?.storeFreeBytes, keyCheck: 'WORKS' });
   const lists = {
-    '/v1/sessions/current': () => ({ accountId: 'platform', role: 'ADMINISTRATOR' }),
+    '/v1/sessions/current': () => ({ accountId: 'platform', role: option('role') || 'ADMINISTRATOR' }),
     '/v1/resource-groups': () => ({ resourceGroups: [{ resourceGroupId: 'rg-1', name: 'production' }] }),
     '/v1/regions': () => ({ regions: isThirty() ? [...regions, ...shops] : regions, maxTargets: 5 }),
     '/v1/problems': () => list('problems', problems),
@@ -221,6 +248,8 @@
     log: [`"${ago(8 * HOUR)} INFO region agent ready region=${name}"`, `"${ago(3 * HOUR)} WARN attempt failed reason=Read-only file system"`] }] });
 
   function answer({ pathname, searchParams }, body) {
+    const ofFleet = option('fleet') && fleet()[pathname];
+    if (ofFleet) return ofFleet;
     if (pathname in lists) return lists[pathname](searchParams, body);
     const [, , kind, name, part] = pathname.split('/');
     if (kind === 'region-settings' || kind === 'versions') return {};
@@ -233,12 +262,15 @@
 
   // The bodies of the requests that change something.
   window.sent = [];
+  // The addresses of all requests.
+  window.asked = new Set();
   const fetched = window.fetch;
   window.fetch = async (path, options = {}) => {
     const address = new URL(path, location);
     if (!address.pathname.startsWith('/v1/')) return fetched(path, options);
     // The events of a job never end, and nothing changes.
     if (address.pathname.endsWith('/events')) return new Response(new ReadableStream());
+    window.asked.add(path);
     const body = options.body && JSON.parse(options.body);
     if (body && !body.dryRun) window.sent.push(body);
     const found = answer(address, body);

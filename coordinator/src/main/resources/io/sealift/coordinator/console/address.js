@@ -11,11 +11,11 @@ function decoded(part) {
   }
 }
 
-/** The view that the address names now. */
+/** The view that the address names now. Without a page, it means the first page of the session. */
 export function currentView() {
   const [path, query] = location.hash.slice(1).split('?', 2);
   const parts = path.split('/').filter(Boolean).map(decoded);
-  return { page: parts[0] || 'images', id: parts[1] || '', query: Object.fromEntries(new URLSearchParams(query || '')) };
+  return { page: parts[0] || '', id: parts[1] || '', query: Object.fromEntries(new URLSearchParams(query || '')) };
 }
 
 /** The address of a view, without empty parameters. Keeps the region and the group unless others are given. */

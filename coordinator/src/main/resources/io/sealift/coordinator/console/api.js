@@ -42,10 +42,10 @@ export async function hasSession() {
 // The other paths are the same for all accounts.
 const OF_ACCOUNTS = /^\/v1\/(images|names|versions|lookup|jobs|operations|keys)\b/;
 
-/** With `for=ACCOUNT` in the page's address, an administrator acts for that account. */
+/** With `for=ACCOUNT` in the page's address, an administrator acts for that account, unless the path names one. */
 function forAccount(path) {
   const account = currentView().query.for;
-  return account && OF_ACCOUNTS.test(path) ? `${path}${path.includes('?') ? '&' : '?'}${new URLSearchParams({ account })}` : path;
+  return account && OF_ACCOUNTS.test(path) && !/[?&]account=/.test(path) ? `${path}${path.includes('?') ? '&' : '?'}${new URLSearchParams({ account })}` : path;
 }
 
 /** The parameter with which a list shows an administrator all accounts. */
@@ -112,7 +112,7 @@ const query = (parameters) => {
 
 export const api = {
   get: (path, parameters = {}) => send('GET', path + query(parameters)),
-  post: (path, body) => send('POST', path, body),
+  post: (path, body, parameters = {}) => send('POST', path + query(parameters), body),
   remove: (path) => send('DELETE', path),
   events,
   signIn,
@@ -128,9 +128,9 @@ export const regionNames = async () => (await api.get('/v1/regions')).regions.ma
 const PAUSE = 300;
 
 /** Waits until an operation has ended. Throws if it failed. */
-export async function settled({ operationId }) {
+export async function settled({ operationId }, account) {
   for (;;) {
-    const operation = await api.get('/v1/operations/' + encodeURIComponent(operationId));
+    const operation = await api.get('/v1/operations/' + encodeURIComponent(operationId), { account });
     if (operation.state === 'SUCCEEDED') return operation;
     if (operation.state === 'CANCELLED') throw new ApiFailure(0, 'CANCELLED', '');
     if (operation.state !== 'RUNNING') {

@@ -31,6 +31,22 @@ export function time(iso, timeStyle = 'short') {
   return new Intl.DateTimeFormat(locale(), { dateStyle: 'medium', timeStyle }).format(new Date(iso));
 }
 
+const DAY = 86400000;
+
+/** A time as people say it: "08:50", "tomorrow 08:50", or with its date. */
+export function moment(iso) {
+  const distance = Math.round((new Date(iso).setHours(0, 0, 0, 0) - new Date().setHours(0, 0, 0, 0)) / DAY);
+  if (Math.abs(distance) > 1) return time(iso);
+  const hour = new Intl.DateTimeFormat(locale(), { timeStyle: 'short' }).format(new Date(iso));
+  return distance === 0 ? hour : t(distance > 0 ? 'tomorrow' : 'yesterday', { hour });
+}
+
+/** Rewrites the UTC times in a sentence of the coordinator, which does not know the reader's time zone. */
+export const readable = (text) => text?.replace(/(\d{4}-\d\d-\d\d)[T ]([\d:.]+)(?:Z| UTC)/g, (whole, day, hour) => {
+  const iso = `${day}T${hour}Z`;
+  return Number.isNaN(Date.parse(iso)) ? whole : moment(iso);
+}).replace(/\b(?:on|at) (?=tomorrow|yesterday)/g, '');
+
 const AGES = [['second', 60], ['minute', 60], ['hour', 24], ['day', 30], ['month', 12], ['year', Infinity]];
 
 /** The time relative to now, such as "3 min ago". */

@@ -27,12 +27,12 @@ export function Frame({ view, session, onSignOut, children }) {
     ${session && !watched && html`<div class="resting floating note" role="status">${t('resting')}</div>`}`;
 }
 
-const Brand = () => html`<a class="brand" href=${address('images')}><img src="icon.svg" alt="" /><span>Sealift</span></a>`;
+const Brand = () => html`<a class="brand" href=${address('')}><img src="icon.svg" alt="" /><span>Sealift</span></a>`;
 
 /** The pages. A narrow screen shows them below a button. */
 function Pages({ view, pages }) {
   const [open, setOpen] = useState(false);
-  const current = pages.find(({ id }) => id === view.page)?.under || view.page;
+  const current = pages.find(({ id }) => id === view.page)?.under || view.page || pages[0].id;
   const urgent = (useProblems(TROUBLE_PAUSE).value || []).filter(needsPerson);
   const troubles = pages.some(({ id }) => id === 'overview') ? urgent.map(({ subject }) => subject) : [];
   return html`<button type="button" class="nav-button quiet only-icon" aria-label=${t('nav')} aria-expanded=${open} onClick=${() => setOpen(!open)}><${Icon} name=${open ? 'close' : 'menu'} /></button>

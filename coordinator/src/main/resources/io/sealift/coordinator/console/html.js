@@ -1,5 +1,5 @@
 // Preact without a build step: markup in tagged templates. A value in a template is always text, never markup.
-import { h, render, Fragment } from './lib/preact.js';
+import { createContext, h, render, Fragment } from './lib/preact.js';
 import htm from './lib/htm.js';
 
 const markup = htm.bind(h);
@@ -18,5 +18,5 @@ function withSpaces(strings) {
 }
 
 export const html = (strings, ...values) => markup(withSpaces(strings), ...values);
-export { render, Fragment };
-export { useState, useEffect, useLayoutEffect, useRef, useMemo } from './lib/hooks.js';
+export { createContext, render, Fragment };
+export { useContext, useState, useEffect, useLayoutEffect, useRef, useMemo } from './lib/hooks.js';

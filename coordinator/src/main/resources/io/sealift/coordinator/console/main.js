@@ -5,6 +5,8 @@ import { Frame } from './frame.js';
 import { t } from './texts.js';
 import { pagesOf } from './pages.js';
 import { Alert, Empty, failureText } from './parts/basics.js';
+import { mayChange } from './remedies/buttons.js';
+import { Remedies } from './remedies/remedy.js';
 import { SignIn } from './signin.js';
 
 const RETRY = 3000;
@@ -13,7 +15,7 @@ const RETRY = 3000;
 function takeLink() {
   const { page, id } = currentView();
   if (page !== 'link') return '';
-  go(address('images'), true);
+  go(address(''), true);
   return id;
 }
 
@@ -104,16 +106,16 @@ function Design() {
 }
 
 function Page({ view, session }) {
-  const mayChange = session.role !== 'VIEWER' && !session.scope;
   if (view.page === 'design') return html`<${Design} />`;
-  const page = pagesOf(session).find((each) => each.id === view.page);
+  const page = pagesOf(session).find((each) => !view.page || each.id === view.page);
   const shown = page && (view.id && page.one ? page.one : page.all);
   if (!shown) {
     return html`<main id="main"><${Empty} page title=${t('nowhere')}>
       <p><a href=${address('images')}>${t('nav.images')}</a></p><//></main>`;
   }
-  const narrow = (changes) => go(address(view.page, view.id, { ...view.query, ...changes }), true);
-  return html`<main id="main" tabindex="-1"><${shown} key=${[view.page, view.id, view.query.for].join()} view=${view} session=${session} mayChange=${mayChange} narrow=${narrow} /></main>`;
+  const narrow = (changes) => go(address(page.id, view.id, { ...view.query, ...changes }), true);
+  return html`<main id="main" tabindex="-1"><${Remedies} key=${[page.id, view.id, view.query.for].join()} session=${session}>
+    <${shown} view=${view} session=${session} mayChange=${mayChange(session)} narrow=${narrow} /><//></main>`;
 }
 
 render(html`<${App} />`, document.getElementById('app'));

@@ -1,4 +1,4 @@
-// The pages, in the order of the menu.
+// The pages, in the order of the menu. The console opens with the first one that a session can open.
 import { Accounts } from './accounts/accounts.js';
 import { Audit } from './audit/audit.js';
 import { Image } from './images/image.js';
@@ -15,14 +15,14 @@ import { Images } from './versions/table.js';
 
 /** `all` shows the list and `one` a single object. A page `under` another one is not in the menu. */
 const pages = [
+  { id: 'overview', all: Overview },
   { id: 'images', all: Images, one: Image },
   { id: 'versions', one: NamePage, under: 'images' },
   { id: 'copies', all: RegionImages, under: 'images' },
   { id: 'snapshots', all: Snapshots, under: 'images' },
-  { id: 'overview', all: Overview },
+  { id: 'regions', all: Regions, one: Region },
   { id: 'jobs', all: Jobs, one: Job },
   { id: 'keys', all: Keys },
-  { id: 'regions', all: Regions, one: Region },
   { id: 'accounts', all: Accounts, roles: ['ADMINISTRATOR'] },
   { id: 'audit', all: Audit, roles: ['ADMINISTRATOR'] },
 ];

@@ -1,13 +1,14 @@
 // The target regions of a job, one row each, and what can be done with them.
 import { html } from '../html.js';
 import { address } from '../address.js';
-import { sentText } from '../format.js';
+import { readable, sentText } from '../format.js';
 import { t } from '../texts.js';
 import { Key } from '../images/facts.js';
-import { Alert, Progress, Remedy } from '../parts/basics.js';
+import { Alert, Progress } from '../parts/basics.js';
 import { Link } from '../parts/links.js';
 import { Menu } from '../parts/menu.js';
 import { Table } from '../parts/table.js';
+import { RemedyCommand } from '../remedies/remedy.js';
 import { doneText, Doing, leftText, rateText } from './summary.js';
 
 const OPEN = ['WAITING', 'PREFLIGHT', 'CREATING'];
@@ -39,7 +40,7 @@ const Facts = ({ target }) => [
 const Disks = ({ target }) => html`<ul class="plain disks">${target.disks.map((disk, i) => html`<li key=${disk.snapshotId} class="row"><span class="small soft">${t('job.disk', { n: i + 1 })}</span>
   <${Progress} value=${share(disk)} state=${target.state} label=${t('progress.of', { name: `${target.region}, ${t('job.disk', { n: i + 1 })}` })} /></li>`)}</ul>`;
 
-const Reason = ({ message, advice }) => html`<span>${advice}</span> <span class="small">${message}</span>`;
+const Reason = ({ message, advice }) => html`<span>${advice}</span> <span class="small">${readable(message)}</span>`;
 
 function Below({ target, kind, onControl }) {
   return html`${target.waitingReason && html`<${Alert} kind="warn"><${Reason} ...${target.waitingReason} /><//>`}
@@ -48,7 +49,7 @@ function Below({ target, kind, onControl }) {
       ${onControl && CAN.retry(target, kind) && html`<button type="button" class="link" aria-label=${t('job.retry.of', target)} onClick=${() => onControl('retry', target.region)}>${t('do.retry')}</button>`}
       ${kind === 'SNAPSHOT_COPY' && html`<span>${t('job.snapshot.again')}</span>`}
       ${kind === 'IMPORT' && html`<span>${t('job.import.again')}</span>`}
-      ${target.failure.remedy && html`<${Remedy} ...${target.failure.remedy} />`}<//>`}`;
+      ${!onControl && target.failure.remedy && html`<${RemedyCommand} ...${target.failure.remedy} />`}<//>`}`;
 }
 
 /** @param onControl runs an action for a region; absent if the account cannot change the job */

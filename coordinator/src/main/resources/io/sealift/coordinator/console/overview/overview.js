@@ -1,8 +1,7 @@
-// The cluster's problems, the running and failed jobs, and the regions.
+// The first page. It answers "is everything all right?", and then shows the problems, the regions and the jobs.
 import { html } from '../html.js';
 import { address } from '../address.js';
 import { api, overseen } from '../api.js';
-import { bytes, rate } from '../format.js';
 import { t } from '../texts.js';
 import { ImportCommand } from '../import/command.js';
 import { ImportButton } from '../import/button.js';
@@ -11,17 +10,17 @@ import { Operations } from '../jobs/operations.js';
 import { Doing, leftText, rateText, stateOf, titleOf, totalOf } from '../jobs/summary.js';
 import { Alert, Empty, failureText, Heading, Icon, Loading, When } from '../parts/basics.js';
 import { usePolled } from '../parts/polled.js';
-import { Problems, useProblems } from '../parts/problems.js';
+import { needsPerson, Problems } from '../parts/problems.js';
 import { Table } from '../parts/table.js';
-import { isUnlimited } from '../regions/facts.js';
-import { RegionTable, Totals, useRegions } from '../regions/regions.js';
+import { totalsText, useRegions } from '../regions/regions.js';
 import { someOf } from '../versions/facts.js';
+import { hostsSummary } from '../versions/hosts.js';
 import { Restore } from './restore.js';
+import { Sites } from './sites.js';
 
 const BUSY_PAUSE = 2000;
 const PAUSE = 5000;
 const MOST = 5;
-const MOST_REGIONS = 8;
 // How many running jobs are searched for targets with a problem.
 const SEARCHED = 100;
 const WEEK = 7 * 24 * 60 * 60 * 1000;
@@ -39,38 +38,49 @@ async function load(accounts) {
   };
 }
 
-export function Overview({ mayChange, session }) {
-  const found = usePolled(() => load(overseen(session)), 'overview', ({ running }) => (running.total > 0 ? BUSY_PAUSE : PAUSE));
-  const problems = useProblems(PAUSE);
-  const regions = useRegions(session);
-  const value = found.value && regions.value && { ...found.value, regions: regions.value };
-  const failure = found.failure || regions.failure || problems.failure;
-  return html`<${Heading} title=${t('nav.overview')}>
-      ${mayChange && value && (value.images > 0 ? html`<a class="button primary" href=${address('images')}>${t('overview.copy')}</a>` : html`<${ImportButton} />`)}<//>
-    ${session.role === 'ADMINISTRATOR' && html`<${Restore} />`}
-    ${failure && html`<${Alert}>${failureText(failure)}<//>`}
-    ${!value && !failure && html`<${Loading} />`}
-    ${value && html`<${Content} ...${value} problems=${problems.value || []} session=${session} mayChange=${mayChange} />`}`;
+/** A region can be offline for a short time before that is a problem, but it is not "all right" then. */
+function verdictOf(problems, regions) {
+  const urgent = problems.filter(needsPerson).length;
+  const offline = regions.filter((region) => region.agents === 0 && region.problems.length === 0).length;
+  if (urgent > 0) return { tone: 'bad', title: t('overview.problems', { n: urgent }) };
+  if (offline > 0) return { tone: 'bad', title: t('overview.offline', { n: offline }) };
+  return problems.length > 0 ? { tone: 'warn', title: t('overview.warnings', { n: problems.length }) } : { tone: 'good', title: t('overview.good') };
 }
 
-function Content({ running, failures, problems, images, regions, session, mayChange }) {
-  const [fullest] = regions.filter((region) => region.storeTotalBytes > 0 && !isUnlimited(region)).sort((one, other) => one.storeFreeBytes - other.storeFreeBytes);
-  const sum = (field) => regions.reduce((total, region) => total + region[field], 0);
+export function Overview({ mayChange, session }) {
+  const found = usePolled(() => load(overseen(session)), 'overview', ({ running }) => (running.total > 0 ? BUSY_PAUSE : PAUSE));
+  const { value: all, problems, failure: regionFailure } = useRegions(session);
+  const isAdministrator = session.role === 'ADMINISTRATOR';
+  const regions = all?.filter(({ images, hosts }) => isAdministrator || images.length + hosts.length > 0);
+  const value = regions && found.value;
+  const failure = found.failure || regionFailure;
+  // An old answer must not look like a present one.
+  const heading = failure ? { tone: 'still', title: t('overview.unknown') }
+    : value ? { ...verdictOf(problems, regions), facts: html`<${Facts} ...${value} regions=${regions} />` } : { title: t('nav.overview') };
+  return html`<${Heading} ...${heading}>${mayChange && value?.images === 0 && html`<${ImportButton} />`}<//>
+    ${isAdministrator && html`<${Restore} />`}
+    ${failure && html`<${Alert}>${failureText(failure)}<//>`}
+    ${!value && !failure && html`<${Loading} />`}
+    ${(value || failure) && html`<${Problems} problems=${problems} isAnnounced />`}
+    ${value && html`<${Content} ...${value} regions=${regions} session=${session} mayChange=${mayChange} />`}`;
+}
+
+const Facts = ({ regions, running, failures }) => [
+  regions.length > 0 && totalsText(regions),
+  hostsSummary(regions.flatMap(({ hosts }) => hosts)),
+  running.total > 0 && t('overview.jobs', { n: running.total }),
+  failures.length > 0 && t('overview.failed'),
+].filter(Boolean).map((fact) => html`<span>${fact}</span>`);
+
+function Content({ running, failures, images, regions, session, mayChange }) {
   return html`${images === 0 && html`<div class="section"><${Empty} title=${t('images.none')}>
       <p>${t(mayChange ? 'images.none.next' : 'none.viewer')}</p>${mayChange && html`<${ImportCommand} />`}<//></div>`}
-    ${images > 0 && html`<dl class="numbers">
-      <div><dt>${t('state.RUNNING')}</dt><dd>${running.total}</dd></div>
-      <div><dt>${t('regions.rate')}</dt><dd>${rate(sum('bytesPerSecond'))}</dd></div>
-      <div><dt>${t('nav.images')}</dt><dd>${images}</dd></div>
-      <div><dt>${t('overview.free')}${fullest && ` (${fullest.region})`}</dt><dd>${!fullest && regions.some(isUnlimited) ? t('links.unlimited') : bytes(fullest?.storeFreeBytes ?? 0)}</dd></div></dl>`}
-    <${Problems} problems=${problems} />
+    ${regions.length > 0 && html`<${Sites} regions=${regions} />`}
     <${Interrupted} running=${running.jobs} failures=${failures} />
     ${running.jobs.length > 0 && html`<section class="section running"><h2>${t('overview.running')}</h2>
       <${Table} caption=${t('overview.running')} columns=${RUNNING()} rows=${running.jobs.slice(0, MOST)} rowKey=${(job) => job.jobId} />
       ${running.total > MOST && html`<p class="hint"><a href=${address('jobs', '', { state: 'RUNNING' })}>${t('more', { n: running.total - MOST })}</a></p>`}</section>`}
-    <${Operations} session=${session} mayChange=${mayChange} />
-    <section class="section"><div class="row"><h2>${t('nav.regions')}</h2><span class="space"></span><span class="row soft"><${Totals} regions=${regions} /></span></div>
-      <${RegionTable} regions=${regions} problems=${problems} most=${MOST_REGIONS} /></section>`;
+    <${Operations} session=${session} mayChange=${mayChange} />`;
 }
 
 /** The first failed and the first waiting target of a job that still runs. */

@@ -1,6 +1,7 @@
 // The steps that remain after the restore of a backup, or after a rebuild. For administrators.
 import { html, useState } from '../html.js';
 import { api } from '../api.js';
+import { readable } from '../format.js';
 import { t } from '../texts.js';
 import { Alert, State } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
@@ -15,17 +16,16 @@ export function Restore() {
   const [isOpen, setOpen] = useState(false);
   const restore = found.value;
   if (!restore || !restore.restoredAt) return null;
-  const confirm = async (except) => {
-    await api.post('/v1/restore/confirm', { except });
+  const confirmed = () => {
     setOpen(false);
     found.again();
   };
   const waiting = restore.regions.filter(({ compared }) => !compared);
   return html`<section class="section restore"><h2>${restore.loss ? t('restore.lost') : t('restore')}</h2>
-    ${restore.loss && html`<p>${restore.loss}</p>`}
+    ${restore.loss && html`<p>${readable(restore.loss)}</p>`}
     ${!restore.confirmed && html`<${Alert} kind="warn"><span class="row">${t('restore.held')} ${restore.accessKeys.length + restore.shares.length > 0 && t('restore.suspended')} <button type="button" onClick=${() => setOpen(true)}>${t('restore.review')}</button></span><//>`}
     ${waiting.length > 0 && html`<${Table} caption=${t('restore')} columns=${COLUMNS()} rows=${waiting} rowKey=${({ region }) => 'restore-' + region} />`}
-    ${isOpen && html`<${Confirm} ...${restore} onClose=${() => setOpen(false)} onConfirm=${confirm} />`}</section>`;
+    ${isOpen && html`<${Confirm} ...${restore} onClose=${() => setOpen(false)} onDone=${confirmed} />`}</section>`;
 }
 
 const COLUMNS = () => [
@@ -34,11 +34,17 @@ const COLUMNS = () => [
   { id: 'why', label: t('restore.meaning'), isWide: true, cell: ({ operation }) => (operation && operation.failure) || t(operation ? 'restore.comparing' : 'restore.noagent') },
 ];
 
-function Confirm({ accessKeys, shares, suspendedRegions, rules, onClose, onConfirm }) {
+/** The dialog alone, as the remedy of a problem. */
+export function ReviewRestore({ onClose, onDone }) {
+  const { value } = usePolled(() => api.get('/v1/restore'), 'restore', () => PAUSE);
+  return value?.restoredAt && html`<${Confirm} ...${value} onClose=${onClose} onDone=${onDone} />`;
+}
+
+function Confirm({ accessKeys, shares, suspendedRegions, rules, onClose, onDone }) {
   const keys = accessKeys.map(({ accessKeyId, accountId }) => ({ id: accessKeyId, text: html`<span>${accountId} <code>${accessKeyId}</code></span>` }));
   const shared = shares.map(({ share, ...about }) => ({ id: share, text: t('restore.share', { region: t('region.all'), ...about }) }));
   const sites = suspendedRegions.map((region) => ({ id: 'region:' + region, text: region }));
-  const confirm = (form) => onConfirm([...keys, ...shared, ...sites].map(({ id }) => id).filter((id) => !form.has(id)));
+  const confirm = (form) => api.post('/v1/restore/confirm', { except: [...keys, ...shared, ...sites].map(({ id }) => id).filter((id) => !form.has(id)) }).then(onDone);
   const group = (title, rights) => rights.length > 0 && html`<fieldset><legend>${title}</legend>
     ${rights.map(({ id, text }) => html`<label key=${id} class="row"><input type="checkbox" name=${id} defaultChecked /> ${text}</label>`)}</fieldset>`;
   return html`<${Asking} title=${t('restore.confirm')} go=${t('restore.confirm')} ready onClose=${onClose} onDo=${confirm}>

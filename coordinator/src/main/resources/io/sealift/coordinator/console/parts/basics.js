@@ -1,7 +1,7 @@
 // Small parts that all pages share: icons, messages, states, progress, IDs and times.
 import { html, useEffect, useState } from '../html.js';
 import { address } from '../address.js';
-import { ago, time } from '../format.js';
+import { ago, readable, time } from '../format.js';
 import { knows, t } from '../texts.js';
 
 const ICONS = {
@@ -12,6 +12,7 @@ const ICONS = {
   down: 'm4.5 6.5 3.5 3.5 3.5-3.5',
   menu: 'M2.5 4.5h11M2.5 8h11M2.5 11.5h11',
   more: 'M2.6 8a.4.4 0 1 0 .8 0 .4.4 0 1 0-.8 0M7.6 8a.4.4 0 1 0 .8 0 .4.4 0 1 0-.8 0M12.6 8a.4.4 0 1 0 .8 0 .4.4 0 1 0-.8 0',
+  notice: 'M14 8A6 6 0 1 1 2 8a6 6 0 0 1 12 0zM8 5v3.4M8 11v.1',
   plus: 'M8 3v10M3 8h10',
   search: 'M11 7a4 4 0 1 1-8 0 4 4 0 0 1 8 0zM10 10l3.5 3.5',
 };
@@ -20,9 +21,9 @@ export const Icon = ({ name }) => html`<svg class="icon" viewBox="0 0 16 16" ari
 
 /** The text for a refused request, or for a target that has failed or waits. Only a target has advice. */
 export function failureText(failure) {
-  if (failure.advice) return `${failure.message}. ${failure.advice}`;
+  if (failure.advice) return `${readable(failure.message)}. ${failure.advice}`;
   const general = t(knows('error.' + failure.code) ? 'error.' + failure.code : 'error.INTERNAL');
-  return failure.message ? `${general} (${failure.message})` : general;
+  return failure.message ? `${general} (${readable(failure.message)})` : general;
 }
 
 /** A message that screen readers announce at once. `kind` is error, warn, info or good. */
@@ -40,13 +41,14 @@ export const Loading = () => html`<p class="soft" role="status">${t('loading')}<
  * The heading of a page, which also names the browser's tab.
  *
  * @param facts short facts below the title
+ * @param tone marks a title that is an answer: good, warn, bad or still
  * @param children the page's actions; the most important one is the last
  */
-export function Heading({ title, facts, back, children }) {
+export function Heading({ title, facts, back, tone, children }) {
   useEffect(() => {
     document.title = title + ' · Sealift';
   }, [title]);
-  return html`<div class="heading"><div>${back}<h1>${title}</h1>${facts && html`<div class="facts-line">${facts}</div>`}</div>${children}</div>`;
+  return html`<div class="heading" data-tone=${tone}><div>${tone && html`<span class="verdict"><${Icon} name=${{ good: 'check', bad: 'alert' }[tone] || 'notice'} /></span>`}${back}<h1>${title}</h1>${facts && html`<div class="facts-line">${facts}</div>`}</div>${children}</div>`;
 }
 
 const TONES = {
@@ -60,7 +62,7 @@ const toneOf = (state) => Object.keys(TONES).find((tone) => TONES[tone].includes
 
 export const State = ({ state, text }) => html`<span class="state" data-state=${state} data-tone=${toneOf(state)}>${text || t('state.' + state)}</span>`;
 
-/** @param tone good, busy, bad or still */
+/** @param tone good, busy, warn, bad or still */
 export const Bar = ({ value, max = 100, label, tone }) => html`<progress max=${max} value=${value} aria-label=${label} data-tone=${tone}></progress>`;
 
 export function Progress({ value, label, state = 'CREATING' }) {
@@ -129,10 +131,6 @@ export const CommandBlock = ({ lines }) => html`<div class="commands"><pre tabin
 
 /** Quotes a word, if needed, so that a shell reads it as one word. */
 export const quoted = (word) => (/^[\w./:=,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
-
-/** A command that the coordinator proposes. */
-export const Remedy = ({ purpose, command, arguments: values }) => html`<div class="remedy"><span class="purpose">${purpose}:</span>
-  <${CommandBlock} lines=${[['sealift', ...command.split(' '), ...values].map(quoted).join(' ')]} /></div>`;
 
 export const LoginHint = () => !isLocal && html`<p class="hint">${t('commands.login')} <code>sealift login ${location.origin}${isSecure && ' --ca ca.pem'}</code>${isSecure && html`<br />${t('commands.ca')}`}</p>`;
 

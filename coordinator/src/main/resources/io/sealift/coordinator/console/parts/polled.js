@@ -6,6 +6,11 @@ import { useWatched } from './watched.js';
 /** The audit log records each look at one other account. */
 export const AUDITED_PAUSE = 15000;
 
+const shown = new Set();
+
+/** Loads all values of the page at once, after a change that can affect any of them. */
+export const reloadAll = () => shown.forEach((again) => again());
+
 /**
  * Loads a value again and again while a person uses the page. `pause(value)` sets the time between two loads, and
  * `again()` loads at once. With a new key, the old value stays and `busy` is set until the new one is loaded.
@@ -33,7 +38,9 @@ export function usePolled(load, key, pause) {
       timer = setTimeout(ask, next);
     };
     ask();
+    shown.add(again);
     return () => {
+      shown.delete(again);
       over = true;
       clearTimeout(timer);
     };

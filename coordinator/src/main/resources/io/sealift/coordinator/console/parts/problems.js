@@ -2,15 +2,26 @@
 import { html } from '../html.js';
 import { address } from '../address.js';
 import { api } from '../api.js';
+import { moment, readable, time } from '../format.js';
 import { t } from '../texts.js';
-import { Icon, Remedy, When } from './basics.js';
+import { Remedy } from '../remedies/remedy.js';
+import { Icon } from './basics.js';
 import { usePolled } from './polled.js';
 
 const MOST = 20;
+const MOST_CONSEQUENCES = 4;
 
 export const useProblems = (pause) => usePolled(async () => (await api.get('/v1/problems')).problems, 'problems', () => pause);
 
 export const needsPerson = ({ severity }) => severity !== 'WARNING';
+
+/** The colour of the worst problem. */
+export const toneOfAll = (problems) => (problems.some(needsPerson) ? 'bad' : problems.length > 0 ? 'warn' : 'good');
+
+export const withConsequences = (problem) => [problem, ...(problem.consequences || [])];
+
+/** The problems that pass the test, and the causes of the consequences that do. */
+export const about = (problems = [], test) => problems.filter((problem) => withConsequences(problem).some(test));
 
 /** The page on which the user can act. */
 function pageOf({ code, subject, region, image }) {
@@ -20,13 +31,27 @@ function pageOf({ code, subject, region, image }) {
   return address('regions', region);
 }
 
-const Line = ({ problem }) => html`<li data-code=${problem.code} data-tone=${needsPerson(problem) ? 'bad' : 'warn'}>
-  <a href=${pageOf(problem)}><${Icon} name="alert" /><span class="what">${!needsPerson(problem) && html`<strong>${t('problems.warning')}</strong>`} ${problem.message}</span><${When} at=${problem.since} /></a>
-  ${problem.remedy && html`<${Remedy} ...${problem.remedy} />`}</li>`;
+const Moment = ({ word, at }) => at && html`${' '}<time datetime=${at} title=${time(at)}>${t(word, { when: moment(at) })}</time>`;
 
-/** @param children further actions, below the list */
-export function Problems({ problems, children }) {
-  return problems.length > 0 && html`<section class="section problems"><h2>${t('problems')}</h2>
-    <ul class="plain lines">${problems.slice(0, MOST).map((problem) => html`<${Line} key=${problem.code + ' ' + problem.subject} problem=${problem} />`)}</ul>
-    ${problems.length > MOST && html`<p class="hint">${t('problems.more', { n: problems.length - MOST })}</p>`}${children}</section>`;
+const Statement = (said) => html`<div class="statement"><div class="what">
+    <a href=${pageOf(said)}>${readable(said.message)}<${Moment} word="since" at=${said.since} /><${Moment} word="until" at=${said.until} /></a>
+    ${said.detail && html`<div class="soft">${readable(said.detail)}</div>`}</div>
+  ${said.remedy && html`<${Remedy} ...${said.remedy} />`}</div>`;
+
+const Consequences = ({ all }) => all.length > 0 && html`<ul class="plain consequences">${all.map((each) => html`<li data-code=${each.code}><${Statement} ...${each} /></li>`)}</ul>`;
+
+function Line({ problem }) {
+  const { code, consequences = [] } = problem;
+  const further = consequences.slice(MOST_CONSEQUENCES);
+  return html`<li data-code=${code} data-tone=${toneOfAll([problem])}>
+    ${needsPerson(problem) ? html`<${Icon} name="alert" />` : html`<${Icon} name="notice" /><span class="unseen">${t('problems.warning')}</span>`}
+    <${Statement} ...${problem} /><${Consequences} all=${consequences.slice(0, MOST_CONSEQUENCES)} />
+    ${further.length > 0 && html`<details><summary>${t('more', { n: further.length })}</summary><${Consequences} all=${further} /></details>`}</li>`;
+}
+
+/** @param isAnnounced whether the page's title already says that there are problems */
+export function Problems({ problems, isAnnounced }) {
+  return problems.length > 0 && html`<section class="section problems"><h2 class=${isAnnounced ? 'unseen' : ''}>${t('problems')}</h2>
+    <ul class="plain causes">${problems.slice(0, MOST).map((problem) => html`<${Line} key=${problem.code + ' ' + problem.subject} problem=${problem} />`)}</ul>
+    ${problems.length > MOST && html`<p class="hint">${t('problems.more', { n: problems.length - MOST })}</p>`}</section>`;
 }

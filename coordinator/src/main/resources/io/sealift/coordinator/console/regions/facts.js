@@ -1,32 +1,44 @@
 // Facts about a region that its row and its page show.
 import { html } from '../html.js';
-import { ago, bytes, time } from '../format.js';
+import { bytes, moment, time } from '../format.js';
 import { t } from '../texts.js';
 import { Bar, State } from '../parts/basics.js';
+import { needsPerson, toneOfAll } from '../parts/problems.js';
 
 /** A bucket without a limit reports 1 PiB. */
 export const isUnlimited = ({ storeFreeBytes }) => storeFreeBytes === 2 ** 50;
 
-export function Online({ agents, lastSeenAt }) {
+/** An offline region has the colour and the time of its problem. */
+export function Online({ region, agents, lastSeenAt, problems }) {
   if (agents > 0) return html`<${State} state="ALIVE" text=${t('region.online')} />`;
-  const isKnown = lastSeenAt && ago(lastSeenAt) !== t('now');
-  return html`<span title=${lastSeenAt && time(lastSeenAt)}><${State} state="SILENT" text=${isKnown ? t('region.seen', { when: ago(lastSeenAt) }) : t('region.offline')} /></span>`;
+  // If the head office hears nobody, it knows nothing about the site.
+  if (problems.some(({ code }) => code === 'KAFKA_UNAVAILABLE' || code === 'COORDINATOR_NOT_READY')) return html`<${State} state="UNKNOWN" />`;
+  const problem = problems.find((each) => each.code === 'NO_AGENT' && each.region === region);
+  const since = lastSeenAt && (problem?.since || lastSeenAt);
+  return html`<span title=${since && time(since)}><${State} state=${problem && !needsPerson(problem) ? 'HELD' : 'SILENT'} text=${since ? t('region.offline.since', { when: moment(since) }) : t('region.offline')} /></span>`;
 }
 
-/** Being behind is normal while a copy runs. */
+/** Leaves out what `Online` and `Space` show. */
+export function ProblemMark({ agents, problems }) {
+  const others = problems.filter(({ code }) => code !== 'STORE_NEARLY_FULL');
+  return agents > 0 && others.length > 0 && html`<span class="badge" data-tone=${toneOfAll(others)} title=${others.map(({ message }) => message).join('\n')}>${t(others.some(needsPerson) ? 'regions.problem' : 'regions.warning')}</span>`;
+}
+
+/** Being behind is normal while a copy runs. For an offline region it is only a consequence, so it has no colour. */
 export function Behind({ hasRule, versionsBehind, running, agents }) {
   if (!versionsBehind) return html`<span class="soft">${t(hasRule ? 'region.current' : 'region.unruled')}</span>`;
   const isMoving = agents > 0 && running > 0;
-  return html`<${State} state=${isMoving ? 'RUNNING' : 'HELD'} text=${t(isMoving ? 'region.catching' : 'region.behind', { n: versionsBehind })} />`;
+  return html`<${State} state=${isMoving ? 'RUNNING' : agents > 0 ? 'HELD' : 'WAITING'} text=${t(isMoving ? 'region.catching' : 'region.behind', { n: versionsBehind })} />`;
 }
 
 export function Space(region) {
   const { storeFreeBytes: free, storeTotalBytes: total, problems } = region;
   if (isUnlimited(region)) return html`<span class="soft">${t('stores.unlimited')}</span>`;
-  const isFull = (total > 0 && free === 0) || problems.some(({ code }) => code === 'STORE_NEARLY_FULL');
+  const shortage = problems.filter(({ code }) => code === 'STORE_NEARLY_FULL');
+  const tone = shortage.length > 0 ? toneOfAll(shortage) : total > 0 && free === 0 ? 'bad' : 'still';
   return html`<span class="progress" title=${t('regions.used', { used: bytes(total - free), total: bytes(total) })}>
-    <${Bar} max=${total} value=${total - free} tone=${isFull ? 'bad' : 'still'} label=${t('regions.store')} />
-    <span class=${isFull ? 'number bad' : 'number'}>${t('plan.free', { bytes: bytes(free) })}</span></span>`;
+    <${Bar} max=${total} value=${total - free} tone=${tone} label=${t('regions.store')} />
+    <span class="number" data-tone=${tone}>${t('plan.free', { bytes: bytes(free) })}</span></span>`;
 }
 
 /** A card with facts. `facts` are `[label, value, isBroad?]`; those without a value are left out. */

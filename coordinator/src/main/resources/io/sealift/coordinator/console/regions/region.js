@@ -2,13 +2,14 @@
 import { html } from '../html.js';
 import { address } from '../address.js';
 import { api } from '../api.js';
-import { rate } from '../format.js';
+import { rate, readable } from '../format.js';
 import { t } from '../texts.js';
 import { Alert, Empty, failureText, Heading, Loading, State, When } from '../parts/basics.js';
 import { usePolled } from '../parts/polled.js';
-import { Problems, useProblems } from '../parts/problems.js';
+import { Problems } from '../parts/problems.js';
 import { Table } from '../parts/table.js';
-import { CopyState, versionsAddress } from '../versions/facts.js';
+import { CopyState } from '../versions/facts.js';
+import { RegionHosts } from '../versions/hosts.js';
 import { Backup } from './backups.js';
 import { Behind, Online } from './facts.js';
 import { Links } from './links.js';
@@ -21,7 +22,6 @@ import { Usage } from './usage.js';
 export function Region({ view, session }) {
   const found = useRegions(session);
   const agents = usePolled(() => api.get('/v1/agents'), 'agents', () => PAUSE).value?.agents || [];
-  const problems = (useProblems(PAUSE).value || []).filter(({ region }) => region === view.id);
   const back = html`<a class="back" href=${address('regions')}>← ${t('nav.regions')}</a>`;
   if (!found.value && !found.failure) return html`<${Heading} title=${view.id} back=${back} /><${Loading} />`;
   const all = found.value || [];
@@ -33,12 +33,13 @@ export function Region({ view, session }) {
       <div class="row controls"><a class="button" href=${address('jobs', '', { region: view.id })}>${t('nav.jobs')}</a>
         <a class="button" href=${address('images', '', { region: view.id })}>${t('nav.images')}</a></div><//>
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
-    <${Problems} problems=${problems} />
+    <${Problems} problems=${region.problems} />
     ${region.behind.length > 0 && html`<section class="section"><h2>${t('region.lacks')}</h2>
-      <${Table} caption=${t('region.lacks')} columns=${BEHIND(session, view.id)} rows=${region.behind} rowKey=${({ named: { owner, name } }) => `${owner}/${name}`} /></section>`}
+      <${Table} caption=${t('region.lacks')} columns=${BEHIND(view.id)} rows=${region.behind} rowKey=${({ named: { owner, name } }) => `${owner}/${name}`} /></section>`}
+    <${RegionHosts} hosts=${region.hosts} />
     ${mayChange && html`<${Logs} key=${view.id} region=${view.id} />`}
     <${Links} region=${region} hubs=${all.map((each) => each.region).filter((each) => each !== view.id)} mayChange=${mayChange} onChanged=${found.again} />
-    <${Store} region=${{ ...region, problems }} />
+    <${Store} region=${region} />
     ${mayChange && html`<${Backup} region=${view.id} />`}
     <${Scrub} ...${region} mayChange=${mayChange} onChanged=${found.again} />
     ${own.length > 0 && html`<section class="section"><h2>${t('regions.agents')}</h2>
@@ -46,13 +47,13 @@ export function Region({ view, session }) {
     <${Usage} region=${view.id} mayChange=${mayChange} />`;
 }
 
-const BEHIND = ({ accountId }, region) => [
-  { id: 'name', label: t('image'), cell: ({ named: { owner, name } }) => html`<a class="name whole" href=${versionsAddress(name, { for: owner === accountId ? '' : owner })}>${owner === accountId ? name : `${owner}/${name}`}</a>` },
+const BEHIND = (region) => [
+  { id: 'name', label: t('image'), cell: ({ named }) => html`<a class="name whole" href=${named.href}>${named.title}</a>` },
   { id: 'count', label: t('versions'), cell: ({ count }) => t('region.behind', { n: count }) },
   { id: 'why', label: t('region.why'), isWide: true, cell: ({ named }) => {
     const copies = named.versions.flatMap(({ regions }) => regions).filter((copy) => copy.region === region && copy.state !== 'AVAILABLE');
     const copy = copies.find(({ imageId }) => imageId) || copies[0];
-    return copy && html`<span class="row"><${CopyState} copy=${copy} /> <span class="soft">${copy.reason}</span></span>`;
+    return copy && html`<span class="row"><${CopyState} copy=${copy} /> <span class="soft">${readable(copy.reason)}</span></span>`;
   } },
 ];
 

@@ -5,11 +5,13 @@ import { api, overseen } from '../api.js';
 import { t } from '../texts.js';
 import { Alert, Empty, failureText, Heading, Loading } from '../parts/basics.js';
 import { usePolled } from '../parts/polled.js';
-import { needsPerson, Problems, useProblems } from '../parts/problems.js';
+import { about, needsPerson, Problems, useProblems } from '../parts/problems.js';
 import { Table } from '../parts/table.js';
+import { versionsAddress } from '../versions/facts.js';
+import { isFine } from '../versions/hosts.js';
 import { AddRegion } from './add.js';
 import { Backup } from './backups.js';
-import { Behind, Online, Space } from './facts.js';
+import { Behind, Online, ProblemMark, Space } from './facts.js';
 import { LinkSummary } from './links.js';
 
 export const PAUSE = 3000;
@@ -26,55 +28,69 @@ async function loadRegions() {
 const lags = (names, region) => names.flatMap((named) => (named.rule?.regions || [])
   .filter((each) => each.region === region).map(({ versionsBehind }) => ({ named, count: versionsBehind })));
 
-/** Polls the regions, each with its incoming `links`, the names that it is `behind` with, and their `versionsBehind`. */
+const UNFINISHED = ['MISSING', 'WAITING', 'CREATING', 'CREATE_FAILED'];
+const PASSED = ['WITHDRAWN', 'SKIPPED', 'FAILED'];
+
+const isSettled = ({ copy, next }) => !next && copy.state === 'AVAILABLE';
+
+/** For each name, the newest `version` and `copy` that the region has, and the `next` one that it still lacks. */
+const imagesIn = (names, region) => names.flatMap(({ title, href, rule, versions }) => {
+  const here = versions.filter(({ state }) => !PASSED.includes(state))
+    .flatMap(({ version, state, regions }) => regions.filter((copy) => copy.region === region).map((copy) => ({ version, copy, isReleased: state === 'RELEASED' })));
+  const newest = here.find(({ copy }) => !UNFINISHED.includes(copy.state));
+  return here.length === 0 ? [] : [{ title, href, isRuled: Boolean(rule), ...newest, next: here[0] !== newest && here[0] }];
+}).sort((one, other) => isSettled(one) - isSettled(other) || other.isRuled - one.isRuled);
+
+/** Higher for a region that needs a look more urgently, and 0 if it is all right. */
+export const urgency = ({ agents, versionsBehind, images, hosts, problems }) =>
+  [true, !hosts.every(isFine) || !images.every(isSettled), versionsBehind > 0, problems.length > 0, problems.some(needsPerson), agents === 0].lastIndexOf(true);
+
+/**
+ * Polls the regions and all `problems`, with the same four requests for any number of regions. The most urgent region is
+ * first. Each has its incoming `links`, `images`, `hosts` and `problems`, and the names that it is `behind` with.
+ */
 export function useRegions(session) {
   const found = usePolled(loadRegions, 'regions', () => PAUSE);
   const rules = usePolled(() => api.get('/v1/names', { ...overseen(session), versions: 2 }), 'rules', () => RULES_PAUSE);
-  const withLag = (each) => {
-    const ruled = lags(rules.value.names, each.region);
+  const problems = useProblems(PAUSE);
+  const names = rules.value?.names.map((named) => {
+    const account = named.owner === session.accountId ? '' : named.owner;
+    return { ...named, title: account ? `${account}/${named.name}` : named.name, href: versionsAddress(named.name, { for: account }) };
+  });
+  const completed = (each) => {
+    const isHere = ({ region }) => region === each.region;
+    const ruled = lags(names, each.region);
     const behind = ruled.filter(({ count }) => count > 0);
-    return { ...each, hasRule: ruled.length > 0, behind, versionsBehind: behind.reduce((sum, { count }) => sum + count, 0) };
+    return { ...each, hasRule: ruled.length > 0, behind, versionsBehind: behind.reduce((sum, { count }) => sum + count, 0),
+      images: imagesIn(names, each.region),
+      hosts: names.flatMap((named) => (named.hosts || []).filter(isHere).map((host) => ({ ...host, named }))),
+      problems: about(problems.value, isHere) };
   };
-  return { value: rules.value && found.value?.map(withLag), failure: found.failure || rules.failure, again: found.again };
+  const value = names && problems.value && found.value?.map(completed)
+    .sort((one, other) => urgency(other) - urgency(one) || one.region.localeCompare(other.region, 'en', { numeric: true }));
+  return { value, problems: problems.value || [], failure: found.failure || rules.failure || problems.failure, again: found.again };
 }
 
 export function Regions({ session }) {
   const found = useRegions(session);
-  const problems = useProblems(PAUSE).value || [];
-  const regions = found.value;
-  return html`<${Heading} title=${t('nav.regions')} facts=${regions?.length > 0 && html`<${Totals} regions=${regions} />`}>
+  const { value: regions, problems } = found;
+  return html`<${Heading} title=${t('nav.regions')} facts=${regions?.length > 0 && totalsText(regions)}>
       ${session.role === 'ADMINISTRATOR' && regions && html`<${AddRegion} regions=${regions} onChanged=${found.again} />`}<//>
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
     ${!regions && !found.failure && html`<${Loading} />`}
     ${regions?.length === 0 && html`<${Empty} title=${t('regions.none')} />`}
-    ${regions?.length > 0 && html`<div class="section"><${RegionTable} regions=${regions} problems=${problems} /></div>`}
+    ${regions?.length > 0 && html`<div class="section sites"><${Table} caption=${t('nav.regions')} columns=${COLUMNS()} rows=${regions} rowKey=${({ region }) => region} /></div>`}
     <${Problems} problems=${problems} />
     ${session.role === 'ADMINISTRATOR' && regions && html`<${Backup} />`}`;
 }
 
-export function Totals({ regions }) {
+export function totalsText(regions) {
   const behind = regions.filter(({ versionsBehind }) => versionsBehind > 0).length;
-  return html`<span>${t('regions.online', { n: regions.filter(({ agents }) => agents > 0).length, total: regions.length })}${behind > 0 && ` · ${t('regions.behind', { n: behind })}`}</span>`;
+  const online = t('regions.online', { online: regions.filter(({ agents }) => agents > 0).length, n: regions.length });
+  return behind > 0 ? `${online}, ${t('regions.behind', { n: behind })}` : online;
 }
 
-/** Higher for a region that needs a look more urgently. */
-const urgency = ({ agents, versionsBehind, problems }) => [true, versionsBehind > 0, problems.length > 0, problems.some(needsPerson), agents === 0].lastIndexOf(true);
-
-/** One row for each region. Those that need a look are first, so that `most` leaves out the others. */
-export function RegionTable({ regions, problems, most = Infinity }) {
-  const rows = regions.map((each) => ({ ...each, problems: problems.filter(({ region }) => region === each.region) }))
-    .sort((one, other) => urgency(other) - urgency(one) || one.region.localeCompare(other.region, 'en', { numeric: true }));
-  return html`<div class="sites"><${Table} caption=${t('nav.regions')} columns=${COLUMNS()} rows=${rows.slice(0, most)} rowKey=${({ region }) => region} /></div>
-    ${rows.length > most && html`<p class="hint"><a href=${address('regions')}>${t('regions.all', { n: rows.length })}</a></p>`}`;
-}
-
-/** Leaves out the problems that the row's other cells show. */
-function Name({ region, problems }) {
-  const others = problems.filter(({ code }) => code !== 'NO_AGENT' && code !== 'STORE_NEARLY_FULL');
-  const isBad = others.some(needsPerson);
-  return html`<span class="titled"><a class="name" href=${address('regions', region)}>${region}</a>
-    ${others.length > 0 && html`<span class="badge" data-tone=${isBad ? 'bad' : 'warn'} title=${others.map(({ message }) => message).join('\n')}>${t(isBad ? 'regions.problem' : 'regions.warning')}</span>`}</span>`;
-}
+const Name = (site) => html`<span class="titled"><a class="name" href=${address('regions', site.region)}>${site.region}</a> <${ProblemMark} ...${site} /></span>`;
 
 const COLUMNS = () => [
   { id: 'name', label: t('region'), cell: (region) => html`<${Name} ...${region} />` },

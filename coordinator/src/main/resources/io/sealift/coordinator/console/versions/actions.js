@@ -105,11 +105,4 @@ const DeleteAll = (asked) => html`<${Change} ...${asked} path="/v1/versions/dele
 
 const Stop = (asked) => html`<${Change} ...${asked} path="/v1/names/stop" body=${{ name: asked.name }} danger=${t('version.stop.what')} />`;
 
-/** Carries out the remedy of a blocked release. `optional` also lists the regions that are optional already. */
-function Skip(asked) {
-  const { named, name, optional } = asked;
-  const added = optional.filter((region) => !named.rule.regions.some((each) => each.region === region && each.optional));
-  return html`<${Change} ...${asked} path="/v1/names/replicate" body=${{ name, optional }}><p>${t('version.skip.what', { regions: someOf(added) })}</p><//>`;
-}
-
-const DIALOGS = { skip: Skip, use: UseDialog, copy: CopyDialog, rule: RuleDialog, stop: Stop, rollback: Withdraw, withdraw: Withdraw, release: Release, delete: Delete, deleteAll: DeleteAll };
+const DIALOGS = { use: UseDialog, copy: CopyDialog, rule: RuleDialog, stop: Stop, rollback: Withdraw, withdraw: Withdraw, release: Release, delete: Delete, deleteAll: DeleteAll };

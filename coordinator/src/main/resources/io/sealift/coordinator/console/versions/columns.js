@@ -39,7 +39,7 @@ export function regionColumns(regions) {
   const [roomy, tight] = length <= ROOM ? ['table', 'cards'] : ['wide', 'narrow'];
   const summary = { id: 'regions', label: t('nav.regions'), isWide: true, only: fits ? tight : undefined,
     cell: ({ version }) => html`<${Summary} copies=${version.regions.filter(({ region }) => regions.includes(region))} />` };
-  const single = (region) => ({ id: 'in-' + region, label: region, align: 'center', only: roomy, cell: ({ version }) => html`<${Cell} copy=${version.regions.find((copy) => copy.region === region)} />` });
+  const single = (region) => ({ id: 'in-' + region, label: region, align: 'mark', only: roomy, cell: ({ version }) => html`<${Cell} copy=${version.regions.find((copy) => copy.region === region)} />` });
   return [...(fits ? regions.map(single) : []), summary];
 }
 

@@ -49,10 +49,10 @@ export function VersionStatus({ named, version }) {
     ${deleteAt && html`<span class="badge" data-tone="warn" title=${time(deleteAt)}>${expiryText(version)}</span>`}</span>`;
 }
 
-/** The state of a version in one region. */
+/** The state of a version in one region. Waiting has a colour only if a person can end it. */
 export function CopyState({ copy }) {
   if (isPaused(copy)) return html`<${State} state="PAUSED" />`;
-  const { state, progress, reason } = copy;
-  return html`<${State} state=${state === 'MISSING' && reason ? 'HELD' : state}
+  const { state, progress, remedy } = copy;
+  return html`<${State} state=${state === 'MISSING' && remedy ? 'HELD' : state}
     text=${state === 'CREATING' ? html`<span class="unseen">${t('state.CREATING')}</span> <span class="number">${progress} %</span>` : t('state.' + (state === 'MISSING' ? 'WAITING' : state))} />`;
 }

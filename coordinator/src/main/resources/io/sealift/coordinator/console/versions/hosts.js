@@ -1,6 +1,7 @@
 // The hosts that follow a name: which of them lack its latest version, and why.
 import { html, useState } from '../html.js';
 import { api } from '../api.js';
+import { moment } from '../format.js';
 import { t } from '../texts.js';
 import { State, When } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
@@ -8,7 +9,7 @@ import { Table } from '../parts/table.js';
 
 const isCurrent = ({ state }) => state === 'CURRENT';
 
-const isFine = (host) => isCurrent(host) && !host.error;
+export const isFine = (host) => isCurrent(host) && !host.error;
 
 const needsPerson = ({ state, error }) => state === 'SILENT' || state === 'WITHDRAWN' || Boolean(error);
 
@@ -17,18 +18,42 @@ export const hostsText = ({ hosts }) => hosts && t('hosts.count', { n: hosts.fil
 
 const TONES = { CURRENT: 'AVAILABLE', WAITING: 'HELD', BEHIND: 'HELD', WITHDRAWN: 'FAILED', SILENT: 'SILENT' };
 
-function Status({ host: { state, error } }) {
-  const fails = error && state !== 'SILENT';
-  return html`<${State} state=${fails ? 'FAILED' : TONES[state]} text=${t(fails ? 'hosts.fails' : 'hosts.' + state)} />
-    ${fails && html`<div class="small soft whole">${error}</div>`}`;
+/** The error of a host that no longer reports may have ended long ago. */
+const fails = ({ state, error }) => Boolean(error) && state !== 'SILENT' && state !== 'UNKNOWN';
+
+export const HostState = (host) => html`<${State} state=${fails(host) ? 'FAILED' : TONES[host.state]} text=${t(fails(host) ? 'hosts.fails' : 'hosts.' + host.state, { when: moment(host.reportedAt) })} />`;
+
+const worstFirst = (hosts) => [...hosts].sort((one, other) => needsPerson(other) - needsPerson(one) || isFine(one) - isFine(other));
+
+/** A machine reports once for each image that it follows. Keeps its worst report. */
+export const machinesOf = (hosts) => worstFirst(hosts).filter((one, i, all) => all.findIndex(({ region, host }) => region === one.region && host === one.host) === i);
+
+/** "5 of 7 hosts up to date, 1 unknown", or nothing without hosts. */
+export function hostsSummary(hosts) {
+  const machines = machinesOf(hosts);
+  const unknown = machines.filter(({ state }) => state === 'UNKNOWN').length;
+  return machines.length > 0 && t('hosts.summary', { fine: machines.filter(isFine).length, n: machines.length }) + (unknown > 0 ? ', ' + t('hosts.unknown', { n: unknown }) : '');
 }
+
+const columnsWith = (second) => [
+  { id: 'name', label: t('holds.host'), cell: ({ host, entry }) => html`<span class="titled"><span class="name whole">${host}</span> <span class="small soft whole">${entry}</span></span>` },
+  second,
+  { id: 'version', label: t('version'), isLabelled: true, cell: ({ state, version = t('hosts.none') }) => (state === 'UNKNOWN' ? html`<span class="soft">${t('hosts.was', { version })}</span>` : version) },
+  { id: 'host-state', label: t('images.state'), isWide: true, cell: (host) => html`<${HostState} ...${host} /> ${fails(host) && html`<div class="small soft whole">${host.error}</div>`}` },
+  { id: 'reported', label: t('hosts.reported'), isLabelled: true, cell: ({ reportedAt }) => html`<${When} at=${reportedAt} />` },
+];
+
+/** The hosts of one region, with a row for each image that they follow. */
+export const RegionHosts = ({ hosts }) => html`<section class="section hosts"><h2>${t('hosts')}</h2>
+  ${hosts.length === 0 ? html`<p class="soft">${t('hosts.nobody')}</p>` : html`<${Table} caption=${t('hosts')} rows=${worstFirst(hosts)} rowKey=${({ named, host, entry }) => [named.title, host, entry].join('/')}
+    columns=${columnsWith({ id: 'image', label: t('image'), cell: ({ named }) => html`<a class="whole" href=${named.href}>${named.title}</a>` })} />`}</section>`;
 
 /** @param name as the hosts' account writes it: "web", or "OWNER/web" */
 export function Hosts({ named, name, mayChange, onChanged }) {
   const [showsAll, setShowsAll] = useState(false);
   const [leaving, setLeaving] = useState(null);
   const { hosts } = named;
-  const others = hosts.filter((host) => !isFine(host)).sort((one, other) => needsPerson(other) - needsPerson(one));
+  const others = worstFirst(hosts).filter((host) => !isFine(host));
   const rows = showsAll ? [...others, ...hosts.filter(isFine)] : others;
   const forget = async () => {
     await api.post('/v1/names/hosts/remove', { image: name, region: leaving.region, host: leaving.host, entry: leaving.entry });
@@ -36,11 +61,7 @@ export function Hosts({ named, name, mayChange, onChanged }) {
     onChanged();
   };
   const columns = [
-    { id: 'name', label: t('holds.host'), cell: ({ host, entry }) => html`<span class="titled"><span class="name whole">${host}</span> <span class="small soft whole">${entry}</span></span>` },
-    { id: 'region', label: t('region'), isLabelled: true, cell: ({ region }) => region },
-    { id: 'version', label: t('version'), isLabelled: true, cell: ({ version }) => version ?? t('hosts.none') },
-    { id: 'host-state', label: t('images.state'), isWide: true, cell: (host) => html`<${Status} host=${host} />` },
-    { id: 'reported', label: t('hosts.reported'), isLabelled: true, cell: ({ reportedAt }) => html`<${When} at=${reportedAt} />` },
+    ...columnsWith({ id: 'region', label: t('region'), isLabelled: true, cell: ({ region }) => region }),
     mayChange && { id: 'hold', label: t('actions'), head: html`<span class="unseen">${t('actions')}</span>`, align: 'end',
       cell: (host) => html`<button type="button" class="link" aria-label=${t('hosts.forget.of', host)} onClick=${() => setLeaving(host)}>${t('hosts.forget')}</button>` },
   ].filter(Boolean);

@@ -3,17 +3,18 @@ import { html } from '../html.js';
 import { mayImport } from '../accounts/scope.js';
 import { address } from '../address.js';
 import { api } from '../api.js';
-import { duration, sentText } from '../format.js';
+import { duration, readable, sentText } from '../format.js';
 import { t } from '../texts.js';
 import { Key, Size, Stored } from '../images/facts.js';
 import { DropShare, NameSharing } from '../images/sharing.js';
 import { ImportButton } from '../import/button.js';
 import { keyText } from '../keys/names.js';
-import { Alert, Digest, Empty, failureText, Heading, Icon, Loading, Remedy, SignedBy, SshKeys, State } from '../parts/basics.js';
+import { Alert, Digest, Empty, failureText, Heading, Icon, Loading, SignedBy, SshKeys, State } from '../parts/basics.js';
 import { Menu } from '../parts/menu.js';
 import { usePolled } from '../parts/polled.js';
-import { Problems, useProblems } from '../parts/problems.js';
+import { about, Problems, useProblems, withConsequences } from '../parts/problems.js';
 import { Table } from '../parts/table.js';
+import { Remedy } from '../remedies/remedy.js';
 import { columnForUse } from '../use/dialog.js';
 import { isUsable, useActions, VersionMenu } from './actions.js';
 import { factColumns, Label, regionColumns, regionsOf } from './columns.js';
@@ -29,7 +30,8 @@ export function NamePage({ view, session, mayChange, narrow }) {
   // An administrator who acts for another account cannot read, import or share its images.
   const isOverseen = actor !== session.accountId;
   const title = account === session.accountId ? view.id : `${account}/${view.id}`;
-  const problems = (useProblems(PAUSE).value || []).filter(({ image }) => image === title);
+  const problems = about(useProblems(PAUSE).value, ({ image }) => image === title)
+    .map((problem) => ({ ...problem, consequences: problem.consequences?.filter(({ image }) => image === title) }));
   const asked = { name: view.id, owner: isOwn ? 'self' : 'others', versions: all ? '' : VERSIONS };
   const found = usePolled(() => api.get('/v1/names', asked), JSON.stringify(asked), ({ names }) => (names.some(isMoving) ? 1000 : PAUSE));
   const [act, acting] = useActions(actor, found.again);
@@ -80,11 +82,11 @@ function Next({ named, problems, act }) {
   const newer = named.versions.filter(({ version }) => version > (named.latest || 0));
   const ready = named.rule?.manual && newer.find(({ state }) => state === 'READY');
   const candidate = newer.find(({ state, waitsFor }) => state === 'CANDIDATE' && waitsFor.length > 0);
-  const values = problems.find(({ code }) => code === 'RELEASE_BLOCKED')?.remedy?.arguments || [];
-  const optional = values.includes('--optional') && values[values.indexOf('--optional') + 1].split(',');
+  const isOffered = problems.flatMap(withConsequences).some(({ remedy }) => remedy?.command === 'image release' && remedy.arguments.includes('--force'));
   const places = candidate && { name: referenceOf(named, candidate), regions: someOf(candidate.waitsFor) };
-  return html`<${Problems} problems=${problems}>${act && optional && html`<p><button type="button" class="primary" onClick=${() => act('skip', named, undefined, { optional })}>${t('version.skip')}</button></p>`}<//>
-    ${candidate && problems.length === 0 && html`<p role="status" class="section"><${State} state="CANDIDATE" text=${t('version.next')} /> ${t('version.waits', places)}</p>`}
+  return html`<${Problems} problems=${problems} />
+    ${candidate && !isOffered && html`<div class="section row"><span role="status"><${State} state="CANDIDATE" text=${t('version.next')} /> ${t('version.waits', places)}</span>
+      ${act && html`<${Remedy} command="image release" arguments=${[places.name, '--force']} />`}</div>`}
     ${ready && html`<${Alert} kind="info"><span class="row">${t('version.ready', { name: referenceOf(named, ready) })}
       ${act && html`<button type="button" onClick=${() => act('release', named, ready)}>${t('version.release')}</button>`}</span><//>`}`;
 }
@@ -128,6 +130,6 @@ function Copies({ named, version }) {
     <span><${CopyState} copy=${copy} /></span>
     <span class="soft">${copy.imageId && html`<${Key} ...${copy} isLabelled />`}</span>
     <div>${copy.bytesTransferred !== undefined && sentText(copy.bytesTransferred, copy.bytesTotal)}
-      ${copy.reason}${copy.remedy && html`<${Remedy} ...${copy.remedy} />`}
+      ${readable(copy.reason)}${copy.remedy && html`<${Remedy} ...${copy.remedy} />`}
       ${copy.jobId && copy.bytesTotal === undefined && html`<a href=${address('jobs', copy.jobId)}>${t('job.show')}</a>`}</div></li>`)}</ul>`;
 }

@@ -1,4 +1,4 @@
-// The start page: which region has which version of each image.
+// Which region has which version of each image.
 import { html } from '../html.js';
 import { api, overseen } from '../api.js';
 import { t } from '../texts.js';
@@ -7,7 +7,7 @@ import { Restore } from '../overview/restore.js';
 import { Alert, failureText, Loading } from '../parts/basics.js';
 import { RegionChoice, Search } from '../parts/filters.js';
 import { usePolled } from '../parts/polled.js';
-import { Problems, useProblems } from '../parts/problems.js';
+import { about, Problems, useProblems } from '../parts/problems.js';
 import { Pages, Table } from '../parts/table.js';
 import { columnForUse } from '../use/dialog.js';
 import { useActions, VersionMenu } from './actions.js';
@@ -38,7 +38,7 @@ export function Images({ view, session, mayChange, narrow }) {
   const found = usePolled(() => api.get('/v1/names', asked), JSON.stringify(asked), ({ names }) => (names.some(isMoving) ? 1000 : 5000));
   const [act, acting] = useActions(session.accountId, found.again);
   const { value } = found;
-  const problems = (useProblems(PROBLEM_PAUSE).value || []).filter(({ image }) => image);
+  const problems = about(useProblems(PROBLEM_PAUSE).value, ({ image }) => image);
   const isMine = (named) => named.owner === session.accountId;
   // An administrator changes the images of other accounts on their pages, and cannot read them.
   const unlessOverseen = (column) => ({ ...column, cell: (line) => (!isOwn || isMine(line.named)) && column.cell(line) });

@@ -72,7 +72,7 @@ class ConsolePagesIT {
   /** Opens a page and waits for its data. */
   private static ConsoleUser see(ConsoleUser user, String view) {
     user.open(view);
-    user.page().locator("main :is(tbody, .empty, .card)").first().waitFor();
+    user.page().locator("main :is(tbody, .empty, .card, .tile)").first().waitFor();
     return user;
   }
 
@@ -203,6 +203,8 @@ class ConsolePagesIT {
     attention.getByText("postgres-16-primary:1 → 2 regions").click();
 
     assertThat(user.row("ap-singapore")).containsText("Delete images that are no longer needed");
+    assertThat(user.button("Retry ap-singapore")).isVisible();
+    user.open("#/jobs/j-0f5k2m8t4q6s1c3e7d9a?role=VIEWER").page().reload();
     assertThat(user.row("ap-singapore"))
         .containsText("sealift job retry j-0f5k2m8t4q6s1c3e7d9a --region ap-singapore");
   }
@@ -214,15 +216,77 @@ class ConsolePagesIT {
     user.page().locator(".problems a").getByText("The rule cannot bring web-frontend:12").click();
 
     assertThat(user.page()).hasURL(Pattern.compile("#/versions/web-frontend$"));
-    user.button("Stop waiting").click();
+    assertThat(user.heading("Replication rule")).isVisible();
+    user.button("Release now").click();
     user.confirm();
-    assertThat(user.page().locator(".said")).containsText("no longer waits");
-    assertThat(user.page().evaluate("sent[0].optional.join()")).isEqualTo("eu-zurich,ap-singapore");
+    assertThat(user.page().locator(".remedied")).containsText("web-frontend:12 is released");
+    assertThat(user.page().evaluate("sent[0]"))
+        .isEqualTo(Map.of("image", "web-frontend:12", "force", true));
   }
 
   @Test
-  void theOverviewListsTheProblemsAndOffersEachRemedyForAShell() throws Exception {
+  void theFirstPageSaysThatAllIsRightOnlyWhileItKnows() throws Exception {
+    ConsoleUser user = at("#/?fleet=3");
+    assertThat(user.heading("Everything is all right")).isVisible();
+    assertThat(user.top()).containsText("3 of 3 regions online");
+    assertThat(user.top()).containsText("3 of 3 hosts up to date");
+    assertThat(user.row("shop")).containsText("ci/web:3");
+
+    user.page().evaluate("() => { window.fetch = () => Promise.reject(new Error()); }");
+
+    assertThat(user.heading("The present state is unknown")).isVisible();
+  }
+
+  @Test
+  void oneOfflineSiteOfThirtyStandsOutAndAButtonReleasesWithoutIt() throws Exception {
+    ConsoleUser user = at("#/?fleet=30&offline");
+    assertThat(user.heading("1 problem needs attention")).isVisible();
+    assertThat(user.page().locator(".problems")).containsText("shop is offline since");
+    assertThat(user.page().locator(".consequences")).containsText("web:3 waits for it until");
+    assertThat(user.row("shop")).containsText("ci/web:2");
+    assertThat(user.heading("29 regions are all right")).isVisible();
+    assertThat(bottom(user.page().locator(".calm"))).isLessThan(ConsoleUser.HEIGHT);
+    assertThat((String) user.page().evaluate("[...asked].join()")).doesNotContain("shop");
+
+    user.button("Release now").click();
+    assertThat(user.page().evaluate("sent.length")).isEqualTo(0);
+    user.confirm();
+
+    assertThat(user.page().locator(".remedied")).containsText("ci/web:3 is released");
+    assertThat((String) user.page().evaluate("[...asked].join()"))
+        .contains("/v1/versions/release?account=ci");
+    user.examine("overview-thirty");
+    user.open("#/regions/shop?fleet=30&offline");
+    assertThat(user.row("ci/web/pve-shop/web-proxmox")).containsText("Unknown since");
+  }
+
+  @Test
+  void aRemedyIsAButtonOnlyIfTheConsoleKnowsAllOfItAndTheUserMayRunIt() throws Exception {
     ConsoleUser user = at("#/overview");
+    String buttons =
+        """
+        async (role) => {
+          const { buttonFor } = await import('/console/remedies/buttons.js');
+          return [['image release', 'web:3', '--force'], ['job retry', 'j-1', '--account', 'ci'],
+              ['backup create'], ['image list', 'web'], ['image delete', 'web:3', '--region', 'shop']]
+            .map(([command, ...given]) => buttonFor({ command, arguments: given }, { role })?.id ?? '-')
+            .join(' ');
+        }
+        """;
+    assertThat(user.page().evaluate(buttons, "ADMINISTRATOR"))
+        .isEqualTo("force retry backup versions -");
+    assertThat(user.page().evaluate(buttons, "OPERATOR")).isEqualTo("force - - versions -");
+    assertThat(user.page().evaluate(buttons, "VIEWER")).isEqualTo("- - - versions -");
+    assertThat(user.page().locator(".problems")).not().containsText(Pattern.compile("\\dT\\d"));
+
+    user.button("Repair").click();
+
+    assertThat(user.page().locator(".remedied")).containsText("build-cache:1 in eu-dublin");
+  }
+
+  @Test
+  void theOverviewListsTheProblemsAndShowsAViewerEachRemedyForAShell() throws Exception {
+    ConsoleUser user = at("#/overview?role=VIEWER");
     user.page().context().grantPermissions(List.of("clipboard-read", "clipboard-write"));
     assertThat(user.page().locator(".problems li")).hasCount(8);
     assertThat(user.page().locator(".trouble")).hasAttribute("data-count", "6");

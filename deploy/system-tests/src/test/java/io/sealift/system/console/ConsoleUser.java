@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** A person at the console, who sees only the page. Used by the test's thread. */
 final class ConsoleUser {
@@ -28,6 +29,11 @@ final class ConsoleUser {
   private static final double A_COPY_MILLIS = 120_000;
   private static final int MOST_STOPS = 100;
   private static final int TABLET = 768;
+  private static final String VIOLATIONS =
+      """
+      async (options) => (await axe.run({ ...options, resultTypes: ['violations'] })).violations
+        .flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html} ${node.failureSummary}`))
+      """;
 
   private final Page page;
   private final URI console;
@@ -170,9 +176,9 @@ final class ConsoleUser {
   void examine(String name) {
     show(name, TABLET, ColorScheme.LIGHT);
     show(name, PHONE, ColorScheme.DARK);
-    assertAccessible(new AxeBuilder(page).withRules(List.of("color-contrast")));
+    assertAccessible(Map.of("runOnly", List.of("color-contrast")));
     show(name, WIDE, ColorScheme.LIGHT);
-    assertAccessible(new AxeBuilder(page));
+    assertAccessible(Map.of());
   }
 
   /** Checks the layout on a phone, a tablet and a wide screen. */
@@ -194,12 +200,12 @@ final class ConsoleUser {
     assertThat(problems).as(file).isEmpty();
   }
 
-  // The page has no frames. "Legacy mode" looks for none, and takes half the time.
-  private void assertAccessible(AxeBuilder audit) {
-    assertThat(audit.setLegacyMode(true).analyze().getViolations())
-        .as(page.url())
-        .extracting(rule -> rule.getId() + ": " + rule.getNodes())
-        .isEmpty();
+  // AxeBuilder would load axe for each check, and describe and return every element that passes.
+  private void assertAccessible(Map<String, ?> options) {
+    if (page.evaluate("typeof axe").equals("undefined")) {
+      page.evaluate(AxeBuilder.getAxeScript() + "\n;null");
+    }
+    assertThat(page.evaluate(VIOLATIONS, options)).as(page.url()).isEqualTo(List.of());
   }
 
   void leave() {

@@ -276,7 +276,7 @@ class CopyConsoleIT {
   void aRuleCopiesEachVersionAndARollbackMakesTheEarlierOneTheLatest() throws Exception {
     String keyId = client.createKey(SOUTH);
     client.importImage(NORTH, "app", new TestDisk(1, 1, 2).write(work.resolve("app-1.raw")));
-    ConsoleUser user = user().open("").signedIn(cluster.administratorKey());
+    ConsoleUser user = user().open("#/images").signedIn(cluster.administratorKey());
     user.row("app").locator("a.name").click();
     Locator dialog = user.page().locator("dialog");
 
@@ -378,7 +378,7 @@ class CopyConsoleIT {
     assertThat(parts.evaluateAll("(all) => all.map((it) => it.scrollWidth > it.clientWidth)"))
         .isEqualTo(List.of(true, false));
     user.examine("jobs-long");
-    assertThat(user.open("#/overview").page().locator(".numbers")).containsText("free space (");
+    assertThat(user.open("#/overview").row(NORTH)).containsText("free");
     user.examine("overview-long");
   }
 }

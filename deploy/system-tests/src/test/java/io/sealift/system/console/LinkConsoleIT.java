@@ -33,7 +33,7 @@ class LinkConsoleIT {
     ConsoleUser user = users.come();
     user.page().navigate(home.resolve("sealift/console.html").toUri().toString());
     user.page().getByText("A link signed you in as " + cluster.account()).waitFor();
-    assertThat(user.page().url()).endsWith("#/images");
+    assertThat(user.page().url()).endsWith("#/");
 
     user.page().navigate(terminal.here("console").path("url").asText());
     user.button("Use the link").waitFor();

@@ -76,6 +76,12 @@ class OperationConsoleIT {
     user.button("Retry").click();
 
     assertThat(user.page()).hasURL(Pattern.compile("#/jobs/" + runningJob(client)));
+
+    String second = runningJob(client);
+    client.post("/v1/jobs/%s/cancel".formatted(second));
+    user.open("#/versions/web").page().locator("[data-copy=south] .remedy button").click();
+    assertThat(user.page().locator(".remedied")).containsText("The copy starts again");
+    assertThat(runningJob(client)).isNotEqualTo(second);
   }
 
   private static String runningJob(ClusterClient client) {

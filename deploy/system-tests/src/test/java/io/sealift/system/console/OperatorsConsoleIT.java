@@ -172,7 +172,7 @@ class OperatorsConsoleIT {
 
     cluster.stopAgent(SOUTH, 1);
     try {
-      assertThat(user.page().locator("main")).containsText("has no running agent", user.inTime());
+      assertThat(user.page().locator("main")).containsText("south is offline", user.inTime());
       user.page().reload();
       assertThat(user.page().locator(".trouble")).hasAttribute("title", "Needs attention: south");
       user.examine("region-gone");
@@ -224,7 +224,7 @@ class OperatorsConsoleIT {
     assertThat(user.button("Import disk")).isVisible();
     user.examine("images-empty");
 
-    String command = user.page().locator("pre").textContent();
+    String command = user.page().locator(".empty pre").textContent();
     assertThat(command).isEqualTo("sealift image import disk.qcow2 --region " + NORTH);
     Map<String, String> environment =
         Map.of(
