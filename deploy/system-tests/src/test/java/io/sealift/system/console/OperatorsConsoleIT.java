@@ -224,7 +224,7 @@ class OperatorsConsoleIT {
     assertThat(user.button("Import disk")).isVisible();
     user.examine("images-empty");
 
-    String command = user.page().locator("pre").textContent();
+    String command = user.page().locator(".empty pre").textContent();
     assertThat(command).isEqualTo("sealift image import disk.qcow2 --region " + NORTH);
     Map<String, String> environment =
         Map.of(
