@@ -61,8 +61,13 @@ record ObjectCommands(LongFunction<SnapshotGeometry> geometry) {
     image.add("withdraw", () -> forcible(new VersionWithdraw()));
     image.add(
         "release",
-        () -> new VersionAction(VersionApi.RELEASE_VERSION, "released"),
-        "Release a version that is ready or was withdrawn.");
+        () ->
+            withFlag(
+                new CommandLine(new VersionAction(VersionApi.RELEASE_VERSION, "released")),
+                "Do not wait for regions that lack it. They get it later, and the rule stays as it"
+                    + " is.",
+                "--force"),
+        "Release a version that waits or was withdrawn.");
     image.add(
         "pin",
         () -> new VersionAction(VersionApi.PIN_VERSION, "pinned"),

@@ -327,4 +327,27 @@ class VersionCommandsTest extends WithCoordinator {
         .asString()
         .startsWith("warning: rights can then no longer be withdrawn");
   }
+
+  @Test
+  void singleRegionsJoinAndLeaveARule() {
+    imported("web");
+    json("image replicate web --to south");
+
+    assertThat(run("image replicate web --add west").out()).contains("goes to south, west;");
+    assertEnded(run("image replicate web --remove south"), 0, "south is no longer in the rule");
+    assertEnded(run("image replicate web --add nowhere"), 3, "--add nowhere: unknown region");
+    assertThat(run("image replicate web --to all --remove west").out())
+        .contains("goes to all regions (except west);");
+  }
+
+  @Test
+  void aWaitingVersionIsReleasedByForce() {
+    imported("web");
+    engine.stop("west");
+    json("image replicate web --to west");
+    imported("web");
+
+    assertEnded(run("image release web:2"), 4, "sealift image release web:2 --force");
+    assertEnded(run("image release web:2 --force"), 0, "not yet in west");
+  }
 }

@@ -41,6 +41,7 @@ public record NameJson(
    *     settings decide
    * @param held whether releases and retention wait for the confirmation of a restore
    * @param trust the keys of which one must have signed a version; absent if none must
+   * @param excluded the regions that were taken out of a rule for all regions; absent if none
    */
   public record Rule(
       boolean allRegions,
@@ -52,7 +53,8 @@ public record NameJson(
       boolean manual,
       Optional<String> transfer,
       boolean held,
-      Optional<List<TrustedKey>> trust) {
+      Optional<List<TrustedKey>> trust,
+      Optional<List<RegionId>> excluded) {
     public static final long USUAL_WAIT_SECONDS = 24 * 3600;
   }
 
@@ -61,7 +63,8 @@ public record NameJson(
    *
    * @param keyId absent for the default key
    * @param optional whether a release does not wait for it
-   * @param leftOut whether it, or its hub, has been absent for longer than releases wait
+   * @param leftOut whether it, or its hub, has never joined, or has been absent for longer than
+   *     releases wait
    * @param versionsBehind how many released or waiting versions are newer than its newest one
    */
   public record RuleRegion(

@@ -77,6 +77,9 @@ public final class VersionApi {
    * @param trust up to 32 public SSH keys, each as the line of its {@code .pub} file. The rule then
    *     copies and releases only versions that one of them has signed. Replaces all earlier keys;
    *     with none, as at first, no signature is needed
+   * @param add regions that join the rule, or get another key; all others stay
+   * @param remove regions that leave the rule, also one for all regions. They get no new copies.
+   *     Their images stay, as far as retention keeps them
    */
   public record RuleChange(
       String name,
@@ -92,7 +95,9 @@ public final class VersionApi {
       Optional<Boolean> manual,
       Optional<String> transfer,
       Optional<Boolean> dryRun,
-      Optional<List<String>> trust) {}
+      Optional<List<String>> trust,
+      Optional<List<RuleTarget>> add,
+      Optional<List<String>> remove) {}
 
   public record PlannedCopy(int version, RegionId region) {}
 
@@ -100,8 +105,8 @@ public final class VersionApi {
 
   /**
    * @param image a version, as {@code web:7} or {@code web@DIGEST}, or the id of one of its images
-   * @param force withdraws the latest version also if no earlier one is complete, and a digest that
-   *     no version has
+   * @param force releases a version also if required regions lack it; withdraws the latest version
+   *     also if no earlier one is complete, and a digest that no version has
    */
   public record VersionChange(String image, Optional<Boolean> force) {}
 

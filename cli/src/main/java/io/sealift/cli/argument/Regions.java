@@ -1,15 +1,28 @@
 package io.sealift.cli.argument;
 
 import io.sealift.api.AccountApi;
+import io.sealift.api.ImageJson;
 import io.sealift.api.RegionApi;
+import io.sealift.api.VersionApi;
+import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.client.ApiClient;
+import io.sealift.client.NoCoordinatorException;
+import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.site.OwnRegion;
+import io.sealift.client.site.Sites;
 import io.sealift.model.RegionId;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
-/** The regions of the cluster, which options choose from. */
+/**
+ * The regions of the cluster, and the one that a command means without {@code --region}. It never
+ * guesses, because a wrong region may be behind a slow link.
+ */
 public final class Regions {
   private Regions() {}
 
@@ -19,25 +32,101 @@ public final class Regions {
         .toList();
   }
 
-  /**
-   * The region that the user named with {@code --region}, or the only one that the access key can
-   * use.
-   */
+  /** Returns the region that the user has named, or else the {@link OwnRegion}. */
   public static String choose(ApiClient client, Optional<String> named)
       throws IOException, InterruptedException, CommandFailure {
     if (named.isPresent()) {
       requireKnown(client, named.get());
       return named.get();
     }
+    return own(client, usable(client));
+  }
+
+  /**
+   * Like {@link #choose}, but a new version first goes where the name's latest one was imported.
+   */
+  public static String forNewVersion(ApiClient client, Optional<String> named, String name)
+      throws IOException, InterruptedException, CommandFailure {
+    if (named.isPresent()) {
+      return choose(client, named);
+    }
+    List<String> usable = usable(client);
+    Optional<String> earlier =
+        usable.size() == 1 ? Optional.empty() : importRegion(client, name).filter(usable::contains);
+    return earlier.isPresent() ? earlier.get() : own(client, usable);
+  }
+
+  private static Optional<String> importRegion(ApiClient client, String name)
+      throws IOException, InterruptedException {
+    try {
+      // A seed has no source either, but is younger.
+      return client
+          .call(
+              VersionApi.LOOK_UP_IMAGE,
+              new VersionApi.ImageLookup(Optional.of(name), Optional.empty()))
+          .copies()
+          .stream()
+          .min(
+              Comparator.comparing(ImageJson::createdAt)
+                  .thenComparing(image -> image.sourceRegion().isPresent()))
+          .filter(image -> image.sourceRegion().isEmpty())
+          .map(image -> image.region().value());
+    } catch (RestFailure e) {
+      if (e.isNotFound() || e.refused()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Like {@link #choose}, or else the only region that has the image. Empty for an id, which needs
+   * no region.
+   */
+  public static Optional<String> forReading(ApiClient client, Optional<String> named, String image)
+      throws IOException, InterruptedException, CommandFailure {
+    if (named.isPresent() || ObjectFinder.Kind.IMAGE.isWholeId(image)) {
+      return named;
+    }
+    Optional<String> own = OwnRegion.among(usable(client), client);
+if (own.isPresent() && !ObjectFinder.Kind.IMAGE.mayBeginId(image)) { return own; }
+ImageFound found = new ObjectFinder(client).image(image, named);
+if (found.copies().isEmpty()) { return Optional.empty(); }
+    return own.isPresent()
+        ? own
+        : Optional.of(only(found.copies().stream().map(copy -> copy.region().value()).toList()));
+  }
+
+  /** Like {@link #choose}, also while the head office is down. */
+  public static String ofHost(Sites sites)
+      throws IOException, InterruptedException, CommandFailure {
+    try {
+      // The saved regions may be a day old, and a timer keeps the answer.
+      return own(sites.client(), sites.atOffice(() -> usable(sites.client())));
+    } catch (NoCoordinatorException | RestFailure e) {
+      return own(sites.client(), sites.regions());
+    }
+  }
+
+  private static String own(ApiClient client, List<String> usable) throws CommandFailure {
+    Optional<String> own = OwnRegion.among(usable, client);
+    return own.isPresent() ? own.get() : only(usable);
+  }
+
+  /** Returns the only choice, or lists them all in a refusal. */
+  public static String only(List<String> choices) throws CommandFailure {
+    Set<String> distinct = new TreeSet<>(choices);
+    if (distinct.size() != 1) {
+      throw CommandFailure.usage(
+          "--region: name one of the regions: " + String.join(", ", distinct));
+    }
+    return choices.get(0);
+  }
+
+  private static List<String> usable(ApiClient client) throws IOException, InterruptedException {
     List<String> all = all(client);
-    if (all.size() > 1) {
-      List<String> scope = scope(client);
-      all = scope.isEmpty() ? all : scope;
-    }
-    if (all.size() != 1) {
-      throw CommandFailure.usage("--region: name one of the regions: " + String.join(", ", all));
-    }
-    return all.get(0);
+    List<String> scope = all.size() > 1 ? scope(client) : List.of();
+    return scope.isEmpty() ? all : scope;
   }
 
   public static void requireKnown(ApiClient client, String named)

@@ -51,7 +51,7 @@ public record FieldNames(ParseResult parsed) {
   /** Returns the refusal's text after the argument that caused it, or else after its field. */
   public String describe(String path, String reason) {
     String refusal = path.isEmpty() ? reason : path + ": " + reason;
-    Matcher matcher = FIELD.matcher(path);
+    Matcher matcher = FIELD.matcher(path.startsWith("add[") ? "add" : path);
     if (path.isEmpty() || !matcher.matches()) {
       return refusal;
     }

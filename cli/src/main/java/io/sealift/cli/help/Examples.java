@@ -23,7 +23,9 @@ final class Examples {
               List.of(
                   REPLICATE,
                   "image replicate web --to all --optional ship",
+                  "image replicate web --add shop-2 --remove shop-1",
                   "image replicate web --keep 2 --dry-run")),
+          Map.entry("image release", List.of("image release web:8", "image release web:8 --force")),
           Map.entry("image rollback", List.of("image rollback web", "image rollback web:8")),
           Map.entry(
               "image delete", List.of("image delete web:5", "image delete web --all-versions")),

@@ -80,6 +80,13 @@ public final class Sites {
     return known().session();
   }
 
+  /** Returns the regions that the access key can use, as this host has saved them. */
+  public List<String> regions() throws IOException, InterruptedException {
+    List<SavedSite> all = known().sites();
+    List<SavedSite> listed = all.stream().filter(SavedSite::isListed).toList();
+    return (listed.isEmpty() ? all : listed).stream().map(site -> site.region().value()).toList();
+  }
+
   private Known known() throws IOException, InterruptedException {
     if (saved.known().isEmpty()) {
       try {
@@ -97,18 +104,16 @@ public final class Sites {
   /**
    * Asks the site first.
    *
-   * @param region by default the only one of the access key. Among several, the head office chooses
+   * @param region by default the {@link OwnRegion}. Without one, the head office is asked first
    */
   public <A, E extends Exception> A ask(
       Optional<String> region, AtSite<A> atSite, AtOffice<A, E> atOffice)
       throws IOException, InterruptedException, E {
-    List<SavedSite> all = known().sites();
-    List<SavedSite> listed = all.stream().filter(SavedSite::isListed).toList();
-    List<SavedSite> usable = listed.isEmpty() ? all : listed;
-    if (region.isEmpty() && usable.size() != 1) {
-      return askOfficeFirst(region, atSite, atOffice);
-    }
-    return ask(region.orElseGet(() -> usable.get(0).region().value()), false, atSite, atOffice);
+    List<String> usable = regions();
+    Optional<String> chosen = region.or(() -> OwnRegion.among(usable, client));
+    return chosen.isPresent()
+        ? ask(chosen.get(), false, atSite, atOffice)
+        : askOfficeFirst(region, atSite, atOffice);
   }
 
   /**
@@ -285,6 +290,11 @@ public final class Sites {
   private Site nearby(IOException problem) throws IOException, InterruptedException {
     List<Site> all =
         saved.known().map(Known::sites).orElse(List.of()).stream().map(this::site).toList();
+    Optional<Site> own =
+        OwnRegion.among(all.stream().map(Site::region).toList(), client).flatMap(this::site);
+    if (all.size() > 1 && own.isPresent()) {
+      return own.get();
+    }
     List<Site> answering = Collections.synchronizedList(new ArrayList<>());
     ExecutorService threads = Executors.newCachedThreadPool();
     try {

@@ -153,7 +153,7 @@ record CatalogDecider(DecisionContext context) implements Decider {
     if (ImageProfile.of(state(), image.imageId()).status() == ImageProfile.Status.DEPRECATED) {
       releases.withdraw(version, false);
     } else if (change.status().isPresent()) {
-      releases.release(version);
+      releases.release(version, false);
     }
     return id;
   }

@@ -17,6 +17,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.HeldName;
 import io.sealift.coordinator.state.NamedVersions;
+import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
@@ -183,6 +184,9 @@ public final class ClusterGauges {
     Map<RegionId, Instant> oldest = new HashMap<>();
     for (VersionId version : kept.wanted()) {
       for (RegionId region : named.lacking(version, kept.regions(version))) {
+        if (Region.unjoinedOnRouteTo(named.state(), region).isPresent()) {
+          continue;
+        }
         named
             .images(version)
             .forEach(

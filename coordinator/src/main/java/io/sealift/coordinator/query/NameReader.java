@@ -200,7 +200,8 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
                 rule.trust().stream()
                     .map(key -> new NameJson.TrustedKey(key.fingerprint(), key.key(), key.name()))
                     .toList())
-            .filter(keys -> !keys.isEmpty()));
+            .filter(keys -> !keys.isEmpty()),
+        Optional.of(rule.excluded()).filter(some -> !some.isEmpty()));
   }
 
   private VersionJson json(

@@ -5,10 +5,12 @@ import io.sealift.api.NameJson;
 import io.sealift.api.VersionJson;
 import io.sealift.api.VersionJson.VersionCopy;
 import io.sealift.coordinator.state.AccessScope;
+import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.model.RegionId;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The part of the names that an access key with a scope sees. A key that pulls sees nothing of the
@@ -16,12 +18,20 @@ import java.util.Optional;
  * for releases.
  */
 public record ScopedNames(AccessScope scope) {
+  /**
+   * An own name also shows before its rule has begun the first copy, so that a new host can wait
+   * for it.
+   */
   public boolean shows(NamedVersions named) {
+    Stream<RegionId> present =
+        named.newestFirst().flatMap(version -> named.images(version.id())).map(Image::region);
     return scope.covers(named.viewer(), named.id())
-        && named
-            .newestFirst()
-            .flatMap(version -> named.images(version.id()))
-            .anyMatch(image -> shows(image.region()));
+        && (present.anyMatch(this::shows)
+            || (named.viewer().equals(named.id().account())
+                && named
+                    .rule()
+                    .filter(rule -> scope.regions().stream().anyMatch(rule::covers))
+                    .isPresent()));
   }
 
   private boolean shows(RegionId region) {

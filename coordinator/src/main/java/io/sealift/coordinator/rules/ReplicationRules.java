@@ -16,12 +16,12 @@ import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.Transfer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Checks a request that sets or changes a replication rule. Checking changes nothing. */
@@ -41,49 +41,25 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
     }
     NameRecord named = NameRecord.of(state, reference.named().id());
     ReplicationRule old = named.rule().orElse(ReplicationRule.DEFAULTS);
-    boolean namesRegions = request.targets().isPresent() || request.allRegions().isPresent();
-    boolean all = namesRegions ? request.allRegions().orElse(false) : old.allRegions();
-    List<Target> targets =
-        new ArrayList<>(
-            namesRegions ? targets(request.targets().orElse(List.of()), old) : old.targets());
-    Predicate<RegionId> isCovered =
-        region -> all || targets.stream().anyMatch(target -> target.region().equals(region));
-    List<RegionId> optional =
-        request
-            .optional()
-            .map(
-                listed ->
-                    listed.stream()
-                        .map(region -> FieldRules.region("optional", region, state.regions()))
-                        .distinct()
-                        .sorted()
-                        .toList())
-            .orElseGet(() -> old.optional().stream().filter(isCovered).toList());
-    optional.stream()
-        .filter(isCovered.negate())
-        .toList()
-        .forEach(region -> targets.add(new Target(region, old.keyIn(region))));
-    if (all) {
-      // A region keeps its key until a request names another one.
-      old.targets().stream()
-          .filter(kept -> !kept.keyReference().equals(KeyReference.DEFAULT))
-          .filter(kept -> targets.stream().map(Target::region).noneMatch(kept.region()::equals))
-          .toList()
-          .forEach(targets::add);
-    }
-    if (targets.isEmpty() && !all) {
+    ReplicationRule places = places(request, old);
+    if (places.targets().isEmpty() && !places.allRegions()) {
+      if (request.remove().isPresent() && named.rule().isPresent()) {
+        throw RefusedException.invalid("remove", "the rule would have no region left")
+            .remedy("to end the rule", "image replicate", named.id().name(), "--stop");
+      }
       throw RefusedException.invalid(
           "targets",
           "name the regions that must have %s%s"
               .formatted(named.id().name(), named.rule().isEmpty() ? "; it has no rule yet" : ""));
     }
-    targets.forEach(target -> requireHub(reference.named(), target.region(), isCovered));
-    targets.sort(Comparator.comparing(Target::region));
+    places
+        .regions(state.regions())
+        .forEach(region -> requireHub(reference.named(), region, places::covers, request));
     ReplicationRule rule =
         new ReplicationRule(
-            all,
-            targets,
-            optional,
+            places.allRegions(),
+            places.targets(),
+            places.optional(),
             keep(request, old),
             request.keepIn().map(this::keepIn).orElse(old.keepIn()),
             maxWait(request, old),
@@ -94,9 +70,55 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
                 .map(FieldRules::transfer)
                 .or(old::transfer)
                 .filter(mode -> mode != Transfer.AUTO),
-            request.trust().map(SignatureRules::keys).orElse(old.trust()));
+            request.trust().map(SignatureRules::keys).orElse(old.trust()),
+            places.excluded());
     requireTransfer(reference.named(), rule);
     return named.with(Optional.of(rule));
+  }
+
+  /** Returns the old rule with the request's regions: first its whole list, then single ones. */
+  private ReplicationRule places(RuleChange request, ReplicationRule old) {
+    boolean replaces = request.targets().isPresent() || request.allRegions().isPresent();
+    boolean all = replaces ? request.allRegions().orElse(false) : old.allRegions();
+    Map<RegionId, Target> named = targets("targets", request.targets(), old);
+    named.putAll(targets("add", request.add(), old));
+    List<RegionId> optional = regions("optional", request.optional());
+    List<RegionId> removed = regions("remove", request.remove());
+    Map<RegionId, Target> targets = new TreeMap<>(named);
+    // Under "all", a region keeps its key until a request names another one.
+    old.targets().stream()
+        .filter(kept -> !replaces || (all && !kept.keyReference().equals(KeyReference.DEFAULT)))
+        .forEach(kept -> targets.putIfAbsent(kept.region(), kept));
+    if (!all) {
+      optional.forEach(
+          region -> targets.putIfAbsent(region, new Target(region, old.keyIn(region))));
+    }
+    Set<RegionId> excluded = new TreeSet<>(replaces ? List.of() : old.excluded());
+    Predicate<RegionId> isNamed = region -> named.containsKey(region) || optional.contains(region);
+    excluded.removeIf(isNamed);
+    for (RegionId region : removed) {
+      if (isNamed.test(region)) {
+        throw RefusedException.invalid("remove", region + " is also named as a region of the rule");
+      }
+      targets.remove(region);
+      excluded.add(region);
+    }
+    ReplicationRule rule =
+        old.withAllRegions(all)
+            .withTargets(List.copyOf(targets.values()))
+            .withExcluded(all ? List.copyOf(excluded) : List.of());
+    return rule.withOptional(
+        request.optional().isPresent()
+            ? optional
+            : old.optional().stream().filter(rule::covers).toList());
+  }
+
+  private List<RegionId> regions(String field, Optional<List<String>> names) {
+    return names.orElse(List.of()).stream()
+        .map(region -> FieldRules.region(field, region, state.regions()))
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /** Refuses a mode that the settings forbid on a link that the rule may use. */
@@ -119,7 +141,8 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
    * Refuses a rule unless the region's hub gets each version too: by the rule, or because the
    * versions are imported there.
    */
-  private void requireHub(NamedVersions named, RegionId region, Predicate<RegionId> isCovered) {
+  private void requireHub(
+      NamedVersions named, RegionId region, Predicate<RegionId> isCovered, RuleChange request) {
     Optional<RegionId> lacking =
         RegionSettings.of(state, region)
             .via()
@@ -135,16 +158,24 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
                                 image.source().isEmpty()
                                     && List.of(hub, region).contains(image.region())));
     if (lacking.isPresent()) {
+      if (request.remove().orElse(List.of()).contains(lacking.get().value())) {
+        throw RefusedException.invalid(
+            "remove",
+            "%s fetches from its hub %s; take out both, or neither"
+                .formatted(region, lacking.get()));
+      }
       throw RefusedException.invalid(
-          "targets",
+          request.add().isPresent() ? "add" : "targets",
           "%1$s fetches from its hub %2$s; add %2$s to the rule".formatted(region, lacking.get()));
     }
   }
 
-  private List<Target> targets(List<RuleTarget> wanted, ReplicationRule old) {
+  private Map<RegionId, Target> targets(
+      String list, Optional<List<RuleTarget>> given, ReplicationRule old) {
+    List<RuleTarget> wanted = given.orElse(List.of());
     Map<RegionId, Target> targets = new TreeMap<>();
     for (int i = 0; i < wanted.size(); i++) {
-      String field = "targets[" + i + "]";
+      String field = list + "[" + i + "]";
       RegionId region =
           FieldRules.region(field + ".region", wanted.get(i).region(), state.regions());
       KeyReference before = old.keyIn(region);
@@ -164,7 +195,7 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
         throw RefusedException.invalid(field + ".region", region + " is named twice");
       }
     }
-    return List.copyOf(targets.values());
+    return targets;
   }
 
   private static Optional<Integer> keep(RuleChange request, ReplicationRule old) {

@@ -12,6 +12,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageStatuses;
 import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.NamedVersions;
+import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.ReplicationRule;
@@ -105,6 +106,11 @@ public record RuleCopies(
 
   /** Says that a required region or its hub is absent, and what follows for releases. */
   public Optional<Blocked> absence(RegionId region) {
+    Optional<RegionId> unjoined = Region.unjoinedOnRouteTo(state(), region);
+    if (unjoined.isPresent()) {
+      return Optional.of(
+          new Blocked(unjoined.get() + " has not joined yet; releases leave it out", false));
+    }
     return RegionAbsence.onRouteTo(state(), region)
         .filter(any -> rule.covers(region) && !rule.optional().contains(region))
         .min(Comparator.comparing(RegionAbsence::since))
@@ -245,7 +251,9 @@ public record RuleCopies(
           blocked.remedy());
     }
     return ofHub instanceof Start && !rule.covers(hub) && !named.isRefilled(version, hub)
-        ? new Blocked("its hub %1$s does not have it; add %1$s to the rule".formatted(hub), true)
+        ? new Blocked(
+            "its hub %1$s does not have it; add %1$s to the rule".formatted(hub),
+            Remedy.of("to add it", "image replicate", named.id().name(), "--add", hub))
         : new Blocked("waits for hub " + hub, false);
   }
 
@@ -303,11 +311,11 @@ public record RuleCopies(
         return new Blocked(
             "the rule's key no longer exists",
             Remedy.of(
-                "create a key, and name it with all regions of the rule",
+                "create a key, and give it to the rule",
                 "image replicate",
                 named.id().name(),
-                "--to",
-                region + "=KEY,OTHERS"));
+                "--add",
+                region + "=KEY"));
       }
       boolean isKeyDisabled =
           e.refusal().reason() == Reason.KEY_NOT_ENABLED

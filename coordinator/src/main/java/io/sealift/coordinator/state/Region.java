@@ -39,6 +39,25 @@ public record Region(RegionId region, int generation, Status status, Optional<In
     return of(state, region).filter(found -> !found.isRemoved());
   }
 
+  /**
+   * Returns the region, or one of its hubs, if it was added and has never had a machine. No host
+   * there can miss a version.
+   */
+  public static Optional<RegionId> unjoinedOnRouteTo(ClusterState state, RegionId region) {
+    return of(state, region)
+        .filter(found -> found.status == Status.ADDED && found.replacedAt.isEmpty())
+        .filter(
+            any ->
+                RegionStore.of(state, region).isEmpty()
+                    && state.images().in(region).stream().noneMatch(Image::isFinished))
+        .map(Region::region)
+        .or(
+            () ->
+                RegionSettings.of(state, region)
+                    .via()
+                    .flatMap(hub -> unjoinedOnRouteTo(state, hub)));
+  }
+
   public static Region added(ClusterState state, RegionId region, int lowestGeneration) {
     return active(state, region)
         .orElseGet(

@@ -28,6 +28,7 @@ import java.util.TreeMap;
  * @param manual whether a complete version waits until a user releases it
  * @param transfer how imports and copies send blocks; empty if the cluster's settings decide
  * @param trust one of these keys must have signed a version; empty if none must
+ * @param excluded the regions that were taken out of a rule for all regions
  */
 @RecordBuilder
 public record ReplicationRule(
@@ -40,7 +41,8 @@ public record ReplicationRule(
     long graceSeconds,
     boolean manual,
     Optional<Transfer> transfer,
-    List<PublisherKey> trust)
+    List<PublisherKey> trust,
+    List<RegionId> excluded)
     implements ReplicationRuleBuilder.With {
 
   /** The values of a new rule that its request leaves out. */
@@ -55,12 +57,14 @@ public record ReplicationRule(
           Duration.ofDays(1).toSeconds(),
           false,
           Optional.empty(),
+          List.of(),
           List.of());
 
   public ReplicationRule {
     targets = List.copyOf(targets);
     optional = List.copyOf(optional);
     trust = List.copyOf(trust);
+    excluded = List.copyOf(excluded);
     keepIn = Collections.unmodifiableMap(new TreeMap<>(keepIn));
   }
 
@@ -84,7 +88,9 @@ public record ReplicationRule(
   }
 
   public boolean covers(RegionId region) {
-    return allRegions || targets.stream().anyMatch(target -> target.region().equals(region));
+    return allRegions
+        ? !excluded.contains(region)
+        : targets.stream().anyMatch(target -> target.region().equals(region));
   }
 
   /** Returns the covered regions among those of the cluster, in order. */
@@ -102,10 +108,14 @@ public record ReplicationRule(
     return required(state.regions()).stream().filter(region -> !leavesOut(state, region)).toList();
   }
 
-  /** Whether the region, or one of its hubs, has been absent for longer than releases wait. */
+  /**
+   * Whether the region, or one of its hubs, has never joined, or has been absent for longer than
+   * releases wait.
+   */
   public boolean leavesOut(ClusterState state, RegionId region) {
-    return RegionAbsence.onRouteTo(state, region)
-        .anyMatch(absence -> absence.seconds(state) >= maxWaitSeconds.orElse(Long.MAX_VALUE));
+    return Region.unjoinedOnRouteTo(state, region).isPresent()
+        || RegionAbsence.onRouteTo(state, region)
+            .anyMatch(absence -> absence.seconds(state) >= maxWaitSeconds.orElse(Long.MAX_VALUE));
   }
 
   /** Empty if the region keeps all versions. */
@@ -128,6 +138,7 @@ public record ReplicationRule(
     numbers.remove(region);
     return withTargets(others)
         .withKeepIn(numbers)
+        .withExcluded(excluded.stream().filter(each -> !each.equals(region)).toList())
         .withOptional(optional.stream().filter(each -> !each.equals(region)).toList());
   }
 }

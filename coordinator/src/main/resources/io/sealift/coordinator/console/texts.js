@@ -682,6 +682,7 @@ const texts = {
   'version.next': 'Next release:',
   'rule.keeps': 'keeps {n}',
   'rule.absent': 'absent, left out',
+  'rule.except': 'All regions except {regions}',
   'rule.waits': 'Waits {time} for absent regions',
   'rule.waits.forever': 'Always waits for absent regions',
   'version.skip': 'Stop waiting',

@@ -92,6 +92,7 @@ final class ProblemsTest extends ProblemsFixture {
             0,
             false,
             empty(),
+            List.of(),
             List.of());
     api.cluster.put(
         new NameRecord(web.version().nameId(), 1, Optional.of(all), List.of(), Optional.empty()));

@@ -64,6 +64,8 @@ class NameSharesTest {
                 empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty())));
   }
 

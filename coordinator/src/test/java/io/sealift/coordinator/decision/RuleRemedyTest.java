@@ -46,7 +46,6 @@ class RuleRemedyTest {
 
     web.imported();
 
-    assertThat(web.waitingReason(3, SOUTH))
-        .endsWith("image replicate web --to " + SOUTH + "=KEY,OTHERS");
+    assertThat(web.waitingReason(3, SOUTH)).endsWith("image replicate web --add " + SOUTH + "=KEY");
   }
 }

@@ -27,6 +27,8 @@ final class TestRule {
   private Optional<Boolean> manual = empty();
   private Optional<String> transfer = empty();
   private Optional<List<String>> trust = empty();
+  private Optional<List<RuleTarget>> add = empty();
+  private Optional<List<String>> remove = empty();
 
   TestRule(String name) {
     this.name = name;
@@ -41,6 +43,16 @@ final class TestRule {
 
   TestRule key(RegionId region, String key) {
     targets.add(new RuleTarget(region.value(), Optional.of(key)));
+    return this;
+  }
+
+  TestRule add(RegionId region) {
+    add = Optional.of(List.of(new RuleTarget(region.value(), empty())));
+    return this;
+  }
+
+  TestRule remove(RegionId... regions) {
+    remove = Optional.of(Stream.of(regions).map(RegionId::value).toList());
     return this;
   }
 
@@ -111,6 +123,8 @@ final class TestRule {
             manual,
             transfer,
             Optional.empty(),
-            trust));
+            trust,
+            add,
+            remove));
   }
 }

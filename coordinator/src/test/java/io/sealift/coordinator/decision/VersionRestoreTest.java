@@ -115,6 +115,8 @@ class VersionRestoreTest {
                 empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty())));
     web.stores.backUp();
     restore();
@@ -212,6 +214,8 @@ class VersionRestoreTest {
                 Optional.empty(),
                 empty(),
                 empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty())));

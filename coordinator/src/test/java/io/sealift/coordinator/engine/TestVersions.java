@@ -20,6 +20,7 @@ import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
+import io.sealift.model.RegionId;
 import io.sealift.protocol.Transfer;
 import io.sealift.publisher.PublisherKey;
 import io.sealift.publisher.PublisherSignature;
@@ -63,7 +64,8 @@ final class TestVersions {
             86_400,
             true,
             Optional.of(Transfer.COMPACT),
-            List.of(new PublisherKey("SHA256:abc", "ssh-ed25519 AAAA", Optional.of("ci@build"))));
+            List.of(new PublisherKey("SHA256:abc", "ssh-ed25519 AAAA", Optional.of("ci@build"))),
+            List.of(new RegionId("lab")));
     Share share =
         new Share("a1", Share.Subject.of(WEB.version(7)), new AccountId("bold"), TestEntities.AT);
     return Map.of(

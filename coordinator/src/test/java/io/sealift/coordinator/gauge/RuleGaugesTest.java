@@ -42,6 +42,7 @@ class RuleGaugesTest {
           0,
           false,
           Optional.empty(),
+          List.of(),
           List.of());
 
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();

@@ -159,6 +159,8 @@ final class VersionUsers {
                 maybe(70, scheduler.chance(25)),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty())));
   }
 
@@ -301,6 +303,8 @@ final class VersionUsers {
                   Optional.empty(),
                   Optional.empty(),
                   Optional.of(rule.graceSeconds() == 1 ? 2L : 1L),
+                  Optional.empty(),
+                  Optional.empty(),
                   Optional.empty(),
                   Optional.empty(),
                   Optional.empty(),

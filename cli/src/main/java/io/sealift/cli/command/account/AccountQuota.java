@@ -5,12 +5,15 @@ import io.sealift.api.AccountApi.QuotaRequest;
 import io.sealift.api.AccountApi.StorageUsage;
 import io.sealift.cli.argument.ByteCount;
 import io.sealift.cli.argument.PathSteps;
+import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -35,14 +38,14 @@ public final class AccountQuota extends ClientCommand {
 
   @Option(
       names = {"-r", "--region"},
-      required = true,
       paramLabel = "REGION",
-      description = "The region of the quota.")
-  private String region = "";
+      description = "The region of the quota; by default the only one, or this machine's.")
+  private @Nullable String named;
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     PathSteps.require("ACCOUNT", accountId);
+    String region = named == null ? Regions.choose(client, Optional.empty()) : named;
     PathSteps.require("--region", region);
     if (size.equals("none")) {
       client.call(AccountApi.REMOVE_QUOTA.of(accountId, region));

@@ -37,7 +37,7 @@ final class FollowOptions {
   @Option(
       names = {"-r", "--region"},
       paramLabel = "REGION",
-      description = "The region of this host.")
+      description = "The region of this host; by default that of your access key or this machine.")
   private @Nullable String region;
 
   @Option(
@@ -129,20 +129,22 @@ final class FollowOptions {
     return kind().isPresent();
   }
 
-  boolean describeAnEntry() {
-    return region != null && kind().isPresent();
+  boolean namesRegion() {
+    return region != null;
+  }
+
+  /** Stands in for {@code --region}. The entry and its timer keep it. */
+  void assumeRegion(String known) {
+    region = known;
   }
 
   RegionId region() throws CommandFailure {
-    if (region == null) {
-      throw CommandFailure.usage("--region: name the region of the host");
-    }
-    return RegionOption.parse("--region", region);
+
+    return RegionOption.parse("--region", Objects.requireNonNull(region));
   }
 
-  /** Checks the options, and calls nothing. */
-  FollowEntry entry(String image, Map<String, String> environment)
-      throws CommandFailure, IOException {
+  /** Checks the options, and calls nothing. Returns the name of the template. */
+  String check(String image) throws CommandFailure {
     if (ImageName.parse(image).isEmpty() || ImageName.hasVersion(image)) {
       throw CommandFailure.usage("NAME: must be a name without a version, such as web");
     }
@@ -157,6 +159,13 @@ final class FollowOptions {
           "--as: \"%s\" cannot name a template; choose up to 50 letters, digits and hyphens"
               .formatted(chosen));
     }
+    return chosen;
+  }
+
+  /** Needs a region. */
+  FollowEntry entry(String image, Map<String, String> environment)
+      throws CommandFailure, IOException {
+    String chosen = check(image);
     String place =
         program != null
             ? new HostPrograms(Path.of(""), environment).find(program).toString()

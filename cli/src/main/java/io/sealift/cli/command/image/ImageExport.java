@@ -6,6 +6,8 @@ import io.sealift.api.TransferApi;
 import io.sealift.api.TransferApi.DownloadJson;
 import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.argument.ObjectArgument;
+import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.argument.Regions;
 import io.sealift.cli.argument.TransferOption;
 import io.sealift.cli.argument.TrustOption;
 import io.sealift.cli.command.ClientCommand;
@@ -94,7 +96,12 @@ public final class ImageExport extends ClientCommand {
     TrustOption.Check check = trust.open(notes());
     Sites sites = hostSites(client);
     ImageFound named =
-        sites.ask(image.region(), site -> site.readable(image.name()), () -> image.image(client));
+        sites.ask(
+            image.region(),
+            site -> site.readable(image.name()),
+            () ->
+                new ObjectFinder(client)
+                    .image(image.name(), Regions.forReading(client, image.region(), image.name())));
     noteVersion(named);
     ImageJson found = named.image();
     check.require(image.name(), found);

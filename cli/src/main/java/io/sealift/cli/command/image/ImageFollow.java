@@ -3,6 +3,7 @@ package io.sealift.cli.command.image;
 import io.sealift.api.FollowApi;
 import io.sealift.api.FollowApi.HostReport;
 import io.sealift.api.Remedy;
+import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
@@ -21,6 +22,7 @@ import io.sealift.client.follow.RootPaths;
 import io.sealift.client.follow.SeenDecisions;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.site.Sites;
 import io.sealift.file.Directories;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -75,7 +77,7 @@ public final class ImageFollow extends ClientCommand {
   @Option(
       names = "--host",
       paramLabel = "HOST",
-      description = "With --stop and --region: only forget the reports of this host.")
+      description = "With --stop: only forget the reports of this host.")
   private @Nullable String host;
 
   @Override
@@ -105,22 +107,26 @@ public final class ImageFollow extends ClientCommand {
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (host != null) {
+      if (!options.namesRegion()) {
+        options.assumeRegion(new FollowedName(client, image).regionOf(host));
+      }
       var gone = new FollowApi.HostRemoval(image, options.region(), host, Optional.empty());
       printout.result(client.call(FollowApi.REMOVE_HOST, gone));
       printout.line("forgot %s in %s for %s".formatted(host, gone.region(), image));
     } else if (stop) {
-      stop(client, toStop());
+      stop(client, toStop(client));
     } else {
-      follow(client, toFollow());
+      follow(client, toFollow(client));
     }
   }
 
   /** A command for a timer's entry changes only the options that it names. */
-  private FollowEntry toFollow() throws IOException, CommandFailure {
+  private FollowEntry toFollow(ApiClient client)
+      throws IOException, InterruptedException, CommandFailure {
     Optional<FollowEntry> saved =
         options.namesPlace() ? Optional.empty() : withTimer().map(Saved::entry);
     if (saved.isEmpty()) {
-      FollowEntry typed = options.entry(image, environment());
+      FollowEntry typed = typed(client);
       saved =
           timers()
               .map(Saved::entry)
@@ -139,6 +145,22 @@ public final class ImageFollow extends ClientCommand {
               + " timer");
     }
     return entry;
+  }
+
+  /** A repeated command keeps the region of its timer. */
+  private FollowEntry typed(ApiClient client)
+      throws IOException, InterruptedException, CommandFailure {
+    String name = options.check(image);
+    if (!options.namesRegion()) {
+      Optional<FollowEntry> old =
+          timers()
+              .map(Saved::entry)
+              .filter(it -> it.name().equals(name) && options.match(it))
+              .findAny();
+      options.assumeRegion(
+          old.isPresent() ? old.get().region().value() : Regions.ofHost(hostSites(client)));
+    }
+    return options.entry(image, environment());
   }
 
   private static Stream<Saved> timers() throws IOException {
@@ -164,7 +186,12 @@ public final class ImageFollow extends ClientCommand {
     }
     createCache(programs.directory());
     FollowCache cache = new FollowCache(programs.directory(), entry);
-    var region = new FollowedRegion(cache, hostSites(client), this::progress, notes());
+    Sites sites = hostSites(client);
+    if (!once && !FollowTimers.has(entry)) {
+      new FollowedName(client, entry.image())
+          .awaitFirstCopy(sites, entry.region(), platform, notes());
+    }
+    var region = new FollowedRegion(cache, sites, this::progress, notes());
     HostReport report;
     try (FileChannel unusedLock = lock(entry, programs)) {
       report =
@@ -286,12 +313,12 @@ public final class ImageFollow extends ClientCommand {
   }
 
   /** Finds an entry with a timer, or else one that {@code --once} has used with these options. */
-  private Saved toStop() throws IOException, CommandFailure {
+  private Saved toStop(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     Optional<Saved> saved = withTimer();
     if (saved.isPresent()) {
       return saved.get();
-    } else if (options.describeAnEntry()) {
-      FollowEntry entry = options.entry(image, environment());
+    } else if (options.namesPlace()) {
+      FollowEntry entry = typed(client);
       if (!FollowTimers.has(entry) && Files.isDirectory(directoryOf(entry))) {
         return new Saved(entry, directoryOf(entry).toString());
       }

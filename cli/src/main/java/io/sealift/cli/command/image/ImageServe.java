@@ -54,7 +54,7 @@ public final class ImageServe extends ClientCommand implements UsageAdvice {
   @Option(
       names = {"-r", "--region"},
       paramLabel = "REGION",
-      description = "The region to read from. Needed if you can use several.")
+      description = "The region to read from; by default that of your access key or this machine.")
   private @Nullable String region;
 
   @Option(
@@ -151,12 +151,18 @@ public final class ImageServe extends ClientCommand implements UsageAdvice {
 
   /** Refuses at once if the server could answer no request. */
   private Choice choose(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    String where = Regions.choose(client, Optional.ofNullable(region));
     if (name == null) {
+      String where = Regions.choose(client, Optional.ofNullable(region));
       Regions.requireInScope(client, where);
       return new Choice(where, Optional.empty());
     }
-    return new Choice(where, Optional.of(ReadableImage.image(client, name, Optional.of(where))));
+    if (region != null) {
+      Regions.requireKnown(client, region);
+    }
+    ImageFound found =
+        ReadableImage.image(
+            client, name, Regions.forReading(client, Optional.ofNullable(region), name));
+    return new Choice(found.image().region().value(), Optional.of(found));
   }
 
   /**

@@ -11,8 +11,10 @@ import io.sealift.cli.command.Operations;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.site.OwnRegion;
 import io.sealift.model.ImageId;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,7 +30,16 @@ public final class ImageVerify extends ClientCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     ImageFound named = image.image(client);
     noteVersion(named);
-    ImageJson found = named.image();
+    // No block leaves the region, and the result names it. So any copy may stand in for the own
+    // one.
+    List<ImageJson> copies = image.region().isPresent() ? List.of() : named.copies();
+    Optional<String> own =
+        OwnRegion.among(copies.stream().map(copy -> copy.region().value()).toList(), client);
+    ImageJson found =
+        copies.stream()
+            .filter(copy -> own.equals(Optional.of(copy.region().value())))
+            .findFirst()
+            .orElse(named.image());
     if (found.status().is(ImageStatus.UNREACHABLE)) {
       found.statusReason().ifPresent(this::note);
     }

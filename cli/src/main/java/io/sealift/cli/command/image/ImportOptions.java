@@ -35,7 +35,7 @@ final class ImportOptions {
   @Option(
       names = {"-r", "--region"},
       paramLabel = "REGION",
-      description = "Region to import into; not needed if there is only one.")
+      description = "Region to import into; by default that of the last import, or your own.")
   private @Nullable String region;
 
   @Option(
@@ -87,18 +87,22 @@ final class ImportOptions {
           "--name: is needed with "
               + (file instanceof DiskInput.FromFile ? "standard input" : "this URL"));
     }
-    String chosen = Regions.choose(client, Optional.ofNullable(region));
-    KeyChoice choice = key == null ? KeyChoice.NONE : KeyChoice.of(client, chosen, key);
     Optional<Matcher> numbered =
         Optional.ofNullable(name).map(WITH_VERSION::matcher).filter(Matcher::matches);
+    String image =
+        name == null
+            ? nameOf(file.fileName().orElseThrow())
+            : numbered.map(parts -> parts.group(1)).orElse(name);
+    String chosen =
+        numbered.isPresent()
+            ? Regions.choose(client, Optional.ofNullable(region))
+            : Regions.forNewVersion(client, Optional.ofNullable(region), image);
+    KeyChoice choice = key == null ? KeyChoice.NONE : KeyChoice.of(client, chosen, key);
     return machine
         .addTo(ImportRequestBuilder.builder())
         .requestToken("import-" + UUID.randomUUID())
         .region(chosen)
-        .name(
-            name == null
-                ? nameOf(file.fileName().orElseThrow())
-                : numbered.map(parts -> parts.group(1)).orElse(name))
+        .name(image)
         .version(numbered.map(parts -> Integer.valueOf(parts.group(2))))
         .disks(List.of())
         .description(labels.description())

@@ -35,7 +35,7 @@ public final class KeyCreate extends ClientCommand {
   @Option(
       names = {"-r", "--region"},
       paramLabel = "REGION",
-      description = "Region of the key; not needed if there is only one.")
+      description = "Region of the key; by default the only one, or this machine's.")
   private @Nullable String region;
 
   @Option(

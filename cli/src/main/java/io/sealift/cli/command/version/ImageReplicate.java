@@ -68,6 +68,20 @@ public final class ImageReplicate extends ClientCommand {
   private @Nullable List<String> targets;
 
   @Option(
+      names = "--add",
+      split = ",",
+      paramLabel = "REGION[=KEY]",
+      description = "Add these regions, or change their keys. All others stay.")
+  private @Nullable List<String> added;
+
+  @Option(
+      names = "--remove",
+      split = ",",
+      paramLabel = "REGION",
+      description = "Take these regions out, also out of all. They get no new copies.")
+  private @Nullable List<String> removed;
+
+  @Option(
       names = "--optional",
       split = ",",
       paramLabel = "REGION",
@@ -153,7 +167,16 @@ public final class ImageReplicate extends ClientCommand {
     boolean changes =
         noOptional
             || Stream.of(
-                    targets, optional, keep, maxWaitSeconds, graceSeconds, manual, transfer, trust)
+                    targets,
+                    added,
+                    removed,
+                    optional,
+                    keep,
+                    maxWaitSeconds,
+                    graceSeconds,
+                    manual,
+                    transfer,
+                    trust)
                 .anyMatch(Objects::nonNull);
     if (stop && (dryRun || changes)) {
       throw CommandFailure.usage("--stop: takes no other option");
@@ -170,7 +193,7 @@ public final class ImageReplicate extends ClientCommand {
     // Without an option, the command only shows the rule.
     RuleChange change = change(client, dryRun || !changes);
     List<RegionId> before =
-        targets == null
+        targets == null && removed == null
             ? List.of()
             : NameLookup.find(client, name, 1).map(ImageReplicate::ruleRegions).orElse(List.of());
     ReplicationPlan plan = client.call(VersionApi.REPLICATE_NAME, change);
@@ -189,6 +212,9 @@ public final class ImageReplicate extends ClientCommand {
                         + (dryRun
                             ? " would leave the rule"
                             : " is no longer in the rule, and gets no new copies")));
+    if (removed != null && !after.containsAll(before)) {
+      note("images there stay; --keep still deletes old versions, but never a region's newest");
+    }
     if (targets != null
         && targets.stream()
             .anyMatch(
@@ -211,6 +237,9 @@ public final class ImageReplicate extends ClientCommand {
 
   private RuleChange change(ApiClient client, boolean changesNothing)
       throws IOException, InterruptedException, CommandFailure {
+    if (added != null && RegionAndKey.allIn(added).isPresent()) {
+      throw CommandFailure.usage("--add: takes single regions; for all, use --to all");
+    }
     if (optional != null && noOptional) {
       throw CommandFailure.usage("--optional and --no-optional: use only one of them");
     }
@@ -233,7 +262,9 @@ public final class ImageReplicate extends ClientCommand {
         Optional.ofNullable(manual),
         Optional.ofNullable(transfer).map(Transfer::word),
         Optional.of(changesNothing),
-        trust == null ? Optional.empty() : Optional.of(keys(trust)));
+        trust == null ? Optional.empty() : Optional.of(keys(trust)),
+        added == null ? Optional.empty() : Optional.of(targets(client, added)),
+        Optional.ofNullable(removed));
   }
 
   private static List<String> keys(String file) throws IOException, CommandFailure {

@@ -290,7 +290,10 @@ final class NameTable {
   }
 
   private static String rule(NameJson.Rule rule) {
-    List<String> regions = new ArrayList<>(rule.allRegions() ? List.of("all regions") : List.of());
+    String except =
+        rule.excluded().map(some -> " (except %s)".formatted(Wording.list(some))).orElse("");
+    List<String> regions =
+        new ArrayList<>(rule.allRegions() ? List.of("all regions" + except) : List.of());
     for (RuleRegion region : rule.regions()) {
       if (!rule.allRegions() || region.optional() || region.keyId().isPresent()) {
         regions.add(

@@ -9,6 +9,7 @@ import io.sealift.api.VersionJson;
 import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
@@ -88,6 +89,14 @@ public class VersionAction extends ClientCommand {
                 NameTable.latest(named)));
     if (outcome.equals("withdrawn")) {
       adviseAfterWithdrawal(named, image);
+    } else if (route.equals(VersionApi.RELEASE_VERSION) && !isOnlyAllowed) {
+      named.versions().stream()
+          .filter(each -> each.version() == image.version() && !each.waitsFor().isEmpty())
+          .forEach(
+              each ->
+                  note(
+                      "not yet in %s; hosts there keep their version until it arrives"
+                          .formatted(Wording.list(each.waitsFor()))));
     }
   }
 

@@ -5,7 +5,6 @@ import io.sealift.api.ImageJson;
 import io.sealift.api.Open;
 import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.argument.ObjectArgument;
-import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.argument.TrustOption;
@@ -135,10 +134,10 @@ public final class DiskCreate extends ClientCommand {
   /** The disk depends on its region's key for its whole life, so the region is never guessed. */
   private ImageFound find(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
-    Optional<String> region =
-        ObjectFinder.Kind.IMAGE.isWholeId(source.name())
-            ? source.region()
-            : Optional.of(Regions.choose(client, source.region()));
+    if (source.region().isPresent()) {
+      Regions.requireKnown(client, source.region().get());
+    }
+    Optional<String> region = Regions.forReading(client, source.region(), source.name());
     ImageFound found = ReadableImage.image(client, source.name(), region);
     ImageJson image = found.image();
     if (image.disks().isEmpty()) {

@@ -209,6 +209,9 @@ public record NamesResource(NameReader names) {
   private RouteHandler changeVersion(VersionAction action) {
     return call -> {
       VersionChange body = call.body(VersionChange.class);
+      if (body.force().orElse(false)) {
+        call.audit().sets("force", "on");
+      }
       audit(call, body.image(), NamesResource::named);
       return call.send(
           new NameCommand.ChangeVersion(body.image(), action, body.force().orElse(false)),

@@ -119,7 +119,8 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
         .forEach(version -> ledger().move(version, Status.SKIPPED));
   }
 
-  public void release(Version version) {
+  /** With force, it does not wait for regions that lack the version. All other checks stay. */
+  public void release(Version version, boolean force) {
     boolean isUnsigned = !version.has(Status.RELEASED) && named.lacksSignature(version);
     if ((isUnsigned || !named.isFinished(version)) && version.has(Status.WITHDRAWN)) {
       endWithdrawal(version.number());
@@ -139,16 +140,18 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
     }
     if (named.rule().isPresent() && version.number() > latest()) {
       requireConfirmed();
-      if (!named.isComplete(version.id(), required())) {
-        String lacking =
-            named.lacking(version.id(), required()).stream()
-                .map(RegionId::value)
-                .collect(Collectors.joining(","));
-        throw lacking.isEmpty()
-            ? RefusedException.conflict(FIELD, "no region has a usable copy of " + version.id())
-            : RefusedException.conflict(
-                    FIELD, "%s is not available in %s".formatted(version.id(), lacking))
-                .remedy("wait, or run", "image copy", version.id(), "--to", lacking);
+      if (!named.isComplete(version.id(), List.of())) {
+        throw RefusedException.conflict(FIELD, "no region has a usable copy of " + version.id());
+      }
+      List<RegionId> lacking = named.lacking(version.id(), required());
+      if (lacking.stream().anyMatch(region -> Restore.holds(state(), region))) {
+        throw unconfirmed();
+      }
+      if (!lacking.isEmpty() && !force) {
+        String regions = lacking.stream().map(RegionId::value).collect(Collectors.joining(","));
+        throw RefusedException.conflict(
+                FIELD, "%s is not available in %s".formatted(version.id(), regions))
+            .remedy("to release it anyway", "image release", version.id(), "--force");
       }
     }
     endWithdrawal(version.number());
@@ -187,9 +190,13 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
 
   void requireConfirmed() {
     if (HeldName.isHeld(state(), named.id())) {
-      throw RefusedException.conflict(FIELD, "releases wait for the confirmation of a restore")
-          .remedy("to confirm it", "confirm-restore");
+      throw unconfirmed();
     }
+  }
+
+  private static RefusedException unconfirmed() {
+    return RefusedException.conflict(FIELD, "releases wait for the confirmation of a restore")
+        .remedy("to confirm it", "confirm-restore");
   }
 
   void rollBack(Version version, boolean force) {

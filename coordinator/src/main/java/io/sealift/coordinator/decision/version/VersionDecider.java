@@ -174,7 +174,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
       case ROLLBACK -> releases.rollBack(version, change.force());
       case WITHDRAW -> releases.withdraw(version, change.force());
       case RELEASE -> {
-        releases.release(version);
+        releases.release(version, change.force());
         // A user vouches for the version, whichever key has imported it.
         Version released = Version.of(state(), version.id());
         released.importer().ifPresent(key -> changes().ensure(released.withTrust(true)));

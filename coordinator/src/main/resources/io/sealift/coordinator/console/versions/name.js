@@ -96,12 +96,12 @@ function Rule({ named, act }) {
     ${rule ? html`<${RuleFacts} ...${rule} />` : html`<p class="soft">${t('rule.none')}</p>`}</section>`;
 }
 
-function RuleFacts({ allRegions, regions, keep, keepIn = {}, graceSeconds, maxWaitSeconds, manual, transfer, trust }) {
+function RuleFacts({ allRegions, excluded, regions, keep, keepIn = {}, graceSeconds, maxWaitSeconds, manual, transfer, trust }) {
   const notes = ({ region, keyName, optional, leftOut }) => [keyName !== 'default' && `${t('key')}: ${keyText(keyName)}`, optional && t('rule.optional'),
     region in keepIn && t('rule.keeps', { n: keepIn[region] }), leftOut && t('rule.absent')].filter(Boolean).join(', ');
   const listed = regions.filter((each) => !allRegions || notes(each));
   return html`<dl class="facts">
-    <div class="broad"><dt>${t('nav.regions')}</dt><dd><ul class="tags">${allRegions && html`<li>${t('region.all')}</li>`}
+    <div class="broad"><dt>${t('nav.regions')}</dt><dd><ul class="tags">${allRegions && html`<li>${excluded ? t('rule.except', { regions: excluded.join(', ') }) : t('region.all')}</li>`}
       ${listed.map((each) => html`<li key=${each.region}>${each.region} ${notes(each) && html`<span class="soft">(${notes(each)})</span>`}</li>`)}</ul></dd></div>
     <div><dt>${t('rule.keep')}</dt><dd>${keep ?? t('rule.keep.all')}</dd></div>
     ${(keep || Object.keys(keepIn).length > 0) && html`<div><dt>${t('rule.others')}</dt><dd>${graceSeconds > 0 ? t('rule.others.after', { time: duration(graceSeconds) }) : t('rule.others.now')}</dd></div>`}

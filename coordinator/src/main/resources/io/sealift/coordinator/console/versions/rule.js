@@ -20,6 +20,7 @@ function wishOf({ rule, versions }, keys) {
   const targets = rule ? rule.regions : versions[0].regions.map((copy) => ({ region: copy.region, keyId: keyOf(copy) }));
   return {
     all: Boolean(rule?.allRegions),
+    excluded: rule?.excluded ?? [],
     regions: targets.map(({ region }) => region),
     optional: targets.filter(({ optional }) => optional).map(({ region }) => region),
     keys: Object.fromEntries(targets.map(({ region, keyId }) => [region, keyId || ''])),
@@ -36,13 +37,16 @@ function wishOf({ rule, versions }, keys) {
 
 const deletes = (wish) => wish.keep !== '' || Object.keys(wish.keepIn).length > 0;
 
-const chosenOf = (wish, regions) => regions.filter((region) => wish.all || wish.regions.includes(region));
+const covers = (wish, region) => (wish.all ? !wish.excluded.includes(region) : wish.regions.includes(region));
+
+const chosenOf = (wish, regions) => regions.filter((region) => covers(wish, region));
 
 /** A region keeps the key of the present rule unless the request names one. */
 function placesOf(wish, regions, rule) {
   const keyOf = (region) => wish.keys[region] || (rule?.regions.some((each) => each.region === region && each.keyId) ? 'default' : undefined);
   return {
     allRegions: wish.all,
+    ...(wish.all && wish.excluded.length > 0 && { remove: wish.excluded }),
     targets: chosenOf(wish, regions).filter((region) => !wish.all || keyOf(region)).map((region) => ({ region, keyId: keyOf(region) })),
   };
 }
@@ -132,10 +136,11 @@ const ownNumbers = (keepIn) => someOf(Object.entries(keepIn).map(([region, keep]
 const toggled = (all, one) => (all.includes(one) ? all.filter((each) => each !== one) : [...all, one]);
 
 function Target({ region, wish, keys, onWish }) {
-  const isChosen = wish.all || wish.regions.includes(region);
+  const isChosen = covers(wish, region);
+  const list = wish.all ? 'excluded' : 'regions';
   const key = wish.keys[region] || '';
   return html`<div class="target" data-target=${region}>
-    <label><input type="checkbox" checked=${isChosen} disabled=${wish.all} onChange=${() => onWish({ regions: toggled(wish.regions, region) })} /> <span>${region}</span></label>
+    <label><input type="checkbox" checked=${isChosen} onChange=${() => onWish({ [list]: toggled(wish[list], region) })} /> <span>${region}</span></label>
     ${isChosen && html`<label class="check row"><input type="checkbox" aria-label=${t('rule.optional.of', { region })} checked=${wish.optional.includes(region)}
         onChange=${() => onWish({ optional: toggled(wish.optional, region) })} /> ${t('rule.optional')}</label>
       <select id=${'rule-key-' + region} aria-label=${t('copy.key', { region })} value=${key} onChange=${(e) => onWish({ keys: { ...wish.keys, [region]: e.target.value } })}>

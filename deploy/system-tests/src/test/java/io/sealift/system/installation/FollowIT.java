@@ -120,7 +120,7 @@ class FollowIT {
   }
 
   private static String follow(HostPlatform platform) {
-    return "sealift image follow web --region north --into " + platform.into;
+    return "sealift image follow web --into " + platform.into;
   }
 
   private void assertHas(HostPlatform platform, int version, int templates) {

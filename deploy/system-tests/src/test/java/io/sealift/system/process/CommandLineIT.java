@@ -92,7 +92,15 @@ class CommandLineIT {
     String key = SshKeygen.createKey(work.resolve("key")).toString();
     terminal.run("image", "sign", version, packed.toString(), "--sign", key).succeeded();
     terminal
-        .run("image", "export", version, "-o", work + "/signed.raw", "--trust", key + ".pub")
+        .run(
+            "image",
+            "export",
+            version,
+            "--region=north",
+            "-o",
+            work + "/signed.raw",
+            "--trust",
+            key + ".pub")
         .succeeded();
   }
 

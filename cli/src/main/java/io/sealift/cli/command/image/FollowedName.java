@@ -1,0 +1,109 @@
+package io.sealift.cli.command.image;
+
+import io.sealift.api.ImageName;
+import io.sealift.api.NameJson;
+import io.sealift.api.RegionApi;
+import io.sealift.api.VersionJson;
+import io.sealift.api.VersionJson.VersionCopy;
+import io.sealift.api.VersionJson.VersionState;
+import io.sealift.cli.argument.Regions;
+import io.sealift.cli.command.version.NameLookup;
+import io.sealift.client.ApiClient;
+import io.sealift.client.RestFailure;
+import io.sealift.client.follow.Platform;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.Notes;
+import io.sealift.client.site.SiteCatalog;
+import io.sealift.client.site.Sites;
+import io.sealift.model.RegionId;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The head office's view of a name that hosts follow.
+ *
+ * @param image as {@code web} or {@code ACCOUNT/web}
+ */
+record FollowedName(ApiClient client, String image) {
+
+  /** Returns the region from which a host has reported. */
+  String regionOf(String host) throws IOException, InterruptedException, CommandFailure {
+    List<String> regions =
+        find().flatMap(NameJson::hosts).orElse(List.of()).stream()
+            .filter(each -> each.host().equals(host))
+            .map(each -> each.region().value())
+            .toList();
+    return regions.isEmpty() ? Regions.choose(client, Optional.empty()) : Regions.only(regions);
+  }
+
+  private Optional<NameJson> find() throws IOException, InterruptedException {
+    return image.contains("/") ? Optional.empty() : NameLookup.find(client, image, 1);
+  }
+
+  /**
+   * Waits if a new site has no version yet, and the latest is on its way. In all other cases, the
+   * pass says what is wrong.
+   */
+  void awaitFirstCopy(Sites sites, RegionId region, Platform platform, Notes notes)
+      throws IOException, InterruptedException, CommandFailure {
+    try {
+      if (isServed(sites, region) || sites.atOffice(this::find).isEmpty()) {
+        return;
+      }
+    } catch (IOException e) {
+      return;
+    }
+    // A mistake in the options must not show only after hours.
+    platform.check();
+    await(region, notes);
+    // The coordinator answers this when the site knows of its new image.
+    var unused = client.call(RegionApi.LIST_SITES);
+  }
+
+  private boolean isServed(Sites sites, RegionId region) throws IOException, InterruptedException {
+    Optional<String> name = ImageName.parse(image).map(ImageName::name);
+    SiteCatalog catalog = sites.askOnlySite(region.value(), site -> site.list(name));
+    try {
+      return catalog.find(image).history().isPresent();
+    } catch (RestFailure e) {
+      return false;
+    }
+  }
+
+  /** Returns when the region has a released version, or none is on its way. */
+  void await(RegionId region, Notes notes)
+      throws IOException, InterruptedException, CommandFailure {
+    String said = "";
+    for (Retries retries = new Retries(Backoff.CONNECTION); ; retries.pause()) {
+      List<VersionJson> released =
+          find().map(NameJson::versions).orElse(List.of()).stream()
+              .filter(version -> version.state().is(VersionState.RELEASED))
+              .toList();
+      List<VersionCopy> copies =
+          released.stream()
+              .flatMap(version -> version.regions().stream())
+              .filter(copy -> copy.region().equals(region))
+              .toList();
+      if (copies.isEmpty() || copies.stream().anyMatch(copy -> copy.bytesTotal().isPresent())) {
+        return;
+      }
+      VersionCopy copy = copies.get(0);
+      String reason =
+          copy.reason()
+              .map(why -> ": " + why)
+              .orElse(": %d %%".formatted(copy.progress() / 10 * 10));
+      if (copy.remedy().isPresent()) {
+        throw CommandFailure.failed("%s does not reach %s%s".formatted(image, region, reason))
+            .with(copy.remedy().get());
+      }
+      String line = "waiting for %s to arrive in %s%s".formatted(image, region, reason);
+      if (!line.equals(said)) {
+        notes.accept(line);
+      }
+      said = line;
+    }
+  }
+}

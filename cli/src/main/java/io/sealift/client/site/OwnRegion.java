@@ -1,0 +1,47 @@
+package io.sealift.client.site;
+
+import java.security.cert.X509Certificate;
+import io.sealift.client.ApiClient;
+import io.sealift.tls.Pem;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+
+/** The region where a command runs. Finding it needs no coordinator. */
+public final class OwnRegion {
+  private static final Path PACKAGE_SETTINGS = Path.of("/etc/sealift");
+
+  private OwnRegion() {}
+
+  /** Returns the only region that the access key can use, or else that of this machine's agent. */
+  public static Optional<String> among(List<String> usable, ApiClient client) {
+    if (usable.size() == 1) { return Optional.of(usable.get(0)); }
+try {
+List<X509Certificate> trusted = client.authorities().isPresent() ? Pem.certificates(client.authorities().get()) : List.of();
+return ofAgent(PACKAGE_SETTINGS, trusted).filter(usable::contains);
+} catch (IOException e) { return Optional.empty(); }
+  }
+
+  /**
+   * Two clusters can have regions of the same name, so the agent must have the login's authority.
+   */
+  static Optional<String> ofAgent(Path settings, List<X509Certificate> trusted) {
+    Path authorities = settings.resolve("tls/agent/ca.pem");
+    try (Reader text = Files.newBufferedReader(settings.resolve("region-agent.properties"))) {
+      Properties agent = new Properties();
+      agent.load(text);
+      return Files.isRegularFile(authorities)
+              && !Collections.disjoint(Pem.certificates(authorities), trusted)
+          ? Optional.ofNullable(agent.getProperty("agent.region")).map(String::strip)
+          : Optional.empty();
+    } catch (IOException | IllegalArgumentException e) {
+      // The machine has no agent, or this user cannot read its settings.
+      return Optional.empty();
+    }
+  }
+}
