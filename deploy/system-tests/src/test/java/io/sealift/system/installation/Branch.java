@@ -16,7 +16,7 @@ import org.assertj.core.api.InstanceOfAssertFactories;
 
 /**
  * The steps of an outage at the site {@code shop}, whose machine is also its hypervisor. It has a
- * login with the key in {@code /mnt/host.env}. QEMU emulates the processor.
+ * login with the key in {@code /mnt/host.login}. QEMU emulates the processor.
  */
 final class Branch {
   private static final Path START_A_VM = Path.of("../../docs/guides/start-a-vm.md");
@@ -61,7 +61,7 @@ final class Branch {
 
   static void serveImages(Machine shop) {
     shop.run(
-        "echo SEALIFT_LOGIN=$(cat /mnt/host.env) >>/etc/sealift/serve.env",
+        "echo SEALIFT_LOGIN=$(cat /mnt/host.login) >>/etc/sealift/serve.env",
         "systemctl enable --now " + SERVE);
   }
 
@@ -160,7 +160,7 @@ final class Branch {
   }
 
   void disableTheKeyOfTheHost() {
-    assertThat(office.run("sealift account key-disable administrator " + keyIn("/mnt/host.env")))
+    assertThat(office.run("sealift account key-disable administrator " + keyIn("/mnt/host.login")))
         .contains("site shop may still accept access key");
     awaitWarning();
     shop.run(CLOCK, DISK_KEY);

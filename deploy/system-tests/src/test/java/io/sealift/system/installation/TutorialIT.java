@@ -33,7 +33,8 @@ class TutorialIT {
   private static final Path BACKUP_PAGE = Path.of("../../docs/guides/backup.md");
   private static final List<String> BOTH = List.of("north.example", "south.example");
   private static final String CLOSED = "shop.example";
-  private static final String KEY = "/mnt/recovery.key";
+  private static final String ONLY_READS = "sealift (status|image list).*";
+private static final String KEY = "/mnt/recovery.key";
 
   private final Map<String, Machine> machines = new TreeMap<>();
   private Optional<Lab> lab = Optional.empty();
@@ -60,16 +61,22 @@ class TutorialIT {
             "dd if=/dev/urandom of=/mnt/web.raw bs=1M count=1 conv=notrunc",
             "qemu-img convert -O qcow2 /mnt/web.raw web-2.qcow2",
             "systemd-run python3 /mnt/chat"));
-    run(
-        "south.example",
-        List.of("install /mnt/qm /usr/bin", "ln -s qm /usr/bin/pvesh", "qm imitate cluster"));
+    run(CLOSED, List.of("install /mnt/qm /usr/bin", "ln -s qm /usr/bin/pvesh", "qm imitate cluster"));
 
     List<PageCommands.Typed> tutorial =
         PageCommands.blocks(PAGE).stream().flatMap(block -> block.typed().stream()).toList();
-    assertThat(tutorial).hasSizeGreaterThan(20);
-    tutorial.forEach(this::type);
-    run(
-        "south.example",
+    assertThat(tutorial)
+        .map(PageCommands.Typed::command)
+        .noneMatch(command -> command.startsWith("scp"))
+        .filteredOn(command -> !command.matches(ONLY_READS))
+        .hasSizeBetween(10, 15);
+    for (PageCommands.Typed typed : tutorial) {
+      if (typed.command().matches(ONLY_READS)) {
+        awaitTheTemplate();
+      }
+      type(typed);
+    }
+    run(CLOSED,
         List.of("qemu-img compare $(ls -S /var/lib/imitated-pve/*/base-* | head -1) /mnt/web.raw"));
     Machine.await()
         .untilAsserted(
@@ -79,16 +86,20 @@ class TutorialIT {
                     List.of("grep 'has released administrator/web:2' /mnt/chat.log")));
     // No timer may run between two steps of the tests.
     machines.values().forEach(machine -> machine.run("systemctl stop 'sealift-*.timer'"));
-    logInAtTheShop();
   }
 
+  /** Runs the timer's service, so that the test need not wait five minutes. */
+  private void awaitTheTemplate() {
+    Machine.await().untilAsserted(() -> {
+      machine(CLOSED).run("systemctl start sealift-follow@web-proxmox");
+      machine("north.example").run("sealift image list web | grep 'is on 1 of 1 host'");
+    });
+  }
+
+  /** Logs in as a further hypervisor does. {@code sealift-serve} takes the same login. */
   private void logInAtTheShop() {
-    run(
-        "north.example",
-        List.of("sealift account key-create administrator --allow pull --region shop"));
-    run(
-        CLOSED,
-        List.of("sealift login https://north.example:8080 --ca /etc/sealift/tls/agent/ca.pem"));
+    machine("north.example").run("sealift account key-create administrator --allow pull --region shop >/mnt/host.login");
+    machine(CLOSED).run("sealift login </mnt/host.login");
   }
 
   @AfterAll
@@ -112,7 +123,7 @@ class TutorialIT {
     run(
         CLOSED,
         List.of(
-            "sealift image export web --region shop --output web.raw", "cmp web.raw /mnt/web.raw"));
+            "sealift image export web --output web.raw", "cmp web.raw /mnt/web.raw"));
   }
 
   @Test
@@ -149,6 +160,7 @@ class TutorialIT {
   @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aBranchBootsItsVmsWithoutTheHeadOfficeAndThenCatchesUp() throws IOException {
     Debian.assumeInstalled("cc");
+logInAtTheShop();
     Branch branch = new Branch(machine("north.example"), machine(CLOSED));
     branch.createDisks(Debian.guestDisk());
 
@@ -304,7 +316,7 @@ class TutorialIT {
           shown
               .replaceFirst("--recovery-key \\S+", "--recovery-key - <" + KEY)
               .replaceFirst("^scp (\\S+) \\S+:$", "cp $1 /mnt")
-              .replaceFirst("(?<=restore |import |< )(north.backup|till.raw|pve1.env)", "/mnt/$1");
+              .replaceFirst("(?<=restore |import )(north.backup|till.raw)", "/mnt/$1");
       if (command.startsWith("sealift server init")) {
         typed.add("set -o pipefail; %s | tee %s".formatted(command, KEY));
       } else if (command.startsWith("sealift region add")) {
@@ -312,11 +324,6 @@ class TutorialIT {
       } else if (command.startsWith("sealift join")) {
         typed.add("grep -qx '%s' /mnt/join".formatted(command.replace("…", "[^ ]*")));
         typed.add("$(cat /mnt/join)");
-      } else if (command.startsWith("sealift login") && !command.contains("<")) {
-        // Without a terminal, the command reads the access key from its input.
-        typed.add(command + " </mnt/host.env");
-      } else if (command.startsWith("sealift account key-create") && !command.contains(">")) {
-        typed.add(command + " >/mnt/host.env");
       } else {
         typed.add(command.replace("https://hooks.slack.com", "http://localhost:8099"));
       }
