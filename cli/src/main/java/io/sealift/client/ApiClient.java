@@ -346,8 +346,8 @@ public final class ApiClient {
     }
     if (isUntrusted(e) && !settings.certificates().isEmpty()) {
       return "its certificate is not from the authority in this login; if the cluster has a new"
-                 + " authority or a proxy that ends TLS, get a new login with 'sealift account"
-                 + " key-rotate'";
+          + " authority or a proxy that ends TLS, get a new login with 'sealift account"
+          + " key-rotate'";
     }
     if (isUntrusted(e)) {
       return "its certificate is not trusted; name the cluster's ca.pem with 'sealift login --ca'"

@@ -89,9 +89,13 @@ public final class Regions {
       return named;
     }
     Optional<String> own = OwnRegion.among(usable(client), client);
-if (own.isPresent() && !ObjectFinder.Kind.IMAGE.mayBeginId(image)) { return own; }
-ImageFound found = new ObjectFinder(client).image(image, named);
-if (found.copies().isEmpty()) { return Optional.empty(); }
+    if (own.isPresent() && !ObjectFinder.Kind.IMAGE.mayBeginId(image)) {
+      return own;
+    }
+    ImageFound found = new ObjectFinder(client).image(image, named);
+    if (found.copies().isEmpty()) {
+      return Optional.empty();
+    }
     return own.isPresent()
         ? own
         : Optional.of(only(found.copies().stream().map(copy -> copy.region().value()).toList()));

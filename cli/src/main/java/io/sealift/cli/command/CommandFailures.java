@@ -67,7 +67,7 @@ public final class CommandFailures
     if (refusesLogin(command, List.of(args))) {
       return ExitCode.USAGE.value();
     }
-    
+
     String message = Address.withoutSecrets(message(problem), args);
     print(command.getErr(), message);
     if (command.getCommand() instanceof Subcommand failed) {

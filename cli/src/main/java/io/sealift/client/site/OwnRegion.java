@@ -1,12 +1,12 @@
 package io.sealift.client.site;
 
-import java.security.cert.X509Certificate;
 import io.sealift.client.ApiClient;
 import io.sealift.tls.Pem;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -20,11 +20,15 @@ public final class OwnRegion {
 
   /** Returns the only region that the access key can use, or else that of this machine's agent. */
   public static Optional<String> among(List<String> usable, ApiClient client) {
-    if (usable.size() == 1) { return Optional.of(usable.get(0)); }
-try {
-List<X509Certificate> trusted = client.authorities().isPresent() ? Pem.certificates(client.authorities().get()) : List.of();
-return ofAgent(PACKAGE_SETTINGS, trusted).filter(usable::contains);
-} catch (IOException e) { return Optional.empty(); }
+    if (usable.size() == 1) {
+      return Optional.of(usable.get(0));
+    }
+    try {
+      List<X509Certificate> trusted = client.settings().trusted();
+      return ofAgent(PACKAGE_SETTINGS, trusted).filter(usable::contains);
+    } catch (IOException e) {
+      return Optional.empty();
+    }
   }
 
   /**

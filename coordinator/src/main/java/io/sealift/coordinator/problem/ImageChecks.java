@@ -143,7 +143,8 @@ record ImageChecks(ClusterState state) {
             named.images(first.version()).anyMatch(named::isUsable)
                 ? repair("delete each, or repair it", first)
                 : Remedy.of(
-                    "no region has a usable copy; import its file as %s, or give it up".formatted(first.version()),
+                    "no region has a usable copy; import its file as %s, or give it up"
+                        .formatted(first.version()),
                     "image delete",
                     first.imageId()));
   }

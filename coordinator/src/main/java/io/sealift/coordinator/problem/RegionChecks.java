@@ -84,7 +84,7 @@ record RegionChecks(
                           isBucket
                               ? "Check its S3 server"
                               : "Repair the file system, and mount it writable. If this problem"
-                                    + " stays, restart the agent";
+                                  + " stays, restart the agent";
                       case DENIED -> "Give the agent the right to write there";
                     }));
   }
@@ -129,7 +129,7 @@ record RegionChecks(
     add(ProblemCode.AGENT_CLONED, "%s has a cloned machine")
         .detail(
             ("Two machines run agent %s: the first at %s, and a second at %s, which takes no work."
-                 + " Stop the one that is a clone. If you stop the first, reboot the second.")
+                    + " Stop the one that is a clone. If you stop the first, reboot the second.")
                 .formatted(second.agentId(), second.heldAt().orElseThrow(), second.address()));
   }
 

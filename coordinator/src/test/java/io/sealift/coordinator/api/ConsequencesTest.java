@@ -57,7 +57,8 @@ final class ConsequencesTest extends ProblemsFixture {
             false,
             Map.of(),
             List.of(),
-            List.of()));
+            List.of(),
+            Optional.empty()));
   }
 
   private void offline(RegionId region, RegionId... others) {

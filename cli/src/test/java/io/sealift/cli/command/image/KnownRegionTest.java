@@ -1,6 +1,5 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.coordinator.api.MemoryCoordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,6 +9,7 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.report.Notes;
 import io.sealift.client.site.Sites;
+import io.sealift.coordinator.api.MemoryCoordinator;
 import io.sealift.model.RegionId;
 import io.sealift.signature.AccessKey;
 import java.net.URI;
@@ -27,7 +27,8 @@ final class KnownRegionTest extends WithCoordinator {
         new ClientSettings(URI.create(proxy.endpoint()), key), Duration.ofSeconds(30), line -> {});
   }
 
-  private void useKeyOfWest() { key = MemoryCoordinator.ADMINISTRATOR;
+  private void useKeyOfWest() {
+    key = MemoryCoordinator.ADMINISTRATOR;
     JsonNode created = json("account key-create alice --allow pull --region west");
     key =
         new AccessKey(created.get("accessKeyId").asText(), created.get("accessKeySecret").asText());

@@ -96,8 +96,7 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
     if (Duration.between(deletion, now.plus(Duration.ofDays(days))).abs().toHours() >= 12) {
       throw RefusedException.conflict(
               "days",
-              "the deletion is already scheduled for %s"
-                  .formatted(ReadableTime.utc(deletion)))
+              "the deletion is already scheduled for %s".formatted(ReadableTime.utc(deletion)))
           .remedy(
               "to change that, first run",
               "key cancel-deletion",

@@ -142,7 +142,8 @@ public record KeyReports(DecisionContext context) implements Decider {
                     at ->
                         "and will be lost at %s; to undo this, run sealift key cancel-deletion %s"
                             .formatted(
-                                ReadableTime.utc(at), String.join(
+                                ReadableTime.utc(at),
+                                String.join(
                                     " ", KeyAlias.arguments(state(), key.keyId(), key.region()))))
                 .orElse("until the key is enabled"));
   }

@@ -34,7 +34,7 @@ class TutorialIT {
   private static final List<String> BOTH = List.of("north.example", "south.example");
   private static final String CLOSED = "shop.example";
   private static final String ONLY_READS = "sealift (status|image list).*";
-private static final String KEY = "/mnt/recovery.key";
+  private static final String KEY = "/mnt/recovery.key";
 
   private final Map<String, Machine> machines = new TreeMap<>();
   private Optional<Lab> lab = Optional.empty();
@@ -61,7 +61,9 @@ private static final String KEY = "/mnt/recovery.key";
             "dd if=/dev/urandom of=/mnt/web.raw bs=1M count=1 conv=notrunc",
             "qemu-img convert -O qcow2 /mnt/web.raw web-2.qcow2",
             "systemd-run python3 /mnt/chat"));
-    run(CLOSED, List.of("install /mnt/qm /usr/bin", "ln -s qm /usr/bin/pvesh", "qm imitate cluster"));
+    run(
+        CLOSED,
+        List.of("install /mnt/qm /usr/bin", "ln -s qm /usr/bin/pvesh", "qm imitate cluster"));
 
     List<PageCommands.Typed> tutorial =
         PageCommands.blocks(PAGE).stream().flatMap(block -> block.typed().stream()).toList();
@@ -76,7 +78,8 @@ private static final String KEY = "/mnt/recovery.key";
       }
       type(typed);
     }
-    run(CLOSED,
+    run(
+        CLOSED,
         List.of("qemu-img compare $(ls -S /var/lib/imitated-pve/*/base-* | head -1) /mnt/web.raw"));
     Machine.await()
         .untilAsserted(
@@ -90,15 +93,19 @@ private static final String KEY = "/mnt/recovery.key";
 
   /** Runs the timer's service, so that the test need not wait five minutes. */
   private void awaitTheTemplate() {
-    Machine.await().untilAsserted(() -> {
-      machine(CLOSED).run("systemctl start sealift-follow@web-proxmox");
-      machine("north.example").run("sealift image list web | grep 'is on 1 of 1 host'");
-    });
+    Machine.await()
+        .untilAsserted(
+            () -> {
+              machine(CLOSED).run("systemctl start sealift-follow@web-proxmox");
+              machine("north.example").run("sealift image list web | grep 'is on 1 of 1 host'");
+            });
   }
 
   /** Logs in as a further hypervisor does. {@code sealift-serve} takes the same login. */
   private void logInAtTheShop() {
-    machine("north.example").run("sealift account key-create administrator --allow pull --region shop >/mnt/host.login");
+    machine("north.example")
+        .run(
+            "sealift account key-create administrator --allow pull --region shop >/mnt/host.login");
     machine(CLOSED).run("sealift login </mnt/host.login");
   }
 
@@ -120,10 +127,7 @@ private static final String KEY = "/mnt/recovery.key";
                 + " cannot reach shop at 192.168.8.3:9102'",
             "sealift image copy web --region shop --to north --name back --wait --timeout 8s 2>&1 |"
                 + " grep 192.168.8.3:9102"));
-    run(
-        CLOSED,
-        List.of(
-            "sealift image export web --output web.raw", "cmp web.raw /mnt/web.raw"));
+    run(CLOSED, List.of("sealift image export web --output web.raw", "cmp web.raw /mnt/web.raw"));
   }
 
   @Test
@@ -160,7 +164,7 @@ private static final String KEY = "/mnt/recovery.key";
   @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aBranchBootsItsVmsWithoutTheHeadOfficeAndThenCatchesUp() throws IOException {
     Debian.assumeInstalled("cc");
-logInAtTheShop();
+    logInAtTheShop();
     Branch branch = new Branch(machine("north.example"), machine(CLOSED));
     branch.createDisks(Debian.guestDisk());
 
