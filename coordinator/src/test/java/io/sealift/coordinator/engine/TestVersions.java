@@ -50,8 +50,8 @@ final class TestVersions {
         TestEntities.AT);
   }
 
-  static Map<String, Entity> all() {
-    ReplicationRule rule =
+  private static ReplicationRule rule() {
+return
         new ReplicationRule(
             true,
             List.of(
@@ -66,6 +66,9 @@ final class TestVersions {
             Optional.of(Transfer.COMPACT),
             List.of(new PublisherKey("SHA256:abc", "ssh-ed25519 AAAA", Optional.of("ci@build"))),
             List.of(new RegionId("lab")));
+}
+
+static Map<String, Entity> all() {
     Share share =
         new Share("a1", Share.Subject.of(WEB.version(7)), new AccountId("bold"), TestEntities.AT);
     return Map.of(
@@ -92,7 +95,7 @@ final class TestVersions {
         new NameRecord(
             WEB,
             7,
-            Optional.of(rule),
+            Optional.of(rule()),
             List.of(
                 new NameRecord.Withdrawn(
                     6,
