@@ -92,7 +92,7 @@ record RuleChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, I
   }
 
   private Predicate<Finding> whyLate(VersionId version, RegionId region, RuleCopies copies) {
-    if (copies.absence(region).isPresent()) {
+    if (copies.absence(version, region).isPresent()) {
       return anyOf(route(region).map(hop -> Causes.in(hop, ProblemCode.NO_AGENT)));
     }
     if (copies.switchedOff(region).isPresent()) {

@@ -306,7 +306,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
   /** Returns why the rule has not started a copy. */
   private static Optional<Blocked> waiting(RuleCopies copies, VersionId version, RegionId region) {
     RuleCopies.Step step = copies.step(version, region);
-    Optional<Blocked> absence = copies.absence(region);
+    Optional<Blocked> absence = copies.absence(version, region);
     if (step instanceof Blocked blocked) {
       return absence
           .filter(any -> !blocked.needsUser() && copies.named().in(version, region).isEmpty())

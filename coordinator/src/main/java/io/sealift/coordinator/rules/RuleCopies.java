@@ -107,14 +107,14 @@ public record RuleCopies(
   }
 
   /** Says that a required region or its hub is absent, and what follows for releases. */
-  public Optional<Blocked> absence(RegionId region) {
+  public Optional<Blocked> absence(VersionId version, RegionId region) {
     Optional<RegionId> unjoined = Region.unjoinedOnRouteTo(state(), region);
     if (unjoined.isPresent()) {
       return Optional.of(
           new Blocked(unjoined.get() + " has not joined yet; releases leave it out", false));
     }
     return longestAbsence(region)
-        .map(absence -> new Blocked(words(absence, region) + effect(region), false));
+        .map(absence -> new Blocked(words(absence, region) + effect(version, region), false));
   }
 
   private Optional<RegionAbsence> longestAbsence(RegionId region) {
@@ -128,10 +128,11 @@ public record RuleCopies(
         + " is offline";
   }
 
-  private String effect(RegionId region) {
+  private String effect(VersionId version, RegionId region) {
+    boolean isReleased = named.find(version.number()).filter(named::isReleased).isPresent();
     return rule.leavesOut(state(), region)
         ? "; releases leave it out"
-        : "; releases wait for it"
+        : (isReleased ? "; only later releases wait for it" : "; releases wait for it")
             + waitEnd(region).map(end -> " until " + ReadableTime.utc(end)).orElse("");
   }
 

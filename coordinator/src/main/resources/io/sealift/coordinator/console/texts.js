@@ -122,6 +122,7 @@ const texts = {
   'commands.login': 'On another computer, sign in first:',
   'commands.paste': 'It asks for a login, which an administrator creates with "sealift account key-create".',
   'signin.keyId': 'Access key ID',
+  'signin.login': 'You can also paste a whole login here.',
   'signin.secret': 'Access key secret',
   'signin.hint': 'The secret is sent once to this server. The browser does not store it.',
   'signin.go': 'Sign in',

@@ -9,9 +9,12 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.NameCommand;
 import io.sealift.coordinator.command.NameCommand.VersionAction;
 import io.sealift.coordinator.command.RegionCommand;
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.model.RegionId;
 import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +52,31 @@ class SingleSitesTest {
     assertThat(web.latest()).as("the next one waits again").isEqualTo(2);
     web.recover(WEST);
     assertThat(web.latest()).isEqualTo(3);
+  }
+
+  @Test
+  void aForcedVersionIsNotSaidToWait() {
+    web.stop(WEST);
+    web.imported();
+    web.pass(Duration.ofHours(1));
+    assertThat(whyWestLacks(2)).contains("offline; releases wait for it");
+
+    web.run(FORCE);
+
+    assertThat(whyWestLacks(2)).contains("offline; only later releases wait for it");
+  }
+
+  private String whyWestLacks(int number) {
+    return new RuleCopies(
+            web.versions,
+            rule(),
+            CatalogPolicy.DEFAULTS,
+            any -> true,
+            (from, to) -> false,
+            Instant.EPOCH)
+        .absence(TestName.WEB.version(number), WEST)
+        .orElseThrow()
+        .reason();
   }
 
   @Test

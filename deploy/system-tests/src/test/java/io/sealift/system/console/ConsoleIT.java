@@ -12,6 +12,7 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
+import io.sealift.authority.LoginString;
 import io.sealift.signature.AccessKey;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.cluster.OnSharedCluster;
@@ -66,6 +67,9 @@ class ConsoleIT {
 
     user.signIn(new AccessKey(key.id(), "wrong"));
     assertThat(user.page().getByRole(AriaRole.ALERT)).containsText("not accepted");
+    user.page().locator("#key-id").fill(new LoginString("https://north/", key, List.of()).text());
+    assertThat(user.page().locator("#key-id")).hasValue(key.id());
+    assertThat(user.page().locator("#key-secret")).hasValue(key.secret());
     user.signedIn(key);
     assertThat(user.page().locator("span.who")).containsText(cluster.account());
     assertThat(user.page().context().cookies())
