@@ -64,7 +64,7 @@ public final class SiteApi {
    * @param expiresInSeconds 1 to 3600, which is the default
    * @param keyRing for the machine that uses the token: a backup under a key of its own, in base64
    * @param imagesOf the account whose images the machine's login can pull in the region; by default
-   *     the caller's, and {@code none} for no login
+   *     the region's last choice or else the caller's, and {@code none} for no login
    */
   public record NewJoinToken(
       Optional<Long> expiresInSeconds, Optional<String> keyRing, Optional<String> imagesOf) {

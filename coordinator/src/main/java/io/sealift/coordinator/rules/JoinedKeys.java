@@ -9,6 +9,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
@@ -22,6 +23,18 @@ import java.util.Optional;
  */
 public record JoinedKeys(ClusterState state, RegionId region) {
   private static final String FIELD = "imagesOf";
+
+  /**
+   * Repeats the choice of the region's last token, also for a replaced machine. Our remedies print
+   * a plain {@code region add}, and that must not give a site more than it had.
+   */
+  public Optional<AccountId> defaultAccount(AccountId caller) {
+    return state.find(JoinTokens.class, JoinTokens.KIND + region).stream()
+        .flatMap(all -> all.tokens().stream())
+        .reduce((earlier, later) -> later)
+        .map(JoinTokens.Token::imagesOf)
+        .orElse(Optional.of(caller));
+  }
 
   /** Refuses an account without an enabled key, because a join must not enable it again. */
   Account account(String name) {

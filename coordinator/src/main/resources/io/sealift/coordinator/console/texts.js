@@ -472,7 +472,7 @@ const texts = {
   'join.next': 'Add and show the command',
   'join.images': 'The machine can pull the images of',
   'join.images.hint': 'It gets a login for this account, which works only in this region.',
-  'join.images.own': 'My account',
+  'join.images.own': 'My account (an existing region keeps its choice)',
   'join.images.none': 'No account',
   'join.name': 'Name',
   'join.name.hint': 'Lower-case letters, digits and hyphens. For a further machine, enter an existing region.',

@@ -7,6 +7,7 @@ import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.JoinTokenCommand;
 import io.sealift.coordinator.command.RegionCommand;
+import io.sealift.coordinator.rules.JoinedKeys;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.model.AccountId;
@@ -99,6 +100,33 @@ class JoinedKeysTest {
     join("later", "rotated");
 
     assertThat(enabled()).containsExactly("host", "later");
+  }
+
+  private void replace() {
+    web.cluster.pass(Duration.ofMinutes(5));
+    assertThat(web.administer(new RegionCommand.ReplaceMachine(SOUTH, 1, true, Optional.empty())))
+        .isEmpty();
+  }
+
+  @Test
+  void eachReplacementEndsTheKeysEvenIfNoAgentHasStarted() {
+    for (String key : List.of("first", "thief")) {
+      join(key, "");
+      replace();
+      assertThat(enabled()).isEmpty();
+    }
+  }
+
+  @Test
+  void theLastChoiceIsTheDefaultAlsoAfterAReplacement() {
+    JoinedKeys keys = new JoinedKeys(web.cluster.state, SOUTH);
+    AccountId caller = new AccountId("another");
+    assertThat(keys.defaultAccount(caller)).contains(caller);
+    token("first", Optional.of(OWNER));
+    assertThat(keys.defaultAccount(caller)).contains(Account.FIRST_ADMINISTRATOR);
+    token("second", Optional.empty());
+    replace();
+    assertThat(keys.defaultAccount(caller)).isEmpty();
   }
 
   @Test

@@ -62,7 +62,7 @@ public final class RegionAdd extends ClientCommand {
       paramLabel = "ACCOUNT",
       description =
           "The machine gets a login that can pull this account's images in the region. By default"
-              + " your account; 'none' for no login.")
+              + " the region's last choice, or else your account; 'none' for no login.")
   private @Nullable String imagesOf;
 
   @Mixin private RecoveryKeyOption recoveryKey = new RecoveryKeyOption();
@@ -105,6 +105,11 @@ public final class RegionAdd extends ClientCommand {
       return;
     }
     printCommand(client, id, done);
+    if (exists && imagesOf != null) {
+      note(
+          "Logins from earlier joins work until you disable them. To see them: "
+              + program().command("account list"));
+    }
   }
 
   /** Comes before any change, so a mistyped account adds no region and replaces no machine. */

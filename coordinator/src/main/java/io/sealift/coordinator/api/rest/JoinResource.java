@@ -26,6 +26,7 @@ import io.sealift.coordinator.command.JoinTokenCommand;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.query.RegionViews;
 import io.sealift.coordinator.rules.JoinRules;
+import io.sealift.coordinator.rules.JoinedKeys;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.JoinTokens;
@@ -238,7 +239,8 @@ public record JoinResource(
     Optional<String> imagesOf =
         body.imagesOf().isPresent()
             ? body.imagesOf().filter(name -> !name.equals(NewJoinToken.NO_ACCOUNT))
-            : Optional.of(call.account().value());
+            : call.read(state -> new JoinedKeys(state, region).defaultAccount(call.account()))
+                .map(AccountId::value);
     imagesOf.ifPresent(name -> call.audit().names("accountId", name));
     body.keyRing().ifPresent(ring -> backups.joiningKeys().put(token, ring));
     return call.send(

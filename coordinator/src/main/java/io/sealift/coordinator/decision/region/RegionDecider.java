@@ -126,6 +126,8 @@ public record RegionDecider(DecisionContext context) implements Decider {
         && RegionStore.of(state(), region).isEmpty()
         && (keepsRing || ring.isEmpty())) {
       // A repetition must not lock out a machine that has joined, and is about to start.
+      // Its login ends anyway, because a thief needs no agent to use one.
+      apply(new JoinedKeys(state(), region).disable());
       return new RegionLoss(context)
           .report(
               caller,
