@@ -66,6 +66,16 @@ final class ConsequencesTest extends ProblemsFixture {
     api.cluster.put(new RegionAbsence(region, NOW, Optional.of(NOW), 0));
   }
 
+  private void join(RegionId region) {
+    add(region);
+    api.cluster.put(storeOf(region));
+  }
+
+  private static RegionStore storeOf(RegionId region) {
+    return new RegionStore(
+        region, new StoreId(StoreId.PREFIX + "1"), new ClusterId(ClusterId.PREFIX + "1"), empty());
+  }
+
   private void add(RegionId region) {
     api.cluster.put(new Region(region, 1, Region.Status.ADDED, empty()));
   }
@@ -108,7 +118,7 @@ final class ConsequencesTest extends ProblemsFixture {
 
   @Test
   void anOfflineHubExplainsItsSites() throws Exception {
-    add(FAR);
+    join(FAR);
     api.cluster.put(
         new RegionSettings(
             FAR, Optional.of(WEST), new BandwidthCalendar(empty(), List.of(), "UTC"), empty()));
@@ -119,7 +129,7 @@ final class ConsequencesTest extends ProblemsFixture {
 
   @Test
   void anOfflineSiteHidesNoSecondReason() throws Exception {
-    add(FAR);
+    join(FAR);
     api.cluster.put(
         new RegionSettings(
             FAR, empty(), new BandwidthCalendar(Optional.of(0L), List.of(), "UTC"), empty()));
@@ -131,13 +141,7 @@ final class ConsequencesTest extends ProblemsFixture {
 
   @Test
   void theFirstCauseOfAChainHasAllConsequences() throws Exception {
-    api.cluster.put(
-        new RegionStore(
-                WEST,
-                new StoreId(StoreId.PREFIX + "1"),
-                new ClusterId(ClusterId.PREFIX + "1"),
-                empty())
-            .missing(empty(), NOW));
+    api.cluster.put(storeOf(WEST).missing(empty(), NOW));
     offline(WEST, EAST);
 
     assertThat(listed(ALICE_KEY)).containsExactly("STORE_MISSING west");

@@ -10,6 +10,7 @@ import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.rules.JoinedKeys;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Region;
 import io.sealift.model.AccountId;
 import java.time.Duration;
 import java.time.Instant;
@@ -109,10 +110,13 @@ class JoinedKeysTest {
   }
 
   @Test
-  void eachReplacementEndsTheKeysEvenIfNoAgentHasStarted() {
+  void eachReplacementEndsTheKeysAndCertificatesEvenIfNoAgentHasStarted() {
     for (String key : List.of("first", "thief")) {
       join(key, "");
+      String certified = Region.of(web.cluster.state, SOUTH).orElseThrow().principal();
       replace();
+      assertThat(Region.of(web.cluster.state, SOUTH).orElseThrow().principal())
+          .isNotEqualTo(certified);
       assertThat(enabled()).isEmpty();
     }
   }

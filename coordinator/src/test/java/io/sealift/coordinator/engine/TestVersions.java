@@ -51,24 +51,22 @@ final class TestVersions {
   }
 
   private static ReplicationRule rule() {
-return
-        new ReplicationRule(
-            true,
-            List.of(
-                new ReplicationRule.Target(
-                    TestEntities.SOUTH, KeyReference.of(new KeyId("key-1")))),
-            List.of(TestEntities.SOUTH),
-            Optional.of(3),
-            Map.of(TestEntities.SOUTH, 2),
-            Optional.of(3_600L),
-            86_400,
-            true,
-            Optional.of(Transfer.COMPACT),
-            List.of(new PublisherKey("SHA256:abc", "ssh-ed25519 AAAA", Optional.of("ci@build"))),
-            List.of(new RegionId("lab")));
-}
+    return new ReplicationRule(
+        true,
+        List.of(
+            new ReplicationRule.Target(TestEntities.SOUTH, KeyReference.of(new KeyId("key-1")))),
+        List.of(TestEntities.SOUTH),
+        Optional.of(3),
+        Map.of(TestEntities.SOUTH, 2),
+        Optional.of(3_600L),
+        86_400,
+        true,
+        Optional.of(Transfer.COMPACT),
+        List.of(new PublisherKey("SHA256:abc", "ssh-ed25519 AAAA", Optional.of("ci@build"))),
+        List.of(new RegionId("lab")));
+  }
 
-static Map<String, Entity> all() {
+  static Map<String, Entity> all() {
     Share share =
         new Share("a1", Share.Subject.of(WEB.version(7)), new AccountId("bold"), TestEntities.AT);
     return Map.of(

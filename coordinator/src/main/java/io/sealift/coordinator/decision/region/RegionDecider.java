@@ -125,9 +125,8 @@ public record RegionDecider(DecisionContext context) implements Decider {
     if (record.replacedAt().isPresent()
         && RegionStore.of(state(), region).isEmpty()
         && (keepsRing || ring.isEmpty())) {
-      // A repetition must not lock out a machine that has joined, and is about to start.
-      // Its login ends anyway, because a thief needs no agent to use one.
-      apply(new JoinedKeys(state(), region).disable());
+      // Nothing is left to give up. But a thief may have joined with the last token.
+      endAccess(record, command);
       return new RegionLoss(context)
           .report(
               caller,
@@ -145,10 +144,15 @@ public record RegionDecider(DecisionContext context) implements Decider {
             : new KeyRingReplacement(context).giveUp(caller, region, Operation.Effect.ADD, true);
     Stream.of(RegionStore.KIND, UnknownStore.KIND, UnreadSnapshots.KIND)
         .forEach(kind -> changes().remove(kind + region));
-    apply(new JoinedKeys(state(), region).disable());
-    changes().put(record.replaced(command.generation(), now()));
-    tell("replaced", region);
+    endAccess(record, command);
     return operation;
+  }
+
+  /** Ends the logins and the certificates of all machines that have joined so far. */
+  private void endAccess(Region record, RegionCommand.ReplaceMachine command) {
+    apply(new JoinedKeys(state(), record.region()).disable());
+    changes().put(record.replaced(command.generation(), now()));
+    tell("replaced", record.region());
   }
 
   private void change(RegionId region, RegionChange change) {
