@@ -171,7 +171,7 @@ class SitesTest {
   void aSiteSaysOnceThatItIsAloneAndOnceThatItIsNot() throws Exception {
     assertThat(version("web")).isEqualTo(7);
     assertThat(version("db")).isEqualTo(3);
-    assertThat(notes).singleElement().asString().contains("since 1970-01-01T00:00:00Z");
+    assertThat(notes).singleElement().asString().contains("since 1970-01-01 00:00 UTC");
 
     alone = Optional.empty();
     assertThat(version("web")).isEqualTo(7);
