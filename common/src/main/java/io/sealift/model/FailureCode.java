@@ -64,6 +64,8 @@ public enum FailureCode {
   BANDWIDTH_OFF(Cure.TIME),
   /** The client of an import has stopped sending. */
   NO_DATA(Cure.USER),
+  /** A machine needs a newer release of Sealift. The work goes on after its upgrade. */
+  NEEDS_UPGRADE(Cure.TIME),
   /** The agent does not know this message or format version. */
   UNSUPPORTED(Cure.USER),
   /** A defect: see the log of the agent. Also used for codes that only a newer release knows. */

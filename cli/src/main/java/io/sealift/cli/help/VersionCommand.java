@@ -1,6 +1,7 @@
 package io.sealift.cli.help;
 
 import io.sealift.cli.command.Subcommand;
+import io.sealift.release.ProgramRelease;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
@@ -10,8 +11,7 @@ public final class VersionCommand extends Subcommand {
 
   /** The program's version, as {@code 0.1.0}. */
   public static String version() {
-    String packed = VersionCommand.class.getPackage().getImplementationVersion();
-    return packed == null ? "development" : packed;
+    return ProgramRelease.CURRENT.version().text();
   }
 
   @Override

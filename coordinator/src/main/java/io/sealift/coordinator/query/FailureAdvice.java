@@ -83,7 +83,8 @@ public final class FailureAdvice {
       case NOT_AT_HUB -> "Get the image to the hub, then %s.";
       case BANDWIDTH_OFF -> "Change the region's bandwidth limit, then %s.";
       case NO_DATA -> "If the import has stopped, run it again to continue, or cancel the job.";
-      case UNSUPPORTED -> "Upgrade all agents to the coordinator's version, then %s.";
+      case NEEDS_UPGRADE, UNSUPPORTED ->
+          "Upgrade all agents to the coordinator's version, then %s.";
       case INTERNAL -> "First %s; if it fails again, look for its job id in 'sealift region logs'.";
     };
   }
