@@ -37,6 +37,13 @@ jobs:
           - IdleRoutersIT
           - StoreSetupIT
           - UpIT
+          - JoinAttackIT
+          - SiteAloneIT
+          - VersionsIT
+          - RestartIT
+          - TransferResumeIT
+          - StallIT
+          - LargeSimulationTest
           - BadRoutersIT
           - BootIT
           - KillEverythingIT

@@ -75,6 +75,7 @@ class ConstantTimeTest {
             codeThat(ConstantTimeTest::takesConstantTime)
                 .map(unit -> unit.getOwner().getSimpleName() + "." + unit.getName()))
         .containsExactlyInAnyOrder(
+            "AccessKeyMint.hasSecret",
             "Acs3Signature.matches",
             "BearerToken.isSignedWith",
             "SignInLink.isSignedWith",

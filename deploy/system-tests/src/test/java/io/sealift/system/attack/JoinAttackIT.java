@@ -50,6 +50,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -70,7 +71,6 @@ class JoinAttackIT {
   private final Schedule watch = new Schedule("expiries");
   private String used = "";
   private String image = "";
-  private String slowJob = "";
 
   JoinAttackIT(@TempDir Path work) throws Exception {
     this.work = work;
@@ -100,8 +100,6 @@ class JoinAttackIT {
                                 holder -> ConcurrentHashMap.newKeySet())
                             .add(Instant.parse(each.path("expiresAt").asText()))));
     image = client.importImage("north", "web", disk);
-    slowJob =
-        client.submit(ClusterClient.copy(image, "north", "south").put("maxBytesPerSecond", 65_536));
   }
 
   @AfterAll
@@ -246,7 +244,11 @@ class JoinAttackIT {
 
   @Test
   @Order(2)
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void copiesRunThroughThreeRenewalsOfEveryCertificate() throws Exception {
+    String slowJob =
+        client.submit(ClusterClient.copy(image, "north", "south").put("maxBytesPerSecond", 65_536));
+    expiries.clear();
     String small =
         client.importImage("north", "small", DiskImages.write(work.resolve("small.raw"), 2, 46));
     // The broker, both uses at the coordinator, and two agents.

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -60,6 +61,7 @@ class SiteAloneIT {
   private final SealiftProcess server;
   private final SocketChannel socket;
   private final NbdClient vm;
+  private boolean hasHeadOffice = true;
 
   SiteAloneIT(@TempDir Path work) throws Exception {
     this.work = work;
@@ -187,10 +189,10 @@ class SiteAloneIT {
 
   @Test
   @Order(4)
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aVmDoesNotNoticeThatTheHeadOfficeIsOffButAnAccessKeyStillExpires() throws Exception {
     BranchHost brief = branch.host("shop", "--expires=25s");
-    branch.cutLink();
-    cluster.stopCoordinator();
+    loseTheHeadOffice();
     brief.assertExports("web:1", first);
 
     // The agent still reaches Kafka, so only the missing announcements show the outage.
@@ -212,9 +214,21 @@ class SiteAloneIT {
     assertFails(brief.export("web:1"), "expired on");
   }
 
+  /** The long test may have done it already. */
+  private void loseTheHeadOffice() {
+    if (hasHeadOffice) {
+      branch.cutLink();
+      cluster.stopCoordinator();
+      hasHeadOffice = false;
+    }
+  }
+
   @Test
   @Order(5)
   void afterARestartWithoutTheLinkHostsExportAndStartTheirVms() throws Exception {
+    loseTheHeadOffice();
+    branch.restartAgent();
+
     assertThat(host.assertExports("web", second)).contains(ALONE);
     assertThat(host.diskKey(oldDisk).err()).contains(ALONE).hasLineCount(1);
     host.assertOpens(oldDisk, other);

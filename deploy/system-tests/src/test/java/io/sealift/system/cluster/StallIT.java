@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A named pipe imitates a file on a failing disk: opening it does not return. */
+@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class StallIT {
   @TempDir Path work;
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files of a running agent are copied, and a second agent starts from the copy. */
+@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class CloneIT {
   private static final String NORTH = JoinedSites.SERVER;
   private static final String CLONE = "clone";
@@ -66,7 +67,6 @@ class CloneIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void theCloneOfAnAgentWithABucketDoesNothing() throws Exception {
     try (S3Server s3 = S3Server.seaweed(work.resolve("s3"))) {
       Map<String, String> environment = new HashMap<>(s3.environment());
@@ -80,7 +80,6 @@ class CloneIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aRebootedCloneReplacesAnOriginalThatIsAwayAndTheOriginalThenYields() throws Exception {
     SealiftProcess original = startServer();
     SealiftProcess clone = startClone();

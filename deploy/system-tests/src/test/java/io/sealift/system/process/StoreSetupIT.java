@@ -106,6 +106,7 @@ class StoreSetupIT {
 
   @Test
   @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aFurtherAgentJoinsABucketOnlyWithVault() throws Exception {
     Terminal aws = withSecret(S3Server.SECRET_KEY);
     String store = " --store s3://images/north";
