@@ -4,10 +4,16 @@
 
   <groupId>io.sealift</groupId>
   <artifactId>sealift-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.1.0</version>
   <packaging>pom</packaging>
   <name>Sealift</name>
   <description>Copies machine images between regions, sealed with each region's own key.</description>
+
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+    </license>
+  </licenses>
 
   <modules>
     <module>common</module>
@@ -57,29 +63,30 @@
     <google-java-format.version>1.28.0</google-java-format.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <aws-sdk.version>2.61.7</aws-sdk.version>
     <bouncycastle.version>2.73.11</bouncycastle.version>
     <bouncycastle-provider.version>2.73.12.1</bouncycastle-provider.version>
-    <caffeine.version>3.2.0</caffeine.version>
+    <caffeine.version>3.3.1</caffeine.version>
     <errorprone.version>2.42.0</errorprone.version>
-    <jackson.version>2.21.10</jackson.version>
+    <httpcore.version>5.4.4</httpcore.version>
+    <jackson.version>2.23.0</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.5</junit.version>
     <kafka.version>4.4.0</kafka.version>
-    <logback.version>1.5.38</logback.version>
-    <micrometer.version>1.17.3</micrometer.version>
+    <log4j.version>2.26.1</log4j.version>
+    <logback.version>1.6.8</logback.version>
+    <micrometer.version>1.18.0</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
-    <jna.version>5.18.1</jna.version>
+    <jna.version>5.19.1</jna.version>
     <record-builder.version>52</record-builder.version>
     <scala.version>2.13.18</scala.version>
     <slf4j.version>2.0.20</slf4j.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <vertx-web.version>5.1.6</vertx-web.version>
-    <vertx.version>5.1.10</vertx.version>
+    <vertx.version>5.2.3</vertx.version>
     <hash4j.version>0.22.0</hash4j.version>
-    <zstd.version>1.5.7-17</zstd.version>
+    <zstd.version>1.5.7-28</zstd.version>
   </properties>
 
   <dependencyManagement>
@@ -157,6 +164,7 @@
         <version>3.1.1</version>
       </dependency>
       <dependency>
+        <!-- Later releases have CVE-2026-22028, until 10.26.10, 10.27.3 and 10.28.2. -->
         <groupId>org.webjars.npm</groupId>
         <artifactId>preact</artifactId>
         <version>10.26.4</version>
@@ -227,13 +235,12 @@
         <version>${hash4j.version}</version>
       </dependency>
       <dependency>
-        <!-- The version that Kafka's server brings. -->
         <groupId>com.github.ben-manes.caffeine</groupId>
         <artifactId>caffeine</artifactId>
         <version>${caffeine.version}</version>
       </dependency>
       <dependency>
-        <!-- The version that kafka-clients brings. -->
+        <!-- The same Zstandard that Kafka is tested with. -->
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
         <version>${zstd.version}</version>
@@ -292,7 +299,7 @@
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-web</artifactId>
-        <version>${vertx-web.version}</version>
+        <version>${vertx.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>
@@ -613,6 +620,67 @@
         <groupId>org.scala-lang</groupId>
         <artifactId>scala-reflect</artifactId>
         <version>${scala.version}</version>
+      </dependency>
+      <!-- Other libraries bring older releases of these. -->
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>1.14.1</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>1.23.0</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-logging</groupId>
+        <artifactId>commons-logging</artifactId>
+        <version>1.4.0</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-validator</groupId>
+        <artifactId>commons-validator</artifactId>
+        <version>1.11.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-lang3</artifactId>
+        <version>3.22.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.client5</groupId>
+        <artifactId>httpclient5</artifactId>
+        <version>5.6.5</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5</artifactId>
+        <version>${httpcore.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5-h2</artifactId>
+        <version>${httpcore.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.logging.log4j</groupId>
+        <artifactId>log4j-api</artifactId>
+        <version>${log4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bitbucket.b_c</groupId>
+        <artifactId>jose4j</artifactId>
+        <version>0.9.7</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial.snappy</groupId>
+        <artifactId>snappy-java</artifactId>
+        <version>1.1.10.12</version>
+      </dependency>
+      <dependency>
+        <groupId>org.yaml</groupId>
+        <artifactId>snakeyaml</artifactId>
+        <version>2.7</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

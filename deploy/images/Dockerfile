@@ -1,18 +1,19 @@
 # Two images with the jars that Maven packed (mvn -Pfull -pl deploy/site -am package). They share all layers but the
 # last, so a machine stores the program only once.
-FROM eclipse-temurin:25.0.3_9-jre-noble AS program
+FROM eclipse-temurin:25.0.5_8-jre-noble AS program
 # Health checks use curl. Without it, no container would ever be healthy.
 RUN curl --version >/dev/null
 # qemu-img converts disk files. Its sandbox, bwrap, works only in containers that may create namespaces.
 RUN { command -v qemu-img && command -v bwrap; } >/dev/null \
   || { apt-get update && apt-get install -y --no-install-recommends bubblewrap qemu-utils && rm -rf /var/lib/apt/lists/*; }
 COPY deploy/site/target/lib /opt/sealift/lib
-COPY deploy/images/java.args deploy/site/target/bom.json /opt/sealift/
+COPY LICENSE deploy/dist/THIRD-PARTY.txt deploy/images/java.args deploy/site/target/bom.json /opt/sealift/
 COPY --chmod=755 deploy/images/sealift /usr/local/bin/sealift
 # File names are UTF-8. The program recognizes a full disk by the system's message, which must be English.
 ENV LANG=C.UTF-8 LC_ALL=C.UTF-8
 # In a fixed order, because a class archive is valid only for the class path of its creation.
 RUN printf -- '-cp %s\n' "$(echo /opt/sealift/lib/*.jar | tr ' ' :)" >>/opt/sealift/java.args
+RUN java @/opt/sealift/java.args io.sealift.site.BillOfMaterials runtime /opt/sealift/THIRD-PARTY.txt /opt/sealift/bom.json
 
 # A cluster that copies an image loads most classes of all roles.
 FROM program AS trained

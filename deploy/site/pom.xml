@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.sealift</groupId>
     <artifactId>sealift-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -31,7 +31,6 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
@@ -194,7 +193,6 @@
             <configuration>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <includeScope>runtime</includeScope>
-              <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
           </execution>
         </executions>
@@ -203,6 +201,27 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <execution>
+            <!-- Fails unless THIRD-PARTY.txt names exactly the jars in lib, and copies its licences into bom.json. -->
+            <id>licences</id>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <phase>package</phase>
+            <configuration>
+              <skip>${cyclonedx.skip}</skip>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-cp</argument>
+                <argument>${project.build.directory}/lib/*</argument>
+                <argument>io.sealift.site.BillOfMaterials</argument>
+                <argument>libraries</argument>
+                <argument>${project.basedir}/../dist/THIRD-PARTY.txt</argument>
+                <argument>${project.build.directory}/bom.json</argument>
+                <argument>${project.build.directory}/lib</argument>
+              </arguments>
+            </configuration>
+          </execution>
           <execution>
             <!-- Tells ./sealift that the directory is complete, and from when it is. So it must come after the jars. -->
             <id>stamp</id>
@@ -236,7 +255,7 @@
             <goals>
               <goal>makeBom</goal>
             </goals>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
           </execution>
         </executions>
       </plugin>

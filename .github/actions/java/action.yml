@@ -8,5 +8,5 @@ runs:
         distribution: temurin
         # The last one is the default. Downloads get their runtime from 25, and the tests run on 17, the oldest.
         java-version: |
-          25.0.3+9
+          25.0.5+8
           17.0.19+10

@@ -1,6 +1,6 @@
 # There is no Grafana in Debian: this only takes its place, port and health check, so that the rest of the
 # compose file can be tried. It shows nothing.
-FROM eclipse-temurin:25.0.3_9-jre-noble
+FROM eclipse-temurin:25.0.5_8-jre-noble
 RUN useradd --uid 472 grafana \
   && mkdir -p /srv/api /var/lib/grafana \
   && chown 472 /var/lib/grafana \

@@ -1,5 +1,5 @@
 # A broker out of Maven's jars in the layout of apache/kafka: the same places, user, port and environment.
-FROM eclipse-temurin:25.0.3_9-jre-noble AS program
+FROM eclipse-temurin:25.0.5_8-jre-noble AS program
 RUN useradd --uid 1000 --create-home appuser \
   && mkdir -p /opt/kafka/config /opt/kafka/bin /opt/kafka/logs /var/lib/kafka/data /mnt/shared/config /etc/kafka/secrets \
   && chown -R appuser /opt/kafka/config /opt/kafka/logs /var/lib/kafka /mnt/shared /etc/kafka/secrets

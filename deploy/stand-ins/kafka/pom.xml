@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.sealift</groupId>
     <artifactId>sealift-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
     <relativePath>../../../pom.xml</relativePath>
   </parent>
 
@@ -25,7 +25,7 @@
     <dependency>
       <groupId>org.apache.logging.log4j</groupId>
       <artifactId>log4j-slf4j2-impl</artifactId>
-      <version>2.25.4</version>
+      <version>${log4j.version}</version>
     </dependency>
   </dependencies>
 </project>

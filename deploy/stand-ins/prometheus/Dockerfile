@@ -1,5 +1,5 @@
 # Debian's Prometheus in the layout of prom/prometheus.
-FROM eclipse-temurin:25.0.3_9-jre-noble
+FROM eclipse-temurin:25.0.5_8-jre-noble
 COPY prometheus promtool /bin/
 RUN mkdir -p /etc/prometheus /prometheus && chown nobody:nogroup /prometheus
 USER nobody

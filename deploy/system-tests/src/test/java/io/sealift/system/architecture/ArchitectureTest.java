@@ -487,6 +487,9 @@ class ArchitectureTest {
             .that()
             .resideInAnyPackage("io.sealift.cli..", "io.sealift.client..", "io.sealift.site..")
             .and()
+            // Only the build runs it. It edits Maven's file, and must keep all other fields.
+            .doNotHaveSimpleName("BillOfMaterials")
+            .and()
             // The last two write the options of qemu-img, and read nothing.
             .haveNameNotMatching(".*\\.(ApiJson|Originals|QemuImg|VmDiskWriter)")
             .should()

@@ -1,0 +1,30 @@
+# Looks for known weaknesses in what the downloads contain, each week and on request. SECURITY.md has the times for a fix.
+name: dependencies
+on:
+  schedule:
+    - cron: "43 4 * * 1"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  scan:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        # A fix on the branch does not help users until it is released.
+        source: [branch, release]
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          persist-credentials: false
+          fetch-depth: 0
+      - uses: ./.github/actions/java
+      - name: Take the newest release, if there is one
+        if: matrix.source == 'release'
+        run: |
+          tag=$(git tag --list 'v*' --sort=version:refname | sed /-/d | tail -1)
+          git checkout --detach "${tag:-HEAD}"
+      - run: mvn -B -ntp -Pfull -pl deploy/site -am -DskipTests package
+      - run: build/scan-dependencies
