@@ -42,19 +42,21 @@ public final class AgentListener extends AgeAwareHandler {
     if (!budget.admits(record)) {
       return;
     }
+    Instant at = steady.instant().minus(ageOf(record));
     try {
       if (record.value() == null) {
         agents.left(RegionCodec.agent(record));
         return;
       }
       AgentMessage message = codec.decode(record);
-      Instant at = steady.instant().minus(ageOf(record));
+
       if (message instanceof AgentRegistered agent) {
         agents.heard(agent, at);
       }
       observer.accept(message, at);
     } catch (MessageFormatException e) {
-      // The engine reads the same record, and warns.
+      // The engine reads the same record, and warns if it is malformed.
+      e.newer().ifPresent(why -> agents.heardNewer(Topics.regionOf(record.topic()), why, at));
     }
   }
 }

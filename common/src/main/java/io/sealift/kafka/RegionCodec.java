@@ -48,8 +48,8 @@ public final class RegionCodec<M extends RegionMessage> {
       throw new MessageFormatException(
           "record has %d bytes, at most %d are read".formatted(value.length, MAX_BYTES));
     }
-    M message = codec.decode(value);
     RegionId writer = writer(record);
+    M message = codec.decode(value);
     if (!message.region().equals(writer)) {
       throw new MessageFormatException(
           "region: an agent of %s cannot send messages for %s".formatted(writer, message.region()));

@@ -1,5 +1,6 @@
 package io.sealift.model;
 
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -8,7 +9,10 @@ public enum WriteRefusal {
   READ_ONLY,
   /** No bytes or no inodes are left, or a quota is used up. */
   FULL,
-  DENIED;
+  DENIED,
+  /** Only a newer release knows it. */
+  @JsonEnumDefaultValue
+  OTHER;
 
   /** Recognizes a read-only or full disk. The JDK gives only the C library's message for them. */
   public static Optional<WriteRefusal> ofDisk(Throwable error) {

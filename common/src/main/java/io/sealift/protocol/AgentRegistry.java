@@ -4,6 +4,7 @@ import io.sealift.model.AgentId;
 import io.sealift.model.AgentName;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.release.NewerReleaseException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -32,6 +33,10 @@ public class AgentRegistry {
   /** For a region that was removed, registrations count only after this time. */
   private final Map<RegionId, Instant> admitted = new HashMap<>();
 
+  private final Map<RegionId, Unusable> unusable = new HashMap<>();
+
+  private record Unusable(String reason, Instant at) {}
+
   /** An agent's last registration, its time, and how long the agent may be silent after it. */
   public record Heard(AgentRegistered agent, Instant at, Duration silence) {
     public boolean isAlive(Instant now) {
@@ -48,12 +53,29 @@ public class AgentRegistry {
   }
 
   public synchronized void heard(AgentRegistered agent, Instant at) {
+    unusable.remove(agent.region());
     Map<AgentId, Heard> known =
         regions.computeIfAbsent(agent.region(), region -> new LinkedHashMap<>());
     boolean isKnown = known.remove(agent.agentId()) != null;
     if (isKnown || hasRoom(known, at)) {
       known.put(agent.agentId(), new Heard(agent, at, agent.silence()));
     }
+  }
+
+  /** Records a message that this release cannot use. Its region is not offline, but too new. */
+  public synchronized void heardNewer(RegionId region, NewerReleaseException why, Instant at) {
+    String reason = "for region %s, the head office %s".formatted(region, why.getMessage());
+    unusable.put(region, new Unusable(reason, at));
+  }
+
+  /** Names the release that the region's recent messages need, if it is a newer one. */
+  public synchronized Optional<String> needsUpgrade(RegionId region, Instant now) {
+    return Optional.ofNullable(unusable.get(region))
+        .filter(last -> admits(region, last.at()))
+        .filter(
+            last ->
+                Duration.between(last.at(), now).abs().compareTo(AgentMessage.RESTING_SILENCE) <= 0)
+        .map(Unusable::reason);
   }
 
   private static boolean hasRoom(Map<AgentId, Heard> known, Instant now) {
@@ -126,6 +148,7 @@ public class AgentRegistry {
   }
 
   public synchronized void left(AgentName agent) {
+    unusable.remove(agent.region());
     Optional.ofNullable(regions.get(agent.region())).ifPresent(all -> all.remove(agent.agentId()));
   }
 

@@ -1,5 +1,6 @@
 package io.sealift.protocol;
 
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -16,7 +17,9 @@ public record AwayPeriod(Cause cause, Instant from, Instant until, Optional<Quot
     CRASHED("the agent crashed or was killed"),
     SHUT_DOWN("the machine was shut down or rebooted"),
     POWER_LOST("the machine restarted without a clean stop, as after a power cut"),
-    UNKNOWN("the cause is unknown, because the agent cannot write its notes");
+    UNKNOWN("the cause is unknown, because the agent cannot write its notes"),
+    @JsonEnumDefaultValue
+    OTHER("only a newer release of Sealift can name the cause");
 
     private final String words;
 

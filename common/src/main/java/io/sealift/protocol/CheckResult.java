@@ -1,5 +1,6 @@
 package io.sealift.protocol;
 
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import java.util.Optional;
 
 /**
@@ -14,6 +15,8 @@ public record CheckResult(
   public enum Verdict {
     OK,
     FAILED,
+    /** Also used for verdicts that only a newer release knows. */
+    @JsonEnumDefaultValue
     NOT_CHECKED
   }
 

@@ -5,17 +5,19 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.release.NewerReleaseException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * Writes and reads one family of messages as JSON, with the additional field {@code version}.
  * Unknown versions are refused. Safe for use by many threads.
  *
  * <p>Messages from users are read strictly: an unknown field may be an instruction, which must not
- * be ignored. Messages between roles are read leniently, because the sender may be one release
- * ahead.
+ * be ignored. Messages between roles follow {@link PeerJson}, because the sender may run a newer
+ * release.
  *
  * @param <M> the family
  */
@@ -29,17 +31,25 @@ public final class JsonMessageCodec<M> {
 
   private final ObjectReader reader;
 
-  private JsonMessageCodec(ObjectReader reader) {
+  private final boolean isFromPeer;
+
+  private JsonMessageCodec(ObjectReader reader, boolean isFromPeer) {
+    this.isFromPeer = isFromPeer;
     this.reader = reader;
   }
 
-  /** Creates a codec that refuses unknown fields. */
+  /** Creates a codec for writers, and for messages of users. Unknown fields are errors. */
   public static <M> JsonMessageCodec<M> of(Class<M> family) {
-    return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family));
+    return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family), false);
+  }
+
+  /** Creates a codec that reads like {@link PeerJson#readWhole}. */
+  public static <M> JsonMessageCodec<M> whole(Class<M> family) {
+    return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family), true);
   }
 
   /**
-   * Creates a codec for texts that only {@link #encode} writes. It refuses unknown fields, but does
+   * Creates a codec for texts that only {@link #encode} writes. It is like {@link #whole}, but does
    * not look for duplicate ones. That check takes a tenth of the decoding time.
    */
   public static <M> JsonMessageCodec<M> withoutDuplicateCheck(Class<M> family) {
@@ -50,12 +60,12 @@ public final class JsonMessageCodec<M> {
             .rebuild()
             .disable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
-    return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family).with(parsers));
+    return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family).with(parsers), true);
   }
 
-  /** Creates a codec that reads like {@link StrictJson#lenient}. */
+  /** Creates a codec that reads like {@link PeerJson#read}. */
   public static <M> JsonMessageCodec<M> lenient(Class<M> family) {
-    return new JsonMessageCodec<>(StrictJson.lenient(family));
+    return new JsonMessageCodec<>(StrictJson.lenient(family), true);
   }
 
   public byte[] encode(M message) {
@@ -76,21 +86,41 @@ public final class JsonMessageCodec<M> {
   public M decode(byte[] bytes) throws MessageFormatException {
     try {
       if (Arrays.mismatch(bytes, START) == START.length) {
-        return reader.readValue(withoutVersion(bytes));
+        return read(withoutVersion(bytes));
       }
       JsonNode node = StrictJson.mapper().readTree(bytes);
       if (!(node instanceof ObjectNode object)) {
         throw new MessageFormatException("message is not a JSON object");
       }
       JsonNode version = object.remove(VERSION_FIELD);
+      if (isFromPeer && version != null && version.isInt() && version.intValue() > VERSION) {
+        PeerJson.requireRelease(bytes);
+        throw new NewerReleaseException(Optional.empty());
+      }
       if (version == null || !version.isInt() || version.intValue() != VERSION) {
         throw new MessageFormatException(
             version == null ? "version: is missing" : "version: must be " + VERSION);
       }
-      return reader.readValue(object);
+      return isFromPeer ? read(StrictJson.bytes(object)) : reader.readValue(object);
+    } catch (NewerReleaseException e) {
+      throw new MessageFormatException(String.valueOf(e.getMessage()), e);
     } catch (IOException e) {
       throw new MessageFormatException(JsonProblem.explain(e), e);
     }
+  }
+
+  /** Reads some fields of a message that needs a newer release, in order to answer its sender. */
+  public static <T> T outline(byte[] bytes, Class<T> fields) throws MessageFormatException {
+    try {
+      return StrictJson.readLenient(new String(bytes, StandardCharsets.UTF_8), fields);
+    } catch (IOException e) {
+      throw new MessageFormatException(JsonProblem.explain(e), e);
+    }
+  }
+
+  @SuppressWarnings("unchecked") // The reader was created for this family.
+  private M read(byte[] fields) throws IOException {
+    return isFromPeer ? (M) PeerJson.read(fields, reader) : reader.readValue(fields);
   }
 
   // Most messages begin with the version. They are read without a tree of all fields, which takes

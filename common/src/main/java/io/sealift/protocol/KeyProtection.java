@@ -1,5 +1,6 @@
 package io.sealift.protocol;
 
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import java.util.Optional;
 
 /**
@@ -17,6 +18,9 @@ public record KeyProtection(Kind kind, Optional<Quotation> problem) {
     PASSWORD_FILE,
     CREDENTIAL,
     COMMAND,
-    VAULT
+    VAULT,
+    /** Only a newer release knows it. */
+    @JsonEnumDefaultValue
+    OTHER
   }
 }

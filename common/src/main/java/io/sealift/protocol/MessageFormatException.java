@@ -1,6 +1,7 @@
 package io.sealift.protocol;
 
-import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
+import io.sealift.release.NewerReleaseException;
+import java.util.Optional;
 
 /** A message that is malformed, out of range, or of an unknown type or version. */
 public final class MessageFormatException extends Exception {
@@ -13,10 +14,8 @@ public final class MessageFormatException extends Exception {
     super(reason, cause);
   }
 
-  /**
-   * Whether the message has a type that this release does not know, because a newer one wrote it.
-   */
-  public boolean isOfUnknownType() {
-    return getCause() instanceof InvalidTypeIdException problem && problem.getTypeId() != null;
+  /** Present if the message is not malformed, but needs a newer release. */
+  public Optional<NewerReleaseException> newer() {
+    return NewerReleaseException.in(this);
   }
 }

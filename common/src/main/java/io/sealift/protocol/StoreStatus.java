@@ -1,5 +1,6 @@
 package io.sealift.protocol;
 
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import java.util.Optional;
 
 /**
@@ -22,7 +23,10 @@ public record StoreStatus(
   /** Where a store keeps its files. */
   public enum Kind {
     DIRECTORY,
-    S3
+    S3,
+    /** Only a newer release knows it. */
+    @JsonEnumDefaultValue
+    OTHER
   }
 
   public StoreStatus {

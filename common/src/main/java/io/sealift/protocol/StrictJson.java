@@ -58,8 +58,8 @@ public final class StrictJson {
   }
 
   /**
-   * Reads messages from another role, which may be one release ahead. Unknown fields are ignored.
-   * An unknown constant becomes the default of its enum, if there is one.
+   * Reads messages from another role, which may run a newer release. Unknown fields are ignored. An
+   * unknown constant becomes the default of its enum, if there is one.
    */
   public static ObjectReader lenient(Class<?> type) {
     return MAPPER

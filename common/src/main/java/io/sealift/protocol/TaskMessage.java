@@ -149,11 +149,12 @@ public sealed interface TaskMessage {
   record ReadManifests(TaskHead head, Optional<SnapshotId> after) implements TaskMessage {}
 
   /**
-   * A task of a kind that only a newer release knows, as an older agent reads it. It is never
-   * written.
+   * A task that only a newer release can do. It is never written.
+   *
+   * @param needs as in "needs Sealift 0.2.0, not 0.1.0"
    */
   @JsonTypeInfo(use = JsonTypeInfo.Id.NONE)
-  record UnknownTask(TaskHead head) implements TaskMessage {}
+  record UnknownTask(TaskHead head, String needs) implements TaskMessage {}
 
   /** What {@link ChangeKey} does. */
   enum KeyAction {

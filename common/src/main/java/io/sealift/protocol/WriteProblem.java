@@ -1,5 +1,6 @@
 package io.sealift.protocol;
 
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import io.sealift.model.WriteRefusal;
 
 /**
@@ -13,7 +14,10 @@ public record WriteProblem(Target target, WriteRefusal cause) {
     /** With a bucket, this directory holds the scratch files and the saved view. */
     STORE,
     KEY_RING,
-    AUDIT_LOG
+    AUDIT_LOG,
+    /** Only a newer release knows it. */
+    @JsonEnumDefaultValue
+    OTHER
   }
 
   /** For example "the disk of its store is read-only". */
@@ -23,11 +27,13 @@ public record WriteProblem(Target target, WriteRefusal cause) {
           case STORE -> "the disk of its store";
           case KEY_RING -> "the disk of its key ring";
           case AUDIT_LOG -> "the disk of its audit log";
+          case OTHER -> "a part of its storage";
         }
         + switch (cause) {
           case READ_ONLY -> " is read-only";
           case FULL -> " is full";
           case DENIED -> " denies the agent's writes";
+          case OTHER -> " takes no writes";
         };
   }
 }

@@ -30,6 +30,8 @@ public enum Backoff {
   /** The engine publishes a task again. */
   TASK(Duration.ofMillis(500), Duration.ofSeconds(16)),
 
+  /** A task waits for an upgrade. That can take weeks, and each try wakes a resting site. */
+  UPGRADE(Duration.ofSeconds(2), Duration.ofHours(1)),
   /** A coordinator sends a site its whole view again. A slow link must not be flooded. */
   VIEW(Duration.ofSeconds(5), Duration.ofMinutes(10)),
   /** A backup that has failed, or a message about one that got no answer. */

@@ -251,7 +251,8 @@ public final class MetricNames {
   @Metric(
       kind = GAUGE,
       tags = "region; reason",
-      meaning = "1 while an agent cannot write (`read-only`, `full` or `denied`), otherwise 0.")
+      meaning =
+          "1 while an agent cannot write (`read-only`, `full`, `denied` or `other`), otherwise 0.")
   public static final String WRITE_PROBLEM = "sealift.write.problem";
 
   @Metric(

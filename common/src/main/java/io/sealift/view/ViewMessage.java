@@ -39,6 +39,10 @@ public sealed interface ViewMessage {
       implements ViewMessage {
     @Override
     public String key() {
+      return key(number);
+    }
+
+    public static String key(int number) {
       return "page/" + number;
     }
   }
@@ -128,9 +132,11 @@ public sealed interface ViewMessage {
       Map<Integer, String> pages,
       Optional<Long> maxOfflineSeconds)
       implements ViewMessage {
+    public static final String KEY = "head";
+
     @Override
     public String key() {
-      return "head";
+      return KEY;
     }
 
     /**

@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.model.FailureCode;
+import io.sealift.view.ViewMessage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,23 +28,18 @@ class NeighbouringReleaseTest {
   private static final Path GOLDEN = Path.of("src/test/resources/golden");
 
   /** Objects from any key to a value: one entry more is no new field. */
-  private static final Set<String> MAPS = Set.of("targets");
+  private static final Set<String> MAPS = Set.of("targets", "pages");
 
   static Stream<Arguments> families() {
     return Stream.of(
-        Arguments.of(
             TaskMessage.class,
-            List.of(
-                "copy-segment",
-                "prepare-target",
-                "commit-target",
-                "change-key",
-                "verify-snapshots")),
-        Arguments.of(
             ReportMessage.class,
-            List.of("segment-sealed", "attempt-failed", "attempts-running", "target-prepared")),
-        Arguments.of(DirectiveMessage.class, List.of("job-directives", "ticket-key")),
-        Arguments.of(AgentMessage.class, List.of("agent-registered")));
+            DirectiveMessage.class,
+            AgentMessage.class,
+            ViewMessage.class)
+        .map(
+            family ->
+                Arguments.of(family, StrictJson.typesOf(family).map(StrictJson::nameOf).toList()));
   }
 
   private static JsonNode golden(String name) throws Exception {
@@ -99,11 +97,11 @@ class NeighbouringReleaseTest {
 
     assertThatExceptionOfType(MessageFormatException.class)
         .isThrownBy(() -> codec.decode(bytes(task)))
-        .matches(MessageFormatException::isOfUnknownType);
+        .matches(problem -> problem.newer().isPresent());
     task.remove("type");
     assertThatExceptionOfType(MessageFormatException.class)
         .isThrownBy(() -> codec.decode(bytes(task)))
-        .matches(problem -> !problem.isOfUnknownType());
+        .matches(problem -> problem.newer().isEmpty());
   }
 
   @Test
@@ -112,7 +110,50 @@ class NeighbouringReleaseTest {
     TaskMessage known =
         JsonMessageCodec.of(TaskMessage.class).decode(bytes(golden("verify-snapshots")));
 
-    assertThat(JsonMessageCodec.lenient(TaskMessage.UnknownTask.class).decode(bytes(task)).head())
-        .isEqualTo(known.head());
+    assertThat(JsonMessageCodec.outline(bytes(task), AnyTask.class).head()).isEqualTo(known.head());
+  }
+
+  private record AnyTask(TaskHead head) {}
+
+  @ParameterizedTest
+  @MethodSource("families")
+  void aNewTypeOrVersionOrANamedReleaseAsksForAnUpgrade(Class<?> family, List<String> names)
+      throws Exception {
+    for (String name : names) {
+      ObjectNode known = (ObjectNode) golden(name);
+      assertThat(needs(family, known.deepCopy().put("type", "next"))).startsWith("needs a newer");
+      assertThat(needs(family, known.deepCopy().put("version", 2))).startsWith("needs a newer");
+      assertThat(needs(family, known.put("needsRelease", "0.1.0"))).isEmpty();
+      assertThat(needs(family, known.put("needsRelease", "99.0.0"))).contains("99.0.0");
+      assertThat(needs(family, known.put("version", 2))).contains("99.0.0");
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("families")
+  void aNewConstantIsReadOrAsksForAnUpgrade(Class<?> family, List<String> names) throws Exception {
+    for (String name : names) {
+      String known = golden(name).toString();
+      Matcher constant = Pattern.compile("\"(?!A+\")[A-Z][A-Z_3]+\"").matcher(known);
+      while (constant.find()) {
+        String next =
+            known.substring(0, constant.start()) + "\"NEXT\"" + known.substring(constant.end());
+        // No constant may take a site offline, or stop its hosts.
+        boolean mustRead = family == AgentMessage.class || family == ViewMessage.class;
+        assertThat(needs(family, StrictJson.mapper().readTree(next)))
+            .as(next)
+            .matches(mustRead ? "" : "|needs a newer.*");
+      }
+    }
+  }
+
+  /** Returns an empty text if the message is read, and throws if it counts as malformed. */
+  private static String needs(Class<?> family, JsonNode message) throws Exception {
+    try {
+      JsonMessageCodec.lenient(family).decode(bytes(message));
+      return "";
+    } catch (MessageFormatException e) {
+      return String.valueOf(e.newer().orElseThrow(() -> e).getMessage());
+    }
   }
 }

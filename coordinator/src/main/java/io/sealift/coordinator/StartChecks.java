@@ -31,6 +31,18 @@ record StartChecks(
   private static final long ENGINE_CHECK_MILLIS = 100;
 
   void run() throws IOException {
+    view.incomplete()
+        .ifPresent(
+            why -> LOGGER.atError().addKeyValue("reason", why).log("coordinator needs an upgrade"));
+    try {
+      check();
+    } catch (IOException e) {
+      // Records of a newer release must not look lost.
+      throw view.incomplete().map(why -> new IOException(why, e)).orElse(e);
+    }
+  }
+
+  private void check() throws IOException {
     requireWholeJournal();
     requireOwnCluster();
     Optional<String> unknown =

@@ -191,6 +191,8 @@ final class ClusterSession {
               reporter.pace().wake();
             });
     watch.restWhen(reporter.pace()::isResting);
+    // Before the waits below, which can last for months if one side needs an upgrade.
+    renewal.ifPresent(CertificateRenewal::start);
     if (services.admission().verdict() == StoreAdmission.Verdict.UNKNOWN) {
       status.waiting("no coordinator has accepted the store yet");
     }
@@ -204,7 +206,7 @@ final class ClusterSession {
     backups.start();
     heartbeat.start();
     probes.start(reporter::report, reporter.pace()::isResting);
-    renewal.ifPresent(CertificateRenewal::start);
+    renewal.ifPresent(CertificateRenewal::showSoon);
     damage.repeat(Duration.ZERO, Duration.ofMillis(1), reporter::sendDamage);
     checks.repeat(CHECK, CHECK, this::checkMembership);
     tasks.start();

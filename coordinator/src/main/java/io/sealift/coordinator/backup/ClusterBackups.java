@@ -157,6 +157,12 @@ public final class ClusterBackups implements AutoCloseable {
       begunAt = time.steady();
     }
     try {
+      Optional<String> incomplete = view.incomplete();
+      if (incomplete.isPresent()) {
+        // A backup could lack a region's key ring, and would push out a whole one.
+        end(facts.failed(incomplete.get()), time, true);
+        return;
+      }
       Optional<RecoveryFile> recovery = RecoveryFile.read(files);
       Map<BackupExchange, RegionBackups> regions = receive(sites, time);
       if (recovery.isEmpty()) {

@@ -278,6 +278,11 @@ public final class JobDecider {
     visits.add(agent.region());
   }
 
+  /** Must be called for an agent that was not known, as after its upgrade or this coordinator's. */
+  public void agentJoined(Changes changes, RegionId region, Instant now) {
+    new TaskWaits(context(changes, now)).agentJoined(region);
+  }
+
   public void agentLeft(AgentName agent) {
     roster.left(agent);
     visits.add(agent.region());

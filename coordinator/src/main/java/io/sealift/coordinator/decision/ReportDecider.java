@@ -262,7 +262,7 @@ record ReportDecider(DecisionContext context) implements Decider {
       changes().put(task.parked(engineTime()));
       return;
     }
-    if (code == FailureCode.NO_TICKET || code == FailureCode.NO_AGENT) {
+    if (code == FailureCode.NO_TICKET) {
       waits().handedBack(task, code, report.reason().by(report.region()));
       return;
     }
@@ -282,6 +282,9 @@ record ReportDecider(DecisionContext context) implements Decider {
    * for a store or a key service, because their user is waiting.
    */
   void attemptFailed(CopyTask task, FailureCode code, String reason) {
+    if (code == FailureCode.NEEDS_UPGRADE && waits().holdsForUpgrade(task, reason)) {
+      return;
+    }
     CopyTask failed = task.afterFailure(liveness().bytesDone(task.taskId()));
     boolean again = code.retryable() && failed.failures() < Policy.ATTEMPTS_PER_TASK;
     if (task.work() instanceof CopyTask.Delete) {

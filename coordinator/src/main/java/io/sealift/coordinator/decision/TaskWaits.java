@@ -10,8 +10,10 @@ import io.sealift.coordinator.state.RegionRate;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.Version;
 import io.sealift.model.FailureCode;
+import io.sealift.model.RegionId;
 import io.sealift.schedule.Backoff;
 import java.time.Instant;
+import java.util.Optional;
 
 /** Parks a task after a failed attempt, until it is published again. */
 record TaskWaits(DecisionContext context) implements Decider {
@@ -23,8 +25,8 @@ record TaskWaits(DecisionContext context) implements Decider {
 
   /**
    * Handles a task that an agent could not start. The agent may have registered after the task was
-   * published, or may have an older release than the task needs. The next try usually succeeds.
-   * After several failed tries, users see the reason for the wait.
+   * published. The next try usually succeeds. After several failed tries, users see the reason for
+   * the wait.
    */
   void handedBack(CopyTask task, FailureCode code, String reason) {
     Instant next = engineTime().plus(Backoff.TASK.after(task.dispatch()));
@@ -34,6 +36,48 @@ record TaskWaits(DecisionContext context) implements Decider {
             task.dispatch() <= SILENT_TRIES
                 ? task.parked(next)
                 : task.heldUp(new CopyTask.Outage(code, reason, since), next));
+  }
+
+  /**
+   * Parks a task that needs a newer release, and counts no failure. Returns false for a key change
+   * that must not take effect late, and for a copy. A copy waits as in any outage, so that a
+   * hostile source cannot hold it forever.
+   */
+  boolean holdsForUpgrade(CopyTask task, String reason) {
+    Instant since = task.outage().map(CopyTask.Outage::since).orElse(engineTime());
+    boolean isCopy =
+        state().target(task.targetId()).filter(target -> !target.imported()).isPresent();
+    boolean cannotWait =
+        state()
+            .operation(task.jobId())
+            .filter(
+                it ->
+                    it.kind() instanceof Operation.KeyChange change && !change.action().withdraws())
+            .isPresent();
+    if (isCopy || cannotWait) {
+      return false;
+    }
+    var outage = new CopyTask.Outage(FailureCode.NEEDS_UPGRADE, reason, since);
+    changes().put(task.heldUp(outage, engineTime().plus(Backoff.UPGRADE.after(task.dispatch()))));
+    return true;
+  }
+
+  /** Ends the long pauses of tasks that may have waited for this region's upgrade. */
+  void agentJoined(RegionId region) {
+    for (CopyTask task : state().tasks().due(engineTime().plus(Backoff.UPGRADE.longest()))) {
+      if (task.outage().filter(by -> by.code() == FailureCode.NEEDS_UPGRADE).isPresent()
+          && involves(task, region)) {
+        changes().put(task.withPhaseSince(engineTime()));
+      }
+    }
+  }
+
+  private boolean involves(CopyTask task, RegionId region) {
+    return task.region().equals(region)
+        || state()
+            .target(task.targetId())
+            .flatMap(target -> target.fetchesFrom(state()))
+            .equals(Optional.of(region));
   }
 
   void heldUp(CopyTask task, TargetCopy target, FailureCode code, String reason) {
@@ -76,7 +120,8 @@ record TaskWaits(DecisionContext context) implements Decider {
         task.outage().filter(outage -> !isOff).map(CopyTask.Outage::since).orElse(engineTime());
     if (since.plus(Policy.OUTAGE_TIMEOUT).isAfter(engineTime()) || changesKey(task)) {
       CopyTask.Outage outage = new CopyTask.Outage(code, reason, since);
-      changes().put(task.heldUp(outage, engineTime().plus(Backoff.TASK.after(task.dispatch()))));
+      Backoff pauses = code == FailureCode.NEEDS_UPGRADE ? Backoff.UPGRADE : Backoff.TASK;
+      changes().put(task.heldUp(outage, engineTime().plus(pauses.after(task.dispatch()))));
       return true;
     }
     return false;

@@ -59,7 +59,7 @@ final class EngineInputs {
   private final SiteBudget faults = SiteBudget.ofFaults();
   private final SiteBudget unasked = SiteBudget.ofChanges();
   private final JsonMessageCodec<CommandMessage> commands =
-      JsonMessageCodec.of(CommandMessage.class);
+      JsonMessageCodec.whole(CommandMessage.class);
 
   private final JobDecider decider;
   private final CopyRequests requests;
@@ -148,7 +148,11 @@ final class EngineInputs {
       return;
     }
     deadlines.put(RecordKey.place(record), deadline);
-    decider.command(changes, command(record), now);
+    try {
+      decider.command(changes, command(record), now);
+    } catch (MessageFormatException e) {
+      NewerMessages.refuseCommand(record.value(), e, changes);
+    }
   }
 
   /** Returns the earliest deadline of the batch's commands. */
@@ -225,17 +229,26 @@ final class EngineInputs {
     }
     Changes.Mark before = changes.mark();
     try {
-      if (record.topic().startsWith(Topics.ALL_AGENTS)) {
-        agent(record, changes, now);
-      } else {
-        report(reports.decode(record), changes, now);
-      }
+      fromSite(record, changes, now);
     } catch (MessageFormatException | RuntimeException e) {
       if (faults.take(record.topic(), 1, record.timestamp())) {
         throw e;
       }
       changes.undo(before);
       metrics.setAside();
+    }
+  }
+
+  private void fromSite(ConsumerRecord<String, byte[]> record, Changes changes, Instant now)
+      throws MessageFormatException {
+    try {
+      if (record.topic().startsWith(Topics.ALL_AGENTS)) {
+        agent(record, changes, now);
+      } else {
+        report(reports.decode(record), changes, now);
+      }
+    } catch (MessageFormatException e) {
+      NewerMessages.asFailure(record, e).ifPresent(failed -> report(failed, changes, now));
     }
   }
 
@@ -287,6 +300,9 @@ final class EngineInputs {
         // Each agent that joins changes the directives with the region's rate limits.
         && (decider.roster().has(registered.name(), changes.time())
             || pays(registered, record.value().length, changes))) {
+      if (!decider.roster().has(registered.name(), changes.time())) {
+        unasked(registered, changes, () -> decider.agentJoined(changes, registered.region(), now));
+      }
       decider.agent(registered, changes.time().minus(recordAge));
     }
   }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * that compaction keeps tells the format.
  *
  * <p>The owner of the engine must understand every record, because it writes entities back. A
- * coordinator that only shows entities may be one release older than the owner.
+ * coordinator that only shows entities may be older than the owner.
  */
 public final class JournalCodec {
   public static final String GENERATION_HEADER = "generation";
@@ -44,15 +44,15 @@ public final class JournalCodec {
   }
 
   /**
-   * Returns the fields of the entity that this release knows. Empty for tombstones and for types
-   * that only a newer release knows.
+   * Returns the fields of the entity that this release knows. Empty for tombstones and for records
+   * that need a newer release.
    */
   public static Optional<Entity> decodeToShow(byte @Nullable [] value)
       throws MessageFormatException {
     try {
       return value == null ? Optional.empty() : Optional.of(SHOWN.decode(value));
     } catch (MessageFormatException e) {
-      if (e.isOfUnknownType()) {
+      if (e.newer().isPresent()) {
         return Optional.empty();
       }
       throw e;

@@ -70,6 +70,9 @@ public final class JournalFollower implements RecordHandler {
   private final Set<String> ignored = new HashSet<>();
   private final Map<String, String> unknown = new HashMap<>();
 
+  /** The unknown records that cannot even be shown, with the reasons. */
+  private final Map<String, String> hidden = new HashMap<>();
+
   /** The valid records of a transaction that is not read to its end. The view lacks them. */
   private final List<Change> unfinished = new ArrayList<>();
 
@@ -171,7 +174,9 @@ public final class JournalFollower implements RecordHandler {
         }
         view.apply(key, null);
         unknown.remove(key);
+        hidden.remove(key);
       }
+      view.incomplete(hidden.values().stream().findAny());
       unconfirmed = null;
       view.outdated(false);
       progress.signalAll();
@@ -218,7 +223,11 @@ public final class JournalFollower implements RecordHandler {
    * its job. A gap in the offsets shows the end of a transaction, because its marker takes one.
    */
   private void show() {
-    view.visit(shown -> unfinished.forEach(change -> shown.apply(change.key(), change.value())));
+    view.visit(
+        shown -> {
+          unfinished.forEach(change -> shown.apply(change.key(), change.value()));
+          view.incomplete(hidden.values().stream().findAny());
+        });
     for (Change change : unfinished) {
       if (JournalRevision.counts(change.key())) {
         catalogChanges.incrementAndGet();
@@ -279,13 +288,21 @@ public final class JournalFollower implements RecordHandler {
     if (own != null) {
       return own;
     }
+    hidden.remove(record.key());
     try {
       Change change = new Change(record.key(), JournalCodec.decode(record.value()));
       unknown.remove(record.key());
       return change;
     } catch (MessageFormatException e) {
-      unknown.put(record.key(), String.valueOf(e.getMessage()));
-      return new Change(record.key(), JournalCodec.decodeToShow(record.value()));
+      Optional<Entity> shown = JournalCodec.decodeToShow(record.value());
+      String reason =
+          "journal record %s %s: upgrade this coordinator".formatted(record.key(), e.getMessage());
+      unknown.put(record.key(), reason);
+      if (shown.isEmpty()) {
+        hidden.put(record.key(), reason);
+      }
+      // The earlier value stays, because the record is no deletion.
+      return new Change(record.key(), shown.or(() -> read(known -> known.find(record.key()))));
     }
   }
 
@@ -326,10 +343,9 @@ public final class JournalFollower implements RecordHandler {
    */
   ClusterState state() throws UnusableJournalException {
     if (!unknown.isEmpty()) {
-      Map.Entry<String, String> first = unknown.entrySet().iterator().next();
+      // Only hidden records name their release.
       throw new UnusableJournalException(
-          "cannot read journal record %s: %s. If a newer release wrote it, upgrade this coordinator"
-              .formatted(first.getKey(), first.getValue()));
+          (hidden.isEmpty() ? unknown : hidden).values().iterator().next());
     }
     return state;
   }

@@ -199,6 +199,10 @@ public final class KafkaArchive implements Archive, AutoCloseable {
     try {
       return Optional.of(codec.decode(record.value()));
     } catch (MessageFormatException e) {
+      if (e.newer().isPresent()) {
+        throw RefusedException.conflict(
+            "", "for this part of the archive, the head office " + e.getMessage());
+      }
       LOGGER
           .atWarn()
           .addKeyValue("offset", record.offset())

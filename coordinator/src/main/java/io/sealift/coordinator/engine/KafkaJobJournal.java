@@ -105,11 +105,12 @@ public final class KafkaJobJournal implements JobJournal {
     journal.lock().lock();
     try {
       journal.await(lastAppended);
+      ClusterState state = journal.state();
       Optional<String> problem = mark.problem(journal.generation());
       if (problem.isPresent()) {
         throw new UnusableJournalException(problem.get());
       }
-      ClusterState state = journal.state();
+
       generation = journal.generation().next();
       LinkedHashMap<String, Optional<Entity>> records = new LinkedHashMap<>();
       EngineClaim claim = new EngineClaim(generation, coordinatorId, clock.instant());

@@ -37,6 +37,7 @@ final class Causes {
     return in(
         region,
         ProblemCode.NO_AGENT,
+        ProblemCode.PROGRAM_TOO_NEW,
         ProblemCode.STORE_MISSING,
         ProblemCode.STORE_UNAVAILABLE,
         ProblemCode.KEYS_UNAVAILABLE,

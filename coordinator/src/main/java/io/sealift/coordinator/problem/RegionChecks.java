@@ -44,7 +44,7 @@ record RegionChecks(
     store(unwritable);
     keys();
     if (region.agents() == 0) {
-      noAgent();
+      agents.needsUpgrade(region.region(), now).ifPresentOrElse(this::tooNew, this::noAgent);
     }
     agents.cloneIn(region.region(), now).ifPresent(this::cloned);
     // A key changes in the site's ring first, so the view does not show its pending withdrawal.
@@ -74,6 +74,7 @@ record RegionChecks(
                       case BUCKET, STORE -> "takes no copies or imports";
                       case KEY_RING -> "saves no key changes or backups";
                       case AUDIT_LOG -> "its audit records go into its log";
+                      case OTHER -> "other work may wait";
                     },
                     switch (problem.cause()) {
                       case FULL ->
@@ -86,6 +87,7 @@ record RegionChecks(
                               : "Repair the file system, and mount it writable. If this problem"
                                   + " stays, restart the agent";
                       case DENIED -> "Give the agent the right to write there";
+                      case OTHER -> "Run 'sealift doctor' on its machine";
                     }));
   }
 
@@ -104,6 +106,7 @@ record RegionChecks(
                     region.region(),
                     ProblemCode.NO_AGENT,
                     ProblemCode.SITE_CANNOT_WRITE,
+                    ProblemCode.PROGRAM_TOO_NEW,
                     ProblemCode.STORE_UNKNOWN)
                 .or(Finding::cutsOffAll)
                 .or(
@@ -131,6 +134,11 @@ record RegionChecks(
             ("Two machines run agent %s: the first at %s, and a second at %s, which takes no work."
                     + " Stop the one that is a clone. If you stop the first, reboot the second.")
                 .formatted(second.agentId(), second.heldAt().orElseThrow(), second.address()));
+  }
+
+  private void tooNew(String reason) {
+    add(ProblemCode.PROGRAM_TOO_NEW, "%s waits for an upgrade of the head office")
+        .detail("The reason: %s. Its hosts still read, but copies wait.".formatted(reason));
   }
 
   private void noAgent() {

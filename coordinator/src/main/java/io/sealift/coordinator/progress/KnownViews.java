@@ -122,7 +122,9 @@ public final class KnownViews {
     Optional<ViewApplied> lacking =
         serving.stream().filter(agent -> !agent.viewId().equals(Optional.of(viewId))).findFirst();
     if (!agents.isAlive(region, now)) {
-      return Optional.of("it has no contact with the head office")
+      return agents
+          .needsUpgrade(region, now)
+          .or(() -> Optional.of("it has no contact with the head office"))
           .filter(any -> serving.isEmpty() || lacking.isPresent());
     }
     if (!isAwaited(region, now) && lacking.filter(agent -> runs(agent, now)).isPresent()) {

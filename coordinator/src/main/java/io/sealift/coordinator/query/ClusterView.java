@@ -18,6 +18,19 @@ public final class ClusterView {
   private final ClusterState state = new ClusterState();
 
   private volatile boolean isOutdated;
+  private volatile Optional<String> incomplete = Optional.empty();
+
+  public void incomplete(Optional<String> why) {
+    incomplete = why;
+  }
+
+  /**
+   * Present while the view lacks records that need a newer release. Such a record may limit a
+   * right, and its entity must not count as deleted.
+   */
+  public Optional<String> incomplete() {
+    return incomplete;
+  }
 
   /** Marks the view as outdated while it may contain entities that were deleted long ago. */
   public void outdated(boolean is) {
@@ -26,9 +39,7 @@ public final class ClusterView {
 
   /** Returns why the view must not answer requests now. */
   public Optional<String> outdated() {
-    return isOutdated
-        ? Optional.of("was away for long, and reads the journal again")
-        : Optional.empty();
+    return isOutdated ? Optional.of("was away for long, and reads the journal again") : incomplete;
   }
 
   public synchronized void apply(String key, @Nullable Entity entity) {

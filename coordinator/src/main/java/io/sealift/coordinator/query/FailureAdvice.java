@@ -83,8 +83,9 @@ public final class FailureAdvice {
       case NOT_AT_HUB -> "Get the image to the hub, then %s.";
       case BANDWIDTH_OFF -> "Change the region's bandwidth limit, then %s.";
       case NO_DATA -> "If the import has stopped, run it again to continue, or cancel the job.";
-      case NEEDS_UPGRADE, UNSUPPORTED ->
-          "Upgrade all agents to the coordinator's version, then %s.";
+      case NEEDS_UPGRADE ->
+          "Upgrade Sealift where the reason says, the head office first, then %s.";
+      case UNSUPPORTED -> "Upgrade all agents to the coordinator's version, then %s.";
       case INTERNAL -> "First %s; if it fails again, look for its job id in 'sealift region logs'.";
     };
   }
@@ -106,8 +107,9 @@ public final class FailureAdvice {
       case NO_TICKET ->
           "The copy continues by itself when the coordinator hears from this agent: see 'sealift"
               + " region logs'.";
-      case NO_AGENT ->
-          "The copy continues by itself when the region has an agent of the coordinators' release.";
+      case NO_AGENT -> "The job continues by itself when an agent of the region starts.";
+      case NEEDS_UPGRADE ->
+          "Upgrade Sealift there, the head office first. The copy then continues by itself.";
       case STALLED ->
           "The copy continues by itself, with another agent if there is one: check the disks and"
               + " mounts of this agent.";

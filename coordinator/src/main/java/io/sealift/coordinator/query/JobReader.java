@@ -175,6 +175,7 @@ public final class JobReader {
    */
   private boolean isRetrying(ClusterState state, TargetCopy target, FailureCode code) {
     return code == FailureCode.SOURCE_UNREACHABLE
+        || code == FailureCode.NEEDS_UPGRADE
         || (code.isServiceOutage()
             && state.work().tasksOf(target.id()).stream()
                 .filter(task -> task.isBlocked() && task.phase() == CopyTask.Phase.DISPATCHED)

@@ -70,13 +70,14 @@ record WaitingReasons(
   }
 
   private Optional<FailureJson> withoutAgent(TargetCopy target) {
-    return target.state().isRunning() && !agents.isAlive(target.region(), now)
-        ? Optional.of(
-            new FailureJson(
-                Open.of(FailureCode.NO_AGENT),
-                noAgent(target.region()),
-                "The job continues by itself when an agent of the region starts."))
-        : Optional.empty();
+    if (!target.state().isRunning() || agents.isAlive(target.region(), now)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        agents
+            .needsUpgrade(target.region(), now)
+            .map(why -> reason(FailureCode.NEEDS_UPGRADE, why))
+            .orElseGet(() -> reason(FailureCode.NO_AGENT, noAgent(target.region()))));
   }
 
   private Optional<FailureJson> outage(TargetId id) {

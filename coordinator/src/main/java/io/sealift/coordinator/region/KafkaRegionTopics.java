@@ -108,7 +108,8 @@ public final class KafkaRegionTopics implements RegionTopics, AutoCloseable {
   }
 
   private void apply() throws IOException, InterruptedException {
-    Wanted wanted = view.read(KafkaRegionTopics::wanted);
+    // A region that the view lacks would lose its access.
+    Wanted wanted = view.read(state -> view.incomplete().isPresent() ? applied : wanted(state));
     if (wanted.equals(applied)) {
       return;
     }

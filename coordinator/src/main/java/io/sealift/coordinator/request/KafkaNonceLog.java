@@ -51,7 +51,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
   // coordinators differ, too.
   private static final Duration STILL_COUNTS = Authenticator.WINDOW.multipliedBy(2).plusMinutes(5);
 
-  private final JsonMessageCodec<NonceClaim> codec = JsonMessageCodec.of(NonceClaim.class);
+  private final JsonMessageCodec<NonceClaim> codec = JsonMessageCodec.lenient(NonceClaim.class);
   private final Map<String, CompletableFuture<Boolean>> waiting = new ConcurrentHashMap<>();
   private final SteadyClient<KafkaProducer<String, byte[]>> producer;
   // The producer blocks while it has no metadata, so it must not run on a thread that serves

@@ -10,6 +10,7 @@ import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.model.Generation;
+import io.sealift.release.ProgramRelease;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -119,7 +120,9 @@ class JournalRestoreTest {
     assertThatThrownBy(
             () -> backup(new Entry("planet/p-1", "{\"version\":2,\"type\":\"planet\"}", 7)))
         .hasMessage(
-            "backup: cannot read record planet/p-1 (version: must be 1): restore the file with the"
+            "backup: cannot read record planet/p-1 (needs a newer Sealift than "
+                + ProgramRelease.CURRENT.version()
+                + "): restore the file with the"
                 + " version of Sealift that wrote the journal");
   }
 

@@ -155,6 +155,12 @@ final class FakeRegions {
     }
   }
 
+  void joined(RegionId region) {
+    Changes changes = new Changes(state, now);
+    decider.agentJoined(changes, region, now);
+    decided(changes);
+  }
+
   void agents(RegionId region, int slots, int freeSlots) {
     agent(region, AGENT.value() + region, slots, freeSlots);
   }

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -96,7 +97,7 @@ class BadRecordTest {
                 "{\"version\":1,\"type\":\"agent-registered\",\"agentId\":\"../../etc\"}",
                 "{\"version\":1,\"commandId\":\"c\",\"account\":\"Alice\",\"at\":\"soon\"}",
                 "{\"version\":1,\"commandId\":\"c\",\"account\":\"a\",\"at\":\"2026-03-01T12:00:00Z\","
-                    + "\"command\":{\"type\":\"no-such-command\"}}",
+                    + "\"command\":{}}",
                 "{\"version\":1,\"a\":" + "[".repeat(10_000) + "]".repeat(10_000) + "}",
                 "{\"version\":1,\"" + "a".repeat(1 << 20) + "\":1}",
                 REQUEST.substring(0, REQUEST.length() - 1),
@@ -150,5 +151,37 @@ class BadRecordTest {
     } else {
       assertThat(changes.events()).isEmpty();
     }
+  }
+
+  private Changes decide(String topic, String text) {
+    Changes changes = new Changes(state, NOW);
+    inputs
+        .decision(new ConsumerRecord<>(topic, 0, 7, "a key", text.getBytes(UTF_8)), changes, NOW)
+        .work()
+        .run();
+    return changes;
+  }
+
+  @Test
+  void aCommandOfANewerReleaseIsAnswered() {
+    String command =
+        "{\"version\":1,\"commandId\":\"c\",\"account\":\"alice\",\"command\":{\"type\":\"next\"}}";
+
+    assertThat(decide(Topics.COMMANDS, command).records().values())
+        .singleElement()
+        .asString()
+        .contains("needs a newer Sealift");
+    assertThat(inputs.deadLetters()).isEmpty();
+  }
+
+  @Test
+  void aReportOfANewerReleaseIsNoFaultUnlessItNamesAnotherRegion() {
+    String report = "{\"version\":1,\"type\":\"next\"," + HEAD + "}";
+
+    assertThat(decide(Topics.reports(SOUTH), report).fencedResults()).isEqualTo(1);
+    assertThat(inputs.deadLetters()).isEmpty();
+
+    decide(Topics.reports(new RegionId("west")), report);
+    assertThat(inputs.deadLetters()).hasSize(1);
   }
 }

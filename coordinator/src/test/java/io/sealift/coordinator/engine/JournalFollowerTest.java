@@ -203,4 +203,18 @@ class JournalFollowerTest {
             });
     assertThat(seen).isEmpty();
   }
+
+  @Test
+  void aRecordThatNeedsANewerReleaseIsNoDeletionAndStopsAllAnswers() throws Exception {
+    read(1, GARBAGE);
+    read(1, GARBAGE.key(), StrictJson.bytes(Map.of("version", 1, "needsRelease", "99.0.0")));
+
+    assertThat(shown()).contains(GARBAGE);
+    assertThat(view.outdated().orElseThrow()).contains("needs Sealift 99.0.0");
+    assertThatThrownBy(follower::state).hasMessageContaining("needs Sealift 99.0.0");
+
+    read(1, GARBAGE);
+    assertThat(view.outdated()).isEmpty();
+    assertThat(follower.state().find(GARBAGE.key())).contains(GARBAGE);
+  }
 }

@@ -1,13 +1,18 @@
 package io.sealift.coordinator.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.StrictJson;
+import io.sealift.release.ProgramRelease;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,7 +38,7 @@ class NewerJournalTest {
     assertThat(JournalCodec.decodeToShow(record)).contains(entity);
     assertThatExceptionOfType(MessageFormatException.class)
         .isThrownBy(() -> JournalCodec.decode(record))
-        .withMessage("fieldOfTheNextRelease: is not a known field");
+        .withMessage("needs a newer Sealift than " + ProgramRelease.CURRENT.version());
   }
 
   @Test
@@ -43,5 +48,21 @@ class NewerJournalTest {
     assertThat(JournalCodec.decodeToShow(record)).isEmpty();
     assertThatExceptionOfType(MessageFormatException.class)
         .isThrownBy(() -> JournalCodec.decode(record));
+  }
+
+  @Test
+  void noNewConstantOrKindEndsTheReadingOfTheJournal() throws Exception {
+    for (Entity each : TestEntities.all().values()) {
+      String known = new String(JournalCodec.encode(each), StandardCharsets.UTF_8);
+      Matcher word =
+          Pattern.compile("(?<=:\")(?!UTC|A+\")[A-Z_]{3,}(?=\")|(?<=\"(type|kind)\":\")[a-z-]+")
+              .matcher(known);
+      while (word.find()) {
+        String next = known.substring(0, word.start()) + "NEXT" + known.substring(word.end());
+        assertThatCode(() -> JournalCodec.decodeToShow(next.getBytes(StandardCharsets.UTF_8)))
+            .as(next)
+            .doesNotThrowAnyException();
+      }
+    }
   }
 }

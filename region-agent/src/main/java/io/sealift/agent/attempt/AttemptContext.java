@@ -136,6 +136,7 @@ public final class AttemptContext implements StopSignal {
           FailureCode.AGENT_STOPPING, "the agent stops and gives the task back");
     }
     if (policy != StopPolicy.NEVER) {
+      dependencies.directives().requireUnderstood(head.jobId());
       TargetDirective.State wanted = dependencies.directives().of(head.jobId()).state();
       if (wanted == TargetDirective.State.CANCELLED) {
         throw new FailureException(FailureCode.CANCELLED, "the target was cancelled");

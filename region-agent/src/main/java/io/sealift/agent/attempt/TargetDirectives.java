@@ -3,13 +3,17 @@ package io.sealift.agent.attempt;
 import io.sealift.agent.rate.RateLimiter;
 import io.sealift.agent.rate.RegionLimit;
 import io.sealift.model.CopyJobId;
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.DirectiveMessage.JobDirectives;
 import io.sealift.protocol.TargetDirective;
+import io.sealift.release.NewerReleaseException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The current directives for this region's targets, and one rate limiter per target that all its
@@ -20,17 +24,22 @@ public final class TargetDirectives {
   private final Map<CopyJobId, TargetDirective> directives = new ConcurrentHashMap<>();
   private final Map<CopyJobId, RateLimiter> rateLimiters = new ConcurrentHashMap<>();
 
+  private final Map<String, String> unusable = new ConcurrentHashMap<>();
+  private final String regionKey;
   private final RegionLimit regionLimit = new RegionLimit();
   private volatile Optional<RegionId> hub = Optional.empty();
 
   public TargetDirectives(RegionId region) {
     this.region = region;
+    this.regionKey =
+        new DirectiveMessage.RegionDirective(region, Optional.empty(), Optional.empty()).key();
   }
 
   /**
    * Applies the newest directives for a job. Running attempts follow within a tenth of a second.
    */
   public void apply(JobDirectives newest) {
+    unusable.remove(newest.key());
     TargetDirective directive = newest.targets().getOrDefault(region, TargetDirective.RUN);
     if (directive.equals(TargetDirective.RUN)) {
       directives.remove(newest.jobId());
@@ -50,6 +59,28 @@ public final class TargetDirectives {
     if (newest.region().equals(region)) {
       regionLimit.set(newest.bytesPerSecond());
       hub = newest.via();
+      unusable.remove(regionKey);
+    }
+  }
+
+  /**
+   * Records that the directive with this key needs a newer release. It may be a stop or a limit.
+   */
+  public void hold(String key, NewerReleaseException why) {
+    unusable.put(key, String.valueOf(why.getMessage()));
+  }
+
+  /** Ends {@link #hold}, because the directive was removed. */
+  public void release(String key) {
+    unusable.remove(key);
+  }
+
+  /** Stops a copy while the directive of its job or its region cannot be followed. */
+  public void requireUnderstood(CopyJobId job) throws FailureException {
+    @Nullable String needs = unusable.getOrDefault(job.value(), unusable.get(regionKey));
+    if (needs != null) {
+      throw new FailureException(
+          FailureCode.NEEDS_UPGRADE, "for a directive, region %s %s".formatted(region, needs));
     }
   }
 

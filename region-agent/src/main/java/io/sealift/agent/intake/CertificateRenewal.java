@@ -49,6 +49,11 @@ public final class CertificateRenewal implements AutoCloseable {
     timer.repeat(Duration.ZERO, CHECK, this::check);
   }
 
+  /** Sends it again, because no coordinator may have listened at the start. */
+  public void showSoon() {
+    timer.once(this::show);
+  }
+
   private void check() {
     Instant now = clock.instant();
     Instant end = own.expiresAt();

@@ -71,9 +71,12 @@ public final class DirectiveListener extends AgeAwareHandler {
   public void handle(ConsumerRecord<String, byte[]> record) {
     String key = String.valueOf(record.key());
     byte @Nullable [] value = record.value();
+    if (value == null) {
+      directives.release(key);
+    }
     try {
       if (value != null) {
-        DirectiveMessage message = codec.decode(value);
+        DirectiveMessage message = decode(key, value);
         if (!message.key().equals(key)) {
           // A record is removed by its key. A message under another key could never be withdrawn.
           throw new MessageFormatException("the record's key must be " + message.key());
@@ -93,6 +96,19 @@ public final class DirectiveListener extends AgeAwareHandler {
       }
     } catch (MessageFormatException | IllegalArgumentException e) {
       LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("directive skipped");
+    }
+  }
+
+  /** If a directive needs a newer release, its key still tells what must stop. */
+  private DirectiveMessage decode(String key, byte[] value) throws MessageFormatException {
+    try {
+      return codec.decode(value);
+    } catch (MessageFormatException e) {
+      if (e.newer().isPresent() && key.startsWith(RightWithdrawn.KIND)) {
+        return new RightWithdrawn(new Right(key.substring(RightWithdrawn.KIND.length())));
+      }
+      e.newer().ifPresent(why -> directives.hold(key, why));
+      throw e;
     }
   }
 

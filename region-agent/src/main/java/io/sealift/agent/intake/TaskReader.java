@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.Timer;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.TaskHead;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.telemetry.MetricNames;
 import java.util.Optional;
@@ -18,8 +19,7 @@ import org.slf4j.LoggerFactory;
 final class TaskReader {
   private static final Logger LOGGER = LoggerFactory.getLogger(TaskReader.class);
   private final JsonMessageCodec<TaskMessage> codec = JsonMessageCodec.lenient(TaskMessage.class);
-  private final JsonMessageCodec<TaskMessage.UnknownTask> unknown =
-      JsonMessageCodec.lenient(TaskMessage.UnknownTask.class);
+
   private final RegionId region;
   private final Counter rejected;
   private final Timer wait;
@@ -59,14 +59,16 @@ final class TaskReader {
     }
   }
 
+  /** The part that the tasks of all releases have. */
+  private record AnyTask(TaskHead head) {}
+
   private TaskMessage decode(byte[] value) throws MessageFormatException {
     try {
       return codec.decode(value);
     } catch (MessageFormatException e) {
-      if (e.isOfUnknownType()) {
-        return unknown.decode(value);
-      }
-      throw e;
+      String needs = String.valueOf(e.newer().orElseThrow(() -> e).getMessage());
+      return new TaskMessage.UnknownTask(
+          JsonMessageCodec.outline(value, AnyTask.class).head(), needs);
     }
   }
 }

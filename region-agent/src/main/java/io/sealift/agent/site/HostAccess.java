@@ -7,6 +7,7 @@ import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.AgentMessage;
+import io.sealift.release.NewerReleaseException;
 import io.sealift.ticket.CoordinatorTime;
 import io.sealift.ticket.TextSigner;
 import io.sealift.view.HostApi.Alone;
@@ -45,6 +46,7 @@ public final class HostAccess {
   private volatile Optional<SiteView> view = Optional.empty();
   private volatile Optional<TextSigner> signer = Optional.empty();
   private volatile Optional<Instant> joinedAt = Optional.empty();
+  private volatile Optional<NewerReleaseException> newer = Optional.empty();
   private volatile boolean isCaughtUp;
   private volatile BooleanSupplier isCutOff = () -> false;
 
@@ -81,7 +83,7 @@ public final class HostAccess {
 
   /** Returns the access key that has signed the proof. {@link #require} checks its rights. */
   public HostKey authenticate(HostProof proof) {
-    SiteView newest = view.orElseThrow(this::noView);
+    SiteView newest = usableView();
     if (!challenges.isValid(proof.challenge())) {
       throw new RefusedException(
           Reason.UNAUTHENTICATED, "", "the challenge has expired, or is from another agent");
@@ -99,7 +101,7 @@ public final class HostAccess {
   record Rights(SiteView view, HostKey key) {}
 
   Rights require(HostKey caller) {
-    SiteView newest = view.orElseThrow(this::noView);
+    SiteView newest = usableView();
     HostKey key =
         newest
             .accessKey(caller.accessKeyId())
@@ -169,6 +171,21 @@ public final class HostAccess {
   /** Also for a wrong signature, so that a caller cannot learn which access keys exist. */
   private static RefusedException unknownKey() {
     return new RefusedException(Reason.UNKNOWN_ACCESS_KEY, "");
+  }
+
+  private SiteView usableView() {
+    Optional<NewerReleaseException> why = newer;
+    if (why.isPresent()) {
+      throw RefusedException.unavailable(
+          "",
+          "for its images and access keys, region %s %s".formatted(region, why.get().getMessage()));
+    }
+    return view.orElseThrow(this::noView);
+  }
+
+  /** A view that needs a newer release may withdraw any right, so the last one grants nothing. */
+  void refuseAll(Optional<NewerReleaseException> why) {
+    newer = why;
   }
 
   private RefusedException noView() {

@@ -1,16 +1,22 @@
 package io.sealift.agent.site;
 
 import io.sealift.api.ImageJson;
+import io.sealift.api.Reason;
 import io.sealift.api.Refusal;
+import io.sealift.digest.DiskDigest;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
+import io.sealift.model.SnapshotId;
 import io.sealift.protocol.JsonProblem;
+import io.sealift.protocol.PeerJson;
 import io.sealift.protocol.StrictJson;
+import io.sealift.release.NewerReleaseException;
 import io.sealift.view.HostKey;
 import io.sealift.view.SiteImage;
 import io.sealift.view.ViewMessage.SharedText;
 import io.sealift.view.ViewMessage.ViewPage;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +35,8 @@ record IndexedPage(ViewPage page, List<Entry> images) {
       AccountId owner,
       String name,
       List<ImageId> ids,
-      List<ImageJson.ImageDisk> disks,
+      List<SnapshotId> snapshots,
+      List<DiskDigest> digests,
       Optional<Refusal> refusal,
       boolean namesHigherVersion) {
 
@@ -43,19 +50,7 @@ record IndexedPage(ViewPage page, List<Entry> images) {
     List<Entry> entries = new ArrayList<>();
     for (SharedText text : page.images()) {
       try {
-        SiteImage site = StrictJson.readLenient(text.image().text(), SiteImage.class);
-        ImageJson image = site.image();
-        List<ImageId> ids =
-            Stream.concat(Stream.of(image.imageId()), site.replaces().stream()).toList();
-        entries.add(
-            new Entry(
-                text,
-                image.owner(),
-                image.name(),
-                ids,
-                image.disks(),
-                site.refusal(),
-                site.highestNumber() > image.version()));
+        entries.add(entry(text));
       } catch (IOException e) {
         LOGGER
             .atWarn()
@@ -65,4 +60,46 @@ record IndexedPage(ViewPage page, List<Entry> images) {
     }
     return new IndexedPage(page, List.copyOf(entries));
   }
+
+  /** An image that needs a newer release stays in the index, so that it does not look deleted. */
+  private static Entry entry(SharedText text) throws IOException {
+    String json = text.image().text();
+    try {
+      SiteImage site = PeerJson.read(json.getBytes(StandardCharsets.UTF_8), SiteImage.class);
+      ImageJson image = site.image();
+      return new Entry(
+          text,
+          image.owner(),
+          image.name(),
+          ids(image.imageId(), site.replaces()),
+          image.disks().stream().map(ImageJson.ImageDisk::snapshotId).toList(),
+          image.disks().stream().map(ImageJson.ImageDisk::digest).toList(),
+          site.refusal(),
+          site.highestNumber() > image.version());
+    } catch (NewerReleaseException e) {
+      AnyEntry site = StrictJson.readLenient(json, AnyEntry.class);
+      AnyImage image = site.image();
+      String reason = "for this image, the site's agent " + e.getMessage();
+      return new Entry(
+          text,
+          image.owner(),
+          image.name(),
+          ids(image.imageId(), site.replaces()),
+          image.disks().stream().map(AnyDisk::snapshotId).toList(),
+          List.of(),
+          Optional.of(Refusal.of(Reason.UNAVAILABLE, "", reason)),
+          true);
+    }
+  }
+
+  private static List<ImageId> ids(ImageId own, List<ImageId> replaced) {
+    return Stream.concat(Stream.of(own), replaced.stream()).toList();
+  }
+
+  /** The part that the entries of all releases have. */
+  private record AnyEntry(AnyImage image, List<ImageId> replaces) {}
+
+  private record AnyImage(ImageId imageId, AccountId owner, String name, List<AnyDisk> disks) {}
+
+  private record AnyDisk(SnapshotId snapshotId) {}
 }

@@ -1,7 +1,6 @@
 package io.sealift.agent.site;
 
 import io.sealift.agent.site.IndexedPage.Entry;
-import io.sealift.api.ImageJson;
 import io.sealift.api.KeyJson;
 import io.sealift.api.Reason;
 import io.sealift.api.Refusal;
@@ -37,8 +36,8 @@ final class SiteView {
       images.addAll(each.images());
     }
     for (Entry image : images) {
-      for (ImageJson.ImageDisk disk : image.disks()) {
-        bySnapshot.computeIfAbsent(disk.snapshotId(), id -> new ArrayList<>(1)).add(image);
+      for (SnapshotId snapshot : image.snapshots()) {
+        bySnapshot.computeIfAbsent(snapshot, id -> new ArrayList<>(1)).add(image);
       }
     }
   }
@@ -81,11 +80,7 @@ final class SiteView {
     for (Entry image : bySnapshot.getOrDefault(snapshot, List.of())) {
       if (image.isVisibleTo(key)) {
         if (image.refusal().isEmpty()) {
-          return image.disks().stream()
-              .filter(disk -> disk.snapshotId().equals(snapshot))
-              .findFirst()
-              .orElseThrow()
-              .digest();
+          return image.digests().get(image.snapshots().indexOf(snapshot));
         }
         refusal = image.refusal().get();
       }

@@ -1,5 +1,6 @@
 package io.sealift.agent.site;
 
+import io.sealift.release.NewerReleaseException;
 import io.sealift.view.ViewMessage;
 import io.sealift.view.ViewMessage.ViewHead;
 import io.sealift.view.ViewMessage.ViewPage;
@@ -15,10 +16,30 @@ final class ViewAssembler {
   private Optional<ViewHead> waiting = Optional.empty();
   private Optional<SiteView> view = Optional.empty();
 
+  /** The last records of these keys need a newer release. */
+  private final Map<String, NewerReleaseException> unusable = new HashMap<>();
+
+  void addNewer(String key, NewerReleaseException why) {
+    unusable.put(key, why);
+  }
+
+  /** Present if the newest view has a head or a page that this release must not use. */
+  Optional<NewerReleaseException> newer() {
+    Stream<String> pages =
+        waiting.stream().flatMap(head -> head.pages().keySet().stream()).map(ViewPage::key);
+    return Stream.concat(Stream.of(ViewHead.KEY), pages)
+        .flatMap(key -> Stream.ofNullable(unusable.get(key)))
+        .findFirst();
+  }
+
   void add(ViewMessage message) {
+    unusable.remove(message.key());
     if (message instanceof ViewPage page) {
       received.put(
-          page.number(), known(page.number(), page.id()).orElseGet(() -> IndexedPage.of(page)));
+          page.number(),
+          known(page.number(), page.id())
+              .filter(own -> own.page().equals(page))
+              .orElseGet(() -> IndexedPage.of(page)));
     } else if (message instanceof ViewHead head) {
       waiting = Optional.of(head);
     }

@@ -41,6 +41,7 @@ final class ViewListener implements RecordHandler {
       assembler.add(message);
       observer.accept(message);
     } catch (MessageFormatException e) {
+      e.newer().ifPresent(why -> assembler.addNewer(String.valueOf(record.key()), why));
       LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("part of the view skipped");
     }
     // Until then, a head may be one that compaction has not removed yet.
@@ -62,5 +63,6 @@ final class ViewListener implements RecordHandler {
       view.ifPresent(access::serve);
       report.run();
     }
+    access.refuseAll(assembler.newer());
   }
 }

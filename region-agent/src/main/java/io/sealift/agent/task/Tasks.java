@@ -9,6 +9,7 @@ import io.sealift.protocol.ReportMessage.AttemptReport;
 import io.sealift.protocol.TaskMessage;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 
 /** The kinds of tasks that an agent knows. Filled once, then safe for use by many threads. */
@@ -31,13 +32,11 @@ public final class Tasks implements Task<TaskMessage> {
   @Override
   public AttemptReport run(AttemptContext context, TaskMessage task)
       throws FailureException, ReportFailedException {
-    Task<TaskMessage> known = kinds.get(task.getClass());
-    if (known == null) {
+    if (task instanceof TaskMessage.UnknownTask unknown) {
       throw new FailureException(
-          FailureCode.NO_AGENT,
-          "agent %s does not know this kind of task: upgrade the region's agents"
-              .formatted(context.agentId()));
+          FailureCode.NEEDS_UPGRADE,
+          "for this task, agent %s %s".formatted(context.agentId(), unknown.needs()));
     }
-    return known.run(context, task);
+    return Objects.requireNonNull(kinds.get(task.getClass())).run(context, task);
   }
 }

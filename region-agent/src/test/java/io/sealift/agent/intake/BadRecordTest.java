@@ -2,6 +2,7 @@ package io.sealift.agent.intake;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -10,6 +11,7 @@ import io.sealift.agent.kms.local.KnownKeys;
 import io.sealift.agent.store.StoreAdmission;
 import io.sealift.kafka.AgentListener;
 import io.sealift.kafka.Topics;
+import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.model.StoreId;
 import io.sealift.protocol.AgentRegistry;
@@ -46,10 +48,11 @@ class BadRecordTest {
   private final MeterRegistry meters = new SimpleMeterRegistry();
   private final AgentListener agents =
       new AgentListener(new AgentRegistry(), InstantSource.system(), InstantSource.system());
+  private final TargetDirectives directives = new TargetDirectives(SOUTH);
   private final DirectiveListener control =
       new DirectiveListener(
           new TicketVerifier(new SteadyClock()),
-          new TargetDirectives(SOUTH),
+          directives,
           new StoreAdmission(SOUTH, STORE),
           new KnownKeys(new RegionId("south")),
           new CoordinatorTime(InstantSource.system(), InstantSource.system()),
@@ -82,7 +85,7 @@ class BadRecordTest {
             "{\"version\":1,\"a\":" + "[".repeat(10_000) + "]".repeat(10_000) + "}",
             TASK.substring(0, TASK.length() - 1),
             TASK + TASK,
-            TASK.replace("\"version\":1", "\"version\":255"),
+            TASK.replace("\"version\":1", "\"version\":0"),
             TASK.replace("\"region\":\"south\"", "\"region\":\"west\""),
             TASK.replace("\"dispatch\":1", "\"dispatch\":-1"),
             TASK.replace("\"dispatch\":1", "\"dispatch\":9223372036854775808"),
@@ -120,5 +123,21 @@ class BadRecordTest {
 
     assertThat(tasks.read(new ConsumerRecord<>(Topics.copyTasks(SOUTH), 0, 7, "t-1", task)))
         .hasValueSatisfying(read -> assertThat(read).isInstanceOf(TaskMessage.UnknownTask.class));
+  }
+
+  @Test
+  void aDirectiveWithANewStateHoldsOnlyItsJobUntilItIsReplaced() throws Exception {
+    String text =
+        "{\"version\":1,\"type\":\"job-directives\",\"jobId\":\"j-1\",\"targets\":{\"south\":{\"state\":\"NEXT\"}}}";
+    control.handle(new ConsumerRecord<>(Topics.DIRECTIVES, 0, 7, "j-1", text.getBytes(UTF_8)));
+
+    directives.requireUnderstood(new CopyJobId("j-2"));
+    assertThatThrownBy(() -> directives.requireUnderstood(new CopyJobId("j-1")))
+        .hasMessageContaining("region south needs a newer Sealift");
+
+    control.handle(
+        new ConsumerRecord<>(
+            Topics.DIRECTIVES, 0, 8, "j-1", text.replace("NEXT", "RUN").getBytes(UTF_8)));
+    directives.requireUnderstood(new CopyJobId("j-1"));
   }
 }

@@ -3,6 +3,7 @@ package io.sealift.agent.site;
 import static io.sealift.agent.site.TestViews.ACME;
 import static io.sealift.agent.site.TestViews.HOST;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.api.Reason;
 import io.sealift.api.Refusal;
@@ -10,18 +11,22 @@ import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.AgentMessage.ViewApplied;
+import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
 import io.sealift.view.HostApi;
 import io.sealift.view.HostApi.DiskKey;
 import io.sealift.view.HostApi.ImageChoice;
 import io.sealift.view.HostApi.NewDiskKey;
 import io.sealift.view.HostProof;
+import io.sealift.view.SignedImage;
 import io.sealift.view.ViewMessage.SharedText;
 import io.sealift.view.ViewMessage.ViewPage;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -168,5 +173,30 @@ class HostAccessTest extends WithHostService {
     isRefused(
         Reason.INVALID,
         () -> keys.create(caller(), new NewDiskKey(id, ACME, "web", "default"), TRACE));
+  }
+
+  @Test
+  void anImageThatNeedsANewerReleaseIsFoundButNotRead() {
+    var newer =
+        new SignedImage("{\"needsRelease\":\"99.0.0\"," + WEB.image().text().substring(1), "");
+    apply(1, KEYS, TestViews.page(1, List.of(), List.of(), new SharedText(List.of(ACME), newer)));
+
+    assertThat(access.find(caller(), ALL).images()).containsExactly(newer);
+    assertThatThrownBy(this::read).hasMessageContaining("needs Sealift 99.0.0");
+  }
+
+  @Test
+  void aViewThatNeedsANewerReleaseGrantsNothingUntilItIsReplaced() {
+    apply(1, KEYS, IMAGES);
+    var listener = service.listener(answer -> {});
+    byte[] newer = StrictJson.bytes(Map.of("version", 1, "needsRelease", "99.0.0"));
+    listener.handle(new ConsumerRecord<>("views", 0, 0, KEYS.key(), newer));
+    assertThat(read()).isEqualTo(DIGEST);
+
+    TestViews.send(listener, TestViews.head(2, maxOffline, keys(TestViews.host("db")), IMAGES));
+    assertThatThrownBy(this::read).hasMessageContaining("needs Sealift 99.0.0");
+
+    apply(3, KEYS, IMAGES);
+    assertThat(read()).isEqualTo(DIGEST);
   }
 }

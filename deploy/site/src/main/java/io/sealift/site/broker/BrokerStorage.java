@@ -29,6 +29,12 @@ final class BrokerStorage {
    */
   private static final long START_BYTES = 64 << 20;
 
+  /**
+   * Sets {@code metadata.version} and Kafka's other features. It does not follow the library,
+   * because the release before could then not start on new storage. Decision 36 says when it rises.
+   */
+  static final MetadataVersion LEVEL = MetadataVersion.IBP_4_4_IV2;
+
   private static final long RECOVERY_BYTES = 8 << 20;
 
   private static final String DATA = "data";
@@ -124,7 +130,7 @@ final class BrokerStorage {
             .setControllerListenerName(BrokerSettings.CONTROLLER_LISTENER)
             .setMetadataLogDirectory(directory)
             .addDirectory(directory)
-            .setReleaseVersion(MetadataVersion.LATEST_PRODUCTION)
+            .setReleaseVersion(LEVEL)
             .setUnstableFeatureVersionsEnabled(false);
     try {
       formatter.run();

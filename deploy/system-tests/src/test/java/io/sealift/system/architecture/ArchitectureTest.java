@@ -74,6 +74,7 @@ class ArchitectureTest {
     "io.sealift.patch..",
     "io.sealift.protocol..",
     "io.sealift.publisher..",
+    "io.sealift.release..",
     "io.sealift.schedule..",
     "io.sealift.signature..",
     "io.sealift.telemetry..",

@@ -121,7 +121,7 @@ class DamagedTaskIT {
     odd.add(new byte[] {'{', (byte) 0xff, '}'});
     odd.add(new byte[1 << 20]);
     odd.add(good.substring(0, good.length() / 2).getBytes(UTF_8));
-    odd.add(good.replace("\"version\":1", "\"version\":2").getBytes(UTF_8));
+    odd.add(good.replace("\"version\":1", "\"version\":0").getBytes(UTF_8));
     odd.add(good.replace("\"region\":\"south\"", "\"region\":\"west\"").getBytes(UTF_8));
     double before = rejected();
 

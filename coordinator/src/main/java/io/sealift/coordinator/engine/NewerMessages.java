@@ -1,0 +1,69 @@
+package io.sealift.coordinator.engine;
+
+import io.sealift.api.Reason;
+import io.sealift.api.Refusal;
+import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.state.CommandOutcome;
+import io.sealift.kafka.Topics;
+import io.sealift.model.AccountId;
+import io.sealift.model.AgentId;
+import io.sealift.model.AttemptId;
+import io.sealift.model.FailureCode;
+import io.sealift.protocol.JsonMessageCodec;
+import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.Quotation;
+import io.sealift.protocol.ReportMessage;
+import io.sealift.protocol.TaskHead;
+import java.util.Optional;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+/**
+ * Answers inputs that need a newer release. They are no fault of their sender, so they do not
+ * become dead letters. Each method throws if the input is malformed instead.
+ */
+final class NewerMessages {
+  private record AnyCommand(String commandId, AccountId account) {}
+
+  private record AnyReport(AgentId agentId, Optional<TaskHead> head, Optional<AttemptId> attempt) {}
+
+  private NewerMessages() {}
+
+  static void refuseCommand(byte[] value, MessageFormatException problem, Changes changes)
+      throws MessageFormatException {
+    String reason = "for this request, the coordinator that decides " + needs(problem);
+    changes.put(
+        new CommandOutcome(
+            JsonMessageCodec.outline(value, AnyCommand.class).commandId(),
+            Optional.empty(),
+            Optional.of(Refusal.of(Reason.UNAVAILABLE, "", reason)),
+            changes.time()));
+  }
+
+  /**
+   * Makes the task of a report wait. Otherwise it would look lost, and the site would repeat its
+   * work again and again. Empty for a message without a task.
+   */
+  static Optional<ReportMessage> asFailure(
+      ConsumerRecord<String, byte[]> record, MessageFormatException problem)
+      throws MessageFormatException {
+    Quotation reason = new Quotation("for this report, the head office " + needs(problem));
+    AnyReport report = JsonMessageCodec.outline(record.value(), AnyReport.class);
+    if (report.head().isEmpty() || report.attempt().isEmpty()) {
+      return Optional.empty();
+    }
+    if (!report.head().get().region().equals(Topics.regionOf(record.topic()))) {
+      throw new MessageFormatException("region: the task belongs to another region");
+    }
+    return Optional.of(
+        new ReportMessage.AttemptFailed(
+            report.head().get(),
+            report.attempt().get(),
+            report.agentId(),
+            FailureCode.NEEDS_UPGRADE,
+            reason));
+  }
+
+  private static String needs(MessageFormatException problem) throws MessageFormatException {
+    return String.valueOf(problem.newer().orElseThrow(() -> problem).getMessage());
+  }
+}
