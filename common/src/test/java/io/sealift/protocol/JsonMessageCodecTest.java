@@ -1,5 +1,6 @@
 package io.sealift.protocol;
 
+import io.sealift.release.ProgramRelease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -29,7 +30,7 @@ class JsonMessageCodecTest {
     byte[] unknown = "{\"version\":1,\"tags\":{},\"x\":1}".getBytes(StandardCharsets.UTF_8);
 
     assertThat(own.decode(twice).tags()).containsEntry("a", 2);
-    assertThatThrownBy(() -> own.decode(unknown)).hasMessage("x: is not a known field");
+    assertThatThrownBy(() -> own.decode(unknown)).hasMessage("needs a newer Sealift than " + ProgramRelease.CURRENT.version());
     assertThatThrownBy(() -> JsonMessageCodec.of(Tagged.class).decode(twice))
         .isInstanceOf(MessageFormatException.class);
   }

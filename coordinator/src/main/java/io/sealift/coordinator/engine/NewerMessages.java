@@ -1,5 +1,7 @@
 package io.sealift.coordinator.engine;
 
+import io.sealift.protocol.AgentMessage;
+import io.sealift.protocol.StrictJson;
 import io.sealift.api.Reason;
 import io.sealift.api.Refusal;
 import io.sealift.coordinator.decision.batch.Changes;
@@ -24,7 +26,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 final class NewerMessages {
   private record AnyCommand(String commandId, AccountId account) {}
 
-  private record AnyReport(AgentId agentId, Optional<TaskHead> head, Optional<AttemptId> attempt) {}
+  private record AnyReport(String type, AgentId agentId, Optional<TaskHead> head, Optional<AttemptId> attempt) {}
 
   private NewerMessages() {}
 
@@ -48,7 +50,10 @@ final class NewerMessages {
       throws MessageFormatException {
     Quotation reason = new Quotation("for this report, the head office " + needs(problem));
     AnyReport report = JsonMessageCodec.outline(record.value(), AnyReport.class);
-    if (report.head().isEmpty() || report.attempt().isEmpty()) {
+    Class<?> otherFamily = record.topic().startsWith(Topics.ALL_AGENTS) ? ReportMessage.class : AgentMessage.class;
+if (StrictJson.typesOf(otherFamily).map(StrictJson::nameOf).anyMatch(report.type()::equals)) {
+throw new MessageFormatException("type: belongs to another topic"); }
+if (report.head().isEmpty() || report.attempt().isEmpty()) {
       return Optional.empty();
     }
     if (!report.head().get().region().equals(Topics.regionOf(record.topic()))) {
