@@ -54,12 +54,33 @@ class ArchitectureTest {
     "io.sealift.client.layout.."
   };
 
-  private static final String[] COMMON = Stream.of(
-"""
-api audit authority backup cipher config connection model delta digest disk
-doctor file http kafka network patch protocol publisher release schedule
-signature telemetry ticket tls view
-""".split("\\s")).map("io.sealift.%s.."::formatted).toArray(String[]::new);
+  private static final String[] COMMON = {
+    "io.sealift.api..",
+    "io.sealift.audit..",
+    "io.sealift.authority..",
+    "io.sealift.backup..",
+    "io.sealift.cipher..",
+    "io.sealift.config..",
+    "io.sealift.connection..",
+    "io.sealift.model..",
+    "io.sealift.delta..",
+    "io.sealift.digest..",
+    "io.sealift.disk..",
+    "io.sealift.doctor..",
+    "io.sealift.file..",
+    "io.sealift.http..",
+    "io.sealift.kafka..",
+    "io.sealift.network..",
+    "io.sealift.patch..",
+    "io.sealift.protocol..",
+    "io.sealift.publisher..",
+    "io.sealift.schedule..",
+    "io.sealift.signature..",
+    "io.sealift.telemetry..",
+    "io.sealift.ticket..",
+    "io.sealift.tls..",
+    "io.sealift.view.."
+  };
 
   private static final String[] TALK_TO_KAFKA = {
     "io.sealift.kafka..",
@@ -126,7 +147,8 @@ signature telemetry ticket tls view
                 .filter(type -> !type.getPackageName().startsWith("io.sealift.benchmark"))
                 .map(JavaClass::getSimpleName))
         .containsOnly(
-            "StrictJson", "PeerJson", "JsonBody", // This one and the next two require an object first.
+            "StrictJson",
+            "JsonBody", // This one and the next two require an object first.
             "JsonMessageCodec",
             "ManifestCodec",
             "KeyFilter", // This one and the next one check for null.
