@@ -2,6 +2,7 @@ package io.sealift.backup;
 
 import com.github.luben.zstd.ZstdInputStream;
 import com.github.luben.zstd.ZstdOutputStream;
+import io.sealift.protocol.PeerJson;
 import io.sealift.protocol.StrictJson;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -51,8 +52,7 @@ public record BackupParts(Map<String, BackupContents> parts) {
 
   /** Leaves the stream at the start of the journal. */
   public static BackupParts readFrom(InputStream input) throws IOException {
-    return StrictJson.read(
-        input.readNBytes(new DataInputStream(input).readInt()), BackupParts.class);
+    return PeerJson.read(input.readNBytes(new DataInputStream(input).readInt()), BackupParts.class);
   }
 
   /** Reads the whole backup, so a failure shows before anything is restored. */

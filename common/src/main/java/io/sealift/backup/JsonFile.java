@@ -2,9 +2,14 @@ package io.sealift.backup;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sealift.file.AtomicFile;
+import io.sealift.file.DataFormat;
 import io.sealift.file.Directories;
 import io.sealift.file.Owners;
+import io.sealift.protocol.PeerJson;
 import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.UnknownFields;
+import io.sealift.release.NewerReleaseException;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -20,24 +25,47 @@ public final class JsonFile {
   /**
    * Empty if the file does not exist.
    *
-   * @throws IOException if it is damaged. The message quotes nothing, because it may have a secret
+   * @throws IOException if it is damaged, or needs a newer release. The message quotes nothing,
+   *     because it may have a secret
    */
   public static <T> Optional<T> read(Path file, Class<T> type) throws IOException {
     try {
-      return Optional.of(StrictJson.read(Files.readAllBytes(file), type));
+      return Optional.of(PeerJson.read(Files.readAllBytes(file), type));
     } catch (NoSuchFileException e) {
       return Optional.empty();
+    } catch (NewerReleaseException e) {
+      throw new DataFormat.OtherFormatException(file.toString(), e);
     } catch (JsonProcessingException e) {
       throw new IOException(file + " is damaged");
     }
   }
 
+  /**
+   * Like {@link #write}, but keeps {@link UnknownFields}, and refuses a file that needs a newer
+   * release.
+   */
+  public static void update(Path file, Record value) throws IOException {
+    byte[] json;
+    try {
+      json = UnknownFields.keep(Files.readAllBytes(file), value);
+    } catch (NewerReleaseException e) {
+      throw new DataFormat.OtherFormatException(file.toString(), e);
+    } catch (NoSuchFileException | JsonProcessingException | CharConversionException e) {
+      json = StrictJson.bytes(value);
+    }
+    replace(file, json);
+  }
+
   /** Replaces the file durably. Of several writers at once, the last one wins. */
   public static void write(Path file, Object value) throws IOException {
+    replace(file, StrictJson.bytes(value));
+  }
+
+  private static void replace(Path file, byte[] json) throws IOException {
     Owners.createDirectory(Directories.of(file));
     Path own = file.resolveSibling("." + UUID.randomUUID());
     try {
-      AtomicFile.writePrivate(own, StrictJson.bytes(value));
+      AtomicFile.writePrivate(own, json);
       Owners.inherit(own);
       Files.move(own, file, StandardCopyOption.ATOMIC_MOVE);
       Directories.sync(Directories.of(file));

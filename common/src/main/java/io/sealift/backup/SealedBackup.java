@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A whole backup whose signature has been checked. A holder needs no secret for that. Immutable.
@@ -35,6 +36,9 @@ import java.util.Optional;
  *
  * <p>The signature covers the SHA-256 of all bytes before it. The header is also the context of the
  * {@link PublicKeyCipher}, so nobody can sign another's content as their own.
+ *
+ * <p>This layout is the same in all formats. So a holder checks and keeps the backups of newer
+ * releases, and only {@link #open} refuses them.
  */
 public final class SealedBackup {
   private static final byte[] MAGIC = {'S', 'L', 'B', 'K'};
@@ -77,6 +81,8 @@ public final class SealedBackup {
   private final Source source;
   private final long size;
   private final byte[] start;
+  private final int format;
+  private final byte[] json;
   private final Header header;
   private final String id;
 
@@ -86,10 +92,14 @@ public final class SealedBackup {
     this.size = size;
     try (DataInputStream file = new DataInputStream(new BufferedInputStream(source.open()))) {
       require(Arrays.equals(file.readNBytes(MAGIC.length), MAGIC));
-      DataFormat.require("the backup " + name, file.readUnsignedByte());
-      byte[] json = file.readNBytes(file.readUnsignedShort());
-      header = StrictJson.read(json, Header.class);
-      byte[] context = context(json);
+      format = file.readUnsignedByte();
+      json = file.readNBytes(file.readUnsignedShort());
+      @Nullable Header found = StrictJson.lenient(Header.class).readValue(json);
+      if (found == null) {
+        throw damaged();
+      }
+      header = found;
+      byte[] context = context(format, json);
       start = Arrays.copyOf(context, context.length + PublicKeyCipher.KEY_LENGTH);
       file.readFully(start, context.length, PublicKeyCipher.KEY_LENGTH);
       MessageDigest digest = Hashes.newSha256();
@@ -142,7 +152,9 @@ public final class SealedBackup {
       OutputStream file, Label label, PublicRecoveryKey key, BackupSigner signer, Content content)
       throws IOException {
     byte[] context =
-        context(StrictJson.bytes(new Header(label, key.fingerprint(), signer.publicKey())));
+        context(
+            DataFormat.CURRENT,
+            StrictJson.bytes(new Header(label, key.fingerprint(), signer.publicKey())));
     DigestOutputStream signed = new DigestOutputStream(file, Hashes.newSha256());
     signed.write(context);
     try (OutputStream plain = key.encrypt(context, signed)) {
@@ -160,10 +172,10 @@ public final class SealedBackup {
     return file.toByteArray();
   }
 
-  private static byte[] context(byte[] header) {
+  private static byte[] context(int format, byte[] header) {
     return ByteBuffer.allocate(MAGIC.length + 1 + Short.BYTES + header.length)
         .put(MAGIC)
-        .put((byte) DataFormat.CURRENT)
+        .put((byte) format)
         .putShort((short) header.length)
         .put(header)
         .array();
@@ -211,7 +223,8 @@ public final class SealedBackup {
    * Returns the plain content.
    *
    * @param maker the public key of the only machine that may have made this backup
-   * @throws IOException also if the backup has another recovery key or maker
+   * @throws IOException also if the backup has another recovery key or maker, or needs a newer
+   *     release
    */
   public InputStream open(RecoveryKey key, String maker) throws IOException {
     if (!isFor(key.publicHalf())) {
@@ -223,6 +236,7 @@ public final class SealedBackup {
       throw new IOException(
           name + ": is forged, because another machine has signed it; use another backup");
     }
+    DataFormat.require("the backup " + name, format, json);
     InputStream file = new BufferedInputStream(source.open());
     try {
       // The start fixes the content's key, so a file that was swapped since the check does not

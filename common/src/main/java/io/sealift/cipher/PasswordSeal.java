@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.bouncycastle.crypto.digests.SHA512Digest;
 import org.bouncycastle.crypto.generators.PKCS5S2ParametersGenerator;
@@ -86,6 +87,20 @@ public final class PasswordSeal {
     return version == VERSION && iterations > 0 && iterations <= MAX_ITERATIONS
         ? Optional.of(new PasswordSeal(password, Arrays.copyOf(sealed, HEAD_LENGTH), iterations))
         : Optional.empty();
+  }
+
+  /**
+   * Whether the bytes have a later version. If they open as this version, only the number is
+   * damaged.
+   */
+  public static boolean isNewer(byte[] sealed, List<String> passwords) {
+    int version = sealed.length < OVERHEAD ? 0 : ByteBuffer.wrap(sealed).getInt();
+    if (version <= VERSION || version > Byte.MAX_VALUE) {
+      return false;
+    }
+    byte[] mended = ByteBuffer.wrap(sealed.clone()).putInt(VERSION).array();
+    return passwords.stream()
+        .allMatch(password -> of(password, mended).flatMap(seal -> seal.open(mended)).isEmpty());
   }
 
   public boolean isUnder(String other) {

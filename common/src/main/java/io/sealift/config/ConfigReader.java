@@ -1,5 +1,6 @@
 package io.sealift.config;
 
+import io.sealift.release.ProgramRelease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -170,7 +171,8 @@ public final class ConfigReader {
     String advice =
         NearestName.find(given, names, distance)
             .map(name -> ", did you mean %s?".formatted(name))
-            .orElse("");
+            // After a downgrade, the file may have a setting of the newer release.
+            .orElse(" of Sealift " + ProgramRelease.CURRENT.version());
     problems.add("%s: is not a setting%s".formatted(printable(given), advice));
   }
 

@@ -1,5 +1,7 @@
 package io.sealift.file;
 
+import io.sealift.protocol.PeerJson;
+import io.sealift.release.NewerReleaseException;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
@@ -7,10 +9,14 @@ import java.util.stream.Stream;
 
 /**
  * The format of a cluster's data. Stores, the journal, the embedded broker and backups carry this
- * one number. A release reads only its own format, and refuses any other one before it writes.
+ * one number. A release reads all formats from that of 0.1.0 to its own. It refuses any other one
+ * before it writes.
  */
 public final class DataFormat {
   public static final int CURRENT = 2;
+
+  /** The format of 0.1.0. Never raise it. */
+  private static final int OLDEST = 2;
 
   /** Data has another format. This is no damage, so nothing may repair or replace the data. */
   public static final class OtherFormatException extends IOException {
@@ -19,13 +25,32 @@ public final class DataFormat {
           "%s has %s data format (%d, not %d), and was not changed: use the release that wrote it"
               .formatted(subject, found < CURRENT ? "an older" : "a newer", found, CURRENT));
     }
+
+    public OtherFormatException(String subject, NewerReleaseException newer) {
+      super("%s %s, and was not changed".formatted(subject, newer.getMessage()), newer);
+    }
   }
 
   private DataFormat() {}
 
-  /** Refuses any other format. The subject names the data and its place. */
+  /** Whether this release reads the format. */
+  public static boolean isKnown(int format) {
+    return format >= OLDEST && format <= CURRENT;
+  }
+
+  /** Like {@link #require(String, int)}, for data whose JSON may name the release that it needs. */
+  public static void require(String subject, int found, byte[] json) throws IOException {
+    try {
+      PeerJson.requireRelease(json);
+    } catch (NewerReleaseException e) {
+      throw new OtherFormatException(subject, e);
+    }
+    require(subject, found);
+  }
+
+  /** Refuses an unknown format. The subject names the data and its place. */
   public static void require(String subject, int found) throws OtherFormatException {
-    if (found != CURRENT) {
+    if (!isKnown(found)) {
       throw new OtherFormatException(subject, found);
     }
   }

@@ -2,8 +2,9 @@ package io.sealift.ticket;
 
 import io.sealift.model.Right;
 import io.sealift.protocol.DirectiveMessage;
-import io.sealift.protocol.JsonMessageCodec;
-import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.PeerJson;
+import io.sealift.release.NewerReleaseException;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.PublicKey;
 import java.time.Duration;
@@ -33,7 +34,6 @@ public final class TicketVerifier {
   /** A signer's key, and how far its clock is ahead of this machine's clock. */
   private record TrustedKey(String keyId, PublicKey key, Duration ahead) {}
 
-  private final JsonMessageCodec<TransferTicket> codec = JsonMessageCodec.of(TransferTicket.class);
   private final Map<String, TrustedKey> byCoordinator = new ConcurrentHashMap<>();
   private final Set<Right> withdrawn = ConcurrentHashMap.newKeySet();
   private final InstantSource clock;
@@ -118,8 +118,10 @@ public final class TicketVerifier {
     }
     TransferTicket ticket;
     try {
-      ticket = codec.decode(decode(parts[1]));
-    } catch (MessageFormatException e) {
+      ticket = PeerJson.read(decode(parts[1]), TransferTicket.class);
+    } catch (NewerReleaseException e) {
+      throw new TicketRefusedException(e);
+    } catch (IOException e) {
       throw new TicketRefusedException("ticket is malformed");
     }
     Instant now = clock.instant().plus(trusted.ahead());

@@ -55,7 +55,9 @@ class SealedBackupTest {
   }
 
   private static void assertRefused(byte[] file) {
-    assertThatThrownBy(() -> SealedBackup.read("file", file)).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> SealedBackup.read("file", file))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("damaged");
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.sealift.model.RegionId;
+import io.sealift.release.ProgramRelease;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -115,7 +116,7 @@ class ConfigReaderTest {
         .containsExactlyInAnyOrder(
             "agent.mode: is set twice",
             "agent.slot: is not a setting, did you mean agent.slots?",
-            "colour: is not a setting",
+            "colour: is not a setting of Sealift " + ProgramRelease.CURRENT.version(),
             "agent.region: is required (or set SEALIFT_AGENT_REGION)",
             "agent.slots: must be 1 to 64",
             "http.idle-timeout: must be a whole number with a unit ms, s, m, h or d",
@@ -149,7 +150,10 @@ class ConfigReaderTest {
             ConfigException.class,
             () -> read("agent.region=north", Map.of("SEALIFT_AGENT_BANDWIDTH", "3")));
 
-    assertThat(refused.problems()).containsExactly("SEALIFT_AGENT_BANDWIDTH: is not a setting");
+    assertThat(refused.problems())
+        .containsExactly(
+            "SEALIFT_AGENT_BANDWIDTH: is not a setting of Sealift "
+                + ProgramRelease.CURRENT.version());
     Map<String, String> others =
         Map.of(
             "SEALIFT_AGENT_SERVICE_HOST", "10.0.0.1",

@@ -30,6 +30,6 @@ public record RecoveryFile(RecoveryKeys keys, BackupSigner signer, Optional<Inst
 
   /** A running coordinator notices the change within seconds. */
   public void write(CoordinatorFiles files) throws IOException {
-    JsonFile.write(files.recovery(), this);
+    JsonFile.update(files.recovery(), this);
   }
 }

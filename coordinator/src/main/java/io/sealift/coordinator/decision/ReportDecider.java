@@ -273,6 +273,9 @@ record ReportDecider(DecisionContext context) implements Decider {
       changes().direct(task.jobId());
       return;
     }
+    if (code == FailureCode.NEEDS_UPGRADE && new FaultySources(context).passOver(task)) {
+      return;
+    }
     attemptFailed(task, code, report.reason().by(report.region()));
   }
 

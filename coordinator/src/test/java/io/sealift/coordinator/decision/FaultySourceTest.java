@@ -354,4 +354,32 @@ class FaultySourceTest {
 
     assertThat(cluster.again(target).state()).isInstanceOf(TargetState.CreateFailed.class);
   }
+
+  @Test
+  void aSourceThatClaimsToBeNewerIsPassedOverAndNotReported() {
+    world.copy(image, SOUTH);
+    TargetCopy target = copying(image, WEST, ACME);
+    cluster.perform(cluster.take(CopySegment.class));
+
+    for (RegionId source : List.of(NORTH, SOUTH, NORTH)) {
+      for (int tries = 0;
+          cluster.snapshot(target).source().orElseThrow().region().equals(source);
+          tries++) {
+        assertThat(tries).isLessThan(12);
+        CopySegment task = cluster.take(CopySegment.class);
+        world.agents();
+        cluster.fail(task, FailureCode.NEEDS_UPGRADE);
+        for (int waits = 0;
+            waits < 200 && cluster.all(CopySegment.class).findAny().isEmpty();
+            waits++) {
+          cluster.pass(Duration.ofSeconds(5));
+          world.agents();
+        }
+      }
+    }
+
+    assertThat(cluster.all(VerifySnapshots.class)).isEmpty();
+    assertThat(reports()).isEmpty();
+    assertCameFrom(target, SOUTH);
+  }
 }

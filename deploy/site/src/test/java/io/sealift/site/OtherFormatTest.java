@@ -5,10 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.cli.CliRun;
 import io.sealift.file.DataFormat;
+import io.sealift.signature.Hashes;
 import io.sealift.site.broker.EmbeddedKafka;
+import io.sealift.ticket.TextSigner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -25,8 +32,6 @@ class OtherFormatTest {
       Map.of(
           "journal.generation",
           "3:7\n",
-          "2026-03-01T00-30-00Z.backup",
-          "SLBK\3",
           "meta.properties",
           "version=1\n",
           "store.json",
@@ -110,10 +115,18 @@ class OtherFormatTest {
 
   @Test
   void suchABackupIsNotRestored() throws IOException {
-    create("backups/journal/2026-03-01T00-30-00Z.backup");
+    Path saved =
+        SavedHeadOffice.write(Files.createDirectories(other.resolve("backups/journal")), Map.of());
+    byte[] signed = Arrays.copyOf(Files.readAllBytes(saved), (int) Files.size(saved) - 64);
+    signed[4] = 3;
+    String signature =
+        new TextSigner(List.of(HexFormat.of().parseHex(SavedHeadOffice.KEY.headOffice().secret())))
+            .sign("sealift/1/backup", Hashes.sha256Hex(signed));
+    Files.write(saved, signed);
+    Files.write(saved, Base64.getDecoder().decode(signature), StandardOpenOption.APPEND);
 
     assertRefused(
-        "restore DIR/backups/journal/2026-03-01T00-30-00Z.backup --recovery-key - --dir DIR/new",
+        "restore DIR/backups/journal --recovery-key - --dir DIR/new",
         "the backup DIR/backups/journal");
   }
 
@@ -126,5 +139,15 @@ class OtherFormatTest {
     assertThatThrownBy(() -> new EmbeddedKafka(other, 0).close())
         .hasCauseInstanceOf(DataFormat.OtherFormatException.class);
     assertThat(tree()).isEqualTo(before);
+  }
+
+  @Test
+  void theBrokersStorageNamesTheReleaseThatItNeeds() throws IOException {
+    create("data/meta.properties");
+    create("data/sealift-format-3-99.0.0");
+
+    assertThatThrownBy(() -> new EmbeddedKafka(other, 0).close())
+        .cause()
+        .hasMessageContaining("needs Sealift 99.0.0");
   }
 }

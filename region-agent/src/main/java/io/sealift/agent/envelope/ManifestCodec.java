@@ -1,7 +1,6 @@
 package io.sealift.agent.envelope;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.file.DataFormat;
 import io.sealift.model.Hex;
 import io.sealift.model.RegionId;
@@ -9,14 +8,17 @@ import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.JsonProblem;
+import io.sealift.protocol.PeerJson;
 import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.WrappedKey;
+import io.sealift.release.NewerReleaseException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Reads and writes manifest files, version 2. A file is one JSON object with two fields, {@code
@@ -75,33 +77,59 @@ public final class ManifestCodec {
     if (!Hex.hasDigits(hmac, 2 * HMAC_LENGTH)) {
       throw new EnvelopeException("hmac: must be 64 lower-case hexadecimal digits");
     }
-    return new UnverifiedManifest(
-        parseBody(body).toManifest(), body, HexFormat.of().parseHex(hmac));
-  }
-
-  private static Body parseBody(byte[] bytes) throws EnvelopeException {
     try {
-      JsonNode node = StrictJson.mapper().readTree(bytes);
-      if (!(node instanceof ObjectNode body)) {
-        throw new EnvelopeException("manifest is not a JSON object");
-      }
-      requireVersion(body);
-      return StrictJson.mapper().treeToValue(body, Body.class);
+      return parseBody(body, HexFormat.of().parseHex(hmac));
     } catch (IOException e) {
       throw new EnvelopeException(JsonProblem.explain(e), e);
     }
   }
 
-  private static void requireVersion(ObjectNode body) throws EnvelopeException {
-    JsonNode version = body.get("version");
-    if (!FORMAT.equals(body.path("format").textValue()) || version == null || !version.isInt()) {
+  private static UnverifiedManifest parseBody(byte[] bytes, byte[] hmac)
+      throws IOException, EnvelopeException {
+    JsonNode body = StrictJson.mapper().readTree(bytes);
+    if (!body.isObject()) {
+      throw new EnvelopeException("manifest is not a JSON object");
+    }
+    int version = version(body);
+    UnverifiedManifest.Head head =
+        StrictJson.lenient(UnverifiedManifest.Head.class).readValue(body);
+    try {
+      PeerJson.requireRelease(bytes);
+      if (version > VERSION) {
+        throw new NewerReleaseException(Optional.empty());
+      }
+      Manifest claims = StrictJson.lenient(Body.class).<Body>readValue(body).toManifest();
+      return new UnverifiedManifest(head, () -> claims, bytes, hmac);
+    } catch (NewerReleaseException e) {
+      return new UnverifiedManifest(
+          head,
+          () -> {
+            throw new EnvelopeException(e);
+          },
+          bytes,
+          hmac);
+    }
+  }
+
+  static boolean hasUnknownFields(byte[] body) {
+    try {
+      PeerJson.readWhole(body, Body.class);
+      return false;
+    } catch (IOException e) {
+      return true;
+    }
+  }
+
+  private static int version(JsonNode body) throws EnvelopeException {
+    JsonNode version = body.path("version");
+    if (!FORMAT.equals(body.path("format").textValue()) || !version.isInt()) {
       throw new EnvelopeException("format: not a manifest");
     }
-
-    if (version.intValue() != VERSION) {
+    if (version.intValue() < VERSION && !DataFormat.isKnown(version.intValue())) {
       throw new EnvelopeException(
           "version: must be %d, not %d".formatted(VERSION, version.intValue()));
     }
+    return version.intValue();
   }
 
   private static void requireText(byte[] file, int offset, byte[] text) throws EnvelopeException {

@@ -1,5 +1,10 @@
 package io.sealift.agent.envelope;
 
+import io.sealift.model.RegionId;
+import io.sealift.model.SealId;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.model.SnapshotId;
+import io.sealift.protocol.WrappedKey;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -10,35 +15,69 @@ import org.bouncycastle.crypto.params.KeyParameter;
 
 /**
  * A well-formed manifest that is not authenticated yet. Use {@link #claims} only to find the
- * manifest's files and to ask the key service for its data key. {@link #verify} authenticates the
- * manifest.
+ * manifest's files, and {@link #head} to ask the key service for its data key. {@link #verify}
+ * authenticates the manifest.
  */
 public final class UnverifiedManifest {
   private static final byte[] LABEL = "sealift/1/manifest".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] NO_SALT = new byte[0];
-  private final Manifest claims;
+
+  /**
+   * The fields that every release writes. They are enough to check the HMAC, so a reader can tell a
+   * newer manifest from a damaged one.
+   */
+  public record Head(
+      RegionId region,
+      SnapshotId snapshotId,
+      SealId sealId,
+      SnapshotGeometry geometry,
+      WrappedKey wrappedKey) {}
+
+  /** Gives the whole content, unless that needs a newer release. */
+  interface Claims {
+    Manifest get() throws EnvelopeException;
+  }
+
+  private final Head head;
+  private final Claims claims;
   private final byte[] body;
   private final byte[] hmac;
 
-  UnverifiedManifest(Manifest claims, byte[] body, byte[] hmac) {
+  UnverifiedManifest(Head head, Claims claims, byte[] body, byte[] hmac) {
+    this.head = head;
     this.claims = claims;
     this.body = body;
     this.hmac = hmac;
   }
 
-  /** The content of the manifest, not authenticated. */
-  public Manifest claims() {
-    return claims;
+  public Head head() {
+    return head;
+  }
+
+  /** Whether a newer release has added fields. They may name more files. */
+  public boolean hasUnknownFields() {
+    return ManifestCodec.hasUnknownFields(body);
+  }
+
+  /**
+   * The content of the manifest, not authenticated.
+   *
+   * @throws EnvelopeException with {@code NEEDS_UPGRADE} if it claims to need a newer release.
+   *     Damage can cause that claim, too
+   */
+  public Manifest claims() throws EnvelopeException {
+    return claims.get();
   }
 
   /** Returns the manifest after proving that it was written under this data key. */
   public Manifest verify(DataKey dataKey) throws EnvelopeException {
-    if (!MessageDigest.isEqual(hmac(dataKey, claims.context(), body), hmac)) {
+    if (!MessageDigest.isEqual(
+        hmac(dataKey, new SealContext(head.sealId(), head.geometry()), body), hmac)) {
       throw new EnvelopeException(
           "cannot verify the manifest of snapshot %s: not written under this data key"
-              .formatted(claims.snapshotId()));
+              .formatted(head.snapshotId()));
     }
-    return claims;
+    return claims();
   }
 
   /**

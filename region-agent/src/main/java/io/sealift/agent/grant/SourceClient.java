@@ -1,10 +1,9 @@
 package io.sealift.agent.grant;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.agent.transfer.AgentSigner;
+import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.SignedCall;
 import io.sealift.agent.transfer.SurveyReply;
 import io.sealift.http.PinnedClients;
@@ -18,9 +17,12 @@ import io.sealift.model.StopSignal;
 import io.sealift.model.TraceParent;
 import io.sealift.patch.Survey;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.CodedRefusal;
+import io.sealift.protocol.PeerJson;
+import io.sealift.release.NewerReleaseException;
 import io.sealift.schedule.Interrupts;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -127,9 +129,13 @@ public final class SourceClient {
 
   static Optional<byte[]> question(String answer) throws FailureException {
     try {
-      return Optional.of(StrictJson.readLenient(answer, SurveyQuestion.class).question())
+      return Optional.of(
+              PeerJson.read(answer.getBytes(StandardCharsets.UTF_8), SurveyQuestion.class)
+                  .question())
           .filter(question -> question.length > 0);
-    } catch (JsonProcessingException e) {
+    } catch (NewerReleaseException e) {
+      throw needsUpgrade("the source's question", e);
+    } catch (IOException e) {
       throw new FailureException(FailureCode.UNSUPPORTED, "the source's question is malformed", e);
     }
   }
@@ -207,7 +213,7 @@ public final class SourceClient {
       GrantKeyPair grantKeys, AgentId agent, String body, String ticket, SealId expected)
       throws FailureException {
     try {
-      SealedGrant grant = StrictJson.readLenient(body, SealedGrant.class);
+      SealedGrant grant = PeerJson.read(body.getBytes(StandardCharsets.UTF_8), SealedGrant.class);
       if (!grant.sealId().equals(expected)) {
         throw new FailureException(
             FailureCode.SOURCE_GONE,
@@ -216,7 +222,9 @@ public final class SourceClient {
       return grantKeys
           .open(grant, ticket)
           .orElseThrow(() -> unreachable(agent, "cannot open the grant for " + grant.sealId()));
-    } catch (JsonProcessingException e) {
+    } catch (NewerReleaseException e) {
+      throw needsUpgrade("the grant of agent " + agent, e);
+    } catch (IOException e) {
       throw unreachable(agent, "its grant is malformed");
     }
   }
@@ -229,6 +237,10 @@ public final class SourceClient {
               "agent %s refuses the request: %s".formatted(agent, oneLine(body)));
       case 403, 422, 502 -> refusedWithCode(agent, body);
       case 404 -> new FailureException(FailureCode.SOURCE_GONE, oneLine(body));
+      case HttpRefusalException.NEEDS_UPGRADE ->
+          new FailureException(
+              FailureCode.NEEDS_UPGRADE,
+              "agent %s refuses the request: %s".formatted(agent, oneLine(body)));
       case 400, 409 -> new FailureException(FailureCode.UNSUPPORTED, oneLine(body));
       default -> unreachable(agent, "it answered " + status);
     };
@@ -236,13 +248,16 @@ public final class SourceClient {
 
   private static FailureException refusedWithCode(AgentId agent, String body) {
     try {
-      JsonNode answer = StrictJson.mapper().readTree(body);
-      return new FailureException(
-          FailureCode.valueOf(answer.path("code").asText()),
-          oneLine(answer.path("message").asText()));
-    } catch (JsonProcessingException | IllegalArgumentException e) {
+      CodedRefusal refusal = CodedRefusal.read(body);
+      return new FailureException(refusal.code(), oneLine(refusal.message()));
+    } catch (IOException e) {
       return unreachable(agent, "its refusal is malformed");
     }
+  }
+
+  private static FailureException needsUpgrade(String subject, NewerReleaseException newer) {
+    return new FailureException(
+        FailureCode.NEEDS_UPGRADE, subject + " " + newer.getMessage(), newer);
   }
 
   private static FailureException unreachable(AgentId agent, String complaint) {

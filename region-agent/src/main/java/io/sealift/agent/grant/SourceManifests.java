@@ -109,7 +109,7 @@ public final class SourceManifests {
       return new Checked(manifest, manifest.openHashes(dataKey));
     } catch (EnvelopeException e) {
       throw new FailureException(
-          FailureCode.SOURCE_CORRUPT,
+          e.code(),
           "manifest of snapshot %s: %s".formatted(source.snapshotId(), e.getMessage()),
           e);
     }

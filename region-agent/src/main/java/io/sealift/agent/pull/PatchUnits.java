@@ -151,7 +151,9 @@ final class PatchUnits implements ParallelPull.Parts {
       }
       return Optional.of(file.key().open(place, sealed));
     } catch (FailureException e) {
-      if (!(e instanceof EnvelopeException) && e.code() != FailureCode.UNSUPPORTED) {
+      if (!(e instanceof EnvelopeException)
+          && e.code() != FailureCode.UNSUPPORTED
+          && e.code() != FailureCode.NEEDS_UPGRADE) {
         throw e;
       }
       LOGGER

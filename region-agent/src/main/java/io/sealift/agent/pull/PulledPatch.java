@@ -149,7 +149,8 @@ public final class PulledPatch implements AutoCloseable {
 
   /** If the source itself is the cause, the request for whole blocks says so. */
   private static boolean meansNoPatch(FailureCode code) {
-    return !code.retryable() && code != FailureCode.CANCELLED;
+    return code == FailureCode.NEEDS_UPGRADE
+        || (!code.retryable() && code != FailureCode.CANCELLED);
   }
 
   private File open(PatchKind kind) throws FailureException {

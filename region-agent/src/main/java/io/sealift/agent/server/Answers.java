@@ -11,6 +11,7 @@ import io.sealift.delta.SealedChannel;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.TraceParent;
+import io.sealift.protocol.CodedRefusal;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.StrictJson;
 import io.sealift.telemetry.TraceScope;
@@ -19,7 +20,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.slf4j.Logger;
@@ -96,6 +96,8 @@ final class Answers {
         case SOURCE_CORRUPT -> refuse(422, store.code(), store);
         case STORE_UNAVAILABLE -> refuse(502, store.code(), store);
         case SOURCE_GONE -> refuse(new HttpRefusalException(404, message(store)));
+        case NEEDS_UPGRADE ->
+            refuse(new HttpRefusalException(HttpRefusalException.NEEDS_UPGRADE, message(store)));
         case NO_SPACE -> refuse(new HttpRefusalException(507, message(store)));
         default -> refuse(new HttpRefusalException(500, message(store)));
       }
@@ -116,6 +118,7 @@ final class Answers {
       case AGENT_STOPPING -> 503;
       case TICKET_REFUSED -> 401;
       case UNSUPPORTED -> 400;
+      case NEEDS_UPGRADE -> HttpRefusalException.NEEDS_UPGRADE;
       case DIGEST_MISMATCH -> 422;
       default -> 409;
     };
@@ -128,10 +131,7 @@ final class Answers {
         .addKeyValue("failureCode", code)
         .addKeyValue("reason", problem.getMessage())
         .log("request refused");
-    end(
-        status,
-        "application/json",
-        StrictJson.text(Map.of("code", code, "message", message(problem))));
+    end(status, "application/json", StrictJson.text(new CodedRefusal(code, message(problem))));
   }
 
   private static String message(Throwable problem) {

@@ -333,6 +333,7 @@ public final class BlockServer extends HttpPort {
     return new HttpRefusalException(
         switch (problem.code()) {
           case SOURCE_CORRUPT -> DAMAGED;
+          case NEEDS_UPGRADE -> HttpRefusalException.NEEDS_UPGRADE;
           case STORE_UNAVAILABLE -> STORE_AWAY;
           default -> 500;
         },

@@ -48,7 +48,7 @@ final class StateFiles implements AutoCloseable {
   /** Every account may use the region's default key, and the wrapped key does not name it. */
   private static final AccountId CALLER = new AccountId("agent");
 
-  private static final JsonMessageCodec<StateKey> KEYS = JsonMessageCodec.of(StateKey.class);
+  private static final JsonMessageCodec<StateKey> KEYS = JsonMessageCodec.lenient(StateKey.class);
   private static final JsonMessageCodec<ViewMessage> VIEWS =
       JsonMessageCodec.lenient(ViewMessage.class);
   private static final JsonMessageCodec<CoordinatorTime.Estimate> TIMES =

@@ -274,8 +274,9 @@ public final class CommittedSnapshots implements NamedFiles {
   @Override
   public boolean areCertain(SnapshotId snapshot) {
     try {
-      open(snapshot).close();
-      return true;
+      UnverifiedManifest manifest = read(snapshot);
+      open(manifest, keys.uncached()).close();
+      return !manifest.hasUnknownFields();
     } catch (StoreException | KmsException e) {
       LOGGER
           .atWarn()
@@ -311,14 +312,21 @@ public final class CommittedSnapshots implements NamedFiles {
 
   private static OpenedSnapshot open(UnverifiedManifest unverified, KeyWrapper keys)
       throws StoreException, KmsException {
+    UnverifiedManifest.Head head = unverified.head();
     DataKey dataKey =
-        keys.unwrap(unverified.claims().wrappedKey(), EncryptionContext.of(unverified.claims()));
+        keys.unwrap(
+            head.wrappedKey(),
+            new EncryptionContext(head.region(), head.snapshotId(), head.sealId()));
     try {
       Manifest manifest = unverified.verify(dataKey);
       return new OpenedSnapshot(manifest, manifest.openHashes(dataKey), dataKey);
     } catch (EnvelopeException e) {
       dataKey.close();
-      throw new StoreException(FailureCode.SOURCE_CORRUPT, String.valueOf(e.getMessage()), e);
+      String subject =
+          e.code() == FailureCode.NEEDS_UPGRADE
+              ? "snapshot %s in region %s ".formatted(head.snapshotId(), head.region())
+              : "";
+      throw new StoreException(e.code(), subject + e.getMessage(), e);
     }
   }
 
@@ -351,7 +359,7 @@ public final class CommittedSnapshots implements NamedFiles {
   /** Returns the key that the snapshot's manifest names. Empty if the manifest cannot be read. */
   public Optional<WrappedKey> keyOf(SnapshotId snapshot) {
     try {
-      return Optional.of(read(snapshot).claims().wrappedKey());
+      return Optional.of(read(snapshot).head().wrappedKey());
     } catch (StoreException e) {
       return Optional.empty();
     }
@@ -361,14 +369,21 @@ public final class CommittedSnapshots implements NamedFiles {
     return new SegmentFileName(receipt.segment(), receipt.attempt());
   }
 
-  private Manifest claims(SnapshotId snapshot) throws StoreException {
+  private Manifest claims(SnapshotId snapshot) throws StoreException, KmsException {
     Optional<Manifest> known = manifests.claims(snapshot);
     if (known.isPresent()) {
       return known.get();
     }
-    Manifest manifest = read(snapshot).claims();
-    manifests.keepClaims(manifest);
-    return manifest;
+    try {
+      Manifest manifest = read(snapshot).claims();
+      manifests.keepClaims(manifest);
+      return manifest;
+    } catch (EnvelopeException e) {
+      // Only the data key tells a newer manifest from a damaged one.
+      try (OpenedSnapshot opened = openAgain(snapshot)) {
+        return opened.manifest();
+      }
+    }
   }
 
   /** Returns the manifest's file, not authenticated. */
@@ -383,7 +398,7 @@ public final class CommittedSnapshots implements NamedFiles {
   private UnverifiedManifest parse(SnapshotId snapshot, byte[] bytes) throws StoreException {
     try {
       UnverifiedManifest manifest = ManifestCodec.parse(bytes);
-      Manifest claims = manifest.claims();
+      UnverifiedManifest.Head claims = manifest.head();
       if (!claims.snapshotId().equals(snapshot) || !claims.region().equals(region)) {
         throw new StoreException(
             FailureCode.SOURCE_CORRUPT,

@@ -7,8 +7,10 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.IdSource;
 import io.sealift.model.RegionId;
 import io.sealift.model.StoreId;
+import io.sealift.protocol.PeerJson;
 import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.UnknownFields;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -23,17 +25,19 @@ public final class StoreMarker {
   private static final int MAX_BYTES = 4096;
 
   private static final Pattern MANIFEST_START =
-      Pattern.compile("\\{\"manifest\":\\{\"format\":\"sealift-manifest\",\"version\":(\\d),");
+      Pattern.compile("\\{\"manifest\":\\{\"format\":\"sealift-manifest\",\"version\":(\\d{1,3}),");
 
   private final StoreLocation location;
   private final Content content;
+  private final byte[] file;
 
   private record Content(
       int format, RegionId region, StoreId storeId, Optional<ClusterId> clusterId) {}
 
-  private StoreMarker(StoreLocation location, Content content) {
+  private StoreMarker(StoreLocation location, Content content, byte[] file) {
     this.location = location;
     this.content = content;
+    this.file = file;
   }
 
   /**
@@ -45,9 +49,12 @@ public final class StoreMarker {
       throws StoreException {
     if (read(location).isEmpty()) {
       location.createMarker(
-          json(
-              region,
-              new StoreIdentity(new StoreId(StoreId.PREFIX + ids.next()), Optional.empty())));
+          StrictJson.bytes(
+              new Content(
+                  DataFormat.CURRENT,
+                  region,
+                  new StoreId(StoreId.PREFIX + ids.next()),
+                  Optional.empty())));
     }
     StoreMarker marker =
         read(location)
@@ -116,9 +123,12 @@ public final class StoreMarker {
     try {
       JsonNode fields = StrictJson.mapper().readTree(file.get());
       if (fields.path("format").isInt()) {
-        requireFormat(location, fields.path("format").asInt());
+        DataFormat.require("the store " + location, fields.path("format").asInt(), file.get());
       }
-      return Optional.of(new StoreMarker(location, StrictJson.read(file.get(), Content.class)));
+      return Optional.of(
+          new StoreMarker(location, PeerJson.read(file.get(), Content.class), file.get()));
+    } catch (DataFormat.OtherFormatException e) {
+      throw new StoreException(FailureCode.STORE_FAILED, String.valueOf(e.getMessage()), e);
     } catch (IOException e) {
       throw new StoreException(
           FailureCode.STORE_FAILED,
@@ -128,11 +138,6 @@ public final class StoreMarker {
     }
   }
 
-  private static byte[] json(RegionId region, StoreIdentity store) {
-    Content content = new Content(DataFormat.CURRENT, region, store.storeId(), store.clusterId());
-    return StrictJson.mapper().valueToTree(content).toString().getBytes(StandardCharsets.UTF_8);
-  }
-
   public StoreIdentity identity() {
     return new StoreIdentity(content.storeId(), content.clusterId());
   }
@@ -140,7 +145,13 @@ public final class StoreMarker {
   /** Records the cluster that has accepted the store. */
   public void keep(StoreIdentity accepted) throws StoreException {
     if (!accepted.equals(identity())) {
-      location.replaceMarker(json(content.region(), accepted));
+      Content changed =
+          new Content(content.format(), content.region(), accepted.storeId(), accepted.clusterId());
+      try {
+        location.replaceMarker(UnknownFields.keep(file, changed));
+      } catch (IOException e) {
+        throw StoreException.of("write store.json", e);
+      }
     }
   }
 }

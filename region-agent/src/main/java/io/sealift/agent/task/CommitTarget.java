@@ -8,6 +8,7 @@ import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.agent.envelope.Salts;
 import io.sealift.agent.envelope.SealedField;
 import io.sealift.agent.envelope.SegmentHead;
+import io.sealift.agent.envelope.UnverifiedManifest;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.UnfinishedSnapshot;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
@@ -23,6 +24,7 @@ import io.sealift.protocol.SegmentReceipt;
 import io.sealift.protocol.SnapshotCommit;
 import io.sealift.protocol.TaskMessage;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -99,10 +101,15 @@ public record CommitTarget(UnfinishedSnapshots unfinished)
     SnapshotId snapshot = commit.plan().snapshotId();
     byte[] inEffect = unfinished.store().commit(snapshot, manifest);
     Set<SegmentFileName> named = new HashSet<>(commit.segments());
+    UnverifiedManifest found;
     Manifest committed;
     try {
-      committed = ManifestCodec.parse(inEffect).claims();
+      found = ManifestCodec.parse(inEffect);
+      committed = found.claims();
     } catch (EnvelopeException e) {
+      if (e.code() == FailureCode.NEEDS_UPGRADE) {
+        throw e;
+      }
       throw new FailureException(
           FailureCode.INTERNAL,
           "snapshot %s is committed already, with a manifest that cannot be read"
@@ -118,7 +125,10 @@ public record CommitTarget(UnfinishedSnapshots unfinished)
           FailureCode.INTERNAL,
           "snapshot %s is committed already, with other segments".formatted(snapshot));
     }
-    unfinished.store().retain(snapshot, named);
+    // A newer agent of this region may have been faster.
+    if (Arrays.equals(inEffect, manifest) || !found.hasUnknownFields()) {
+      unfinished.store().retain(snapshot, named);
+    }
     return committed.committedAs(inEffect);
   }
 }

@@ -139,8 +139,8 @@ public record ReadManifests(SegmentStore store, KeyCatalog catalog, CommittedSna
   }
 
   private static FailureCode codeOf(StoreException cause) {
-    if (cause.code() == FailureCode.SOURCE_GONE) {
-      return FailureCode.SOURCE_GONE;
+    if (cause.code() == FailureCode.SOURCE_GONE || cause.code() == FailureCode.NEEDS_UPGRADE) {
+      return cause.code();
     }
     return cause.isDamage() ? FailureCode.SOURCE_CORRUPT : FailureCode.STORE_FAILED;
   }

@@ -144,6 +144,7 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
     // the pulling agent.
     return code == FailureCode.SOURCE_UNREACHABLE
         || code == FailureCode.STORE_UNAVAILABLE
+        || code == FailureCode.NEEDS_UPGRADE
         || code == FailureCode.TICKET_REFUSED;
   }
 

@@ -73,6 +73,7 @@ record SourceCall(AgentRegistered source, SignedCall call, String signature) {
           case 409 -> FailureCode.UNSUPPORTED;
           case 422 -> FailureCode.SOURCE_CORRUPT;
           case 424 -> FailureCode.KEY_SERVICE_UNAVAILABLE;
+          case HttpRefusalException.NEEDS_UPGRADE -> FailureCode.NEEDS_UPGRADE;
           case 502 -> FailureCode.STORE_UNAVAILABLE;
           default -> FailureCode.SOURCE_UNREACHABLE;
         },

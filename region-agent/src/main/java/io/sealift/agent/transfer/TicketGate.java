@@ -6,7 +6,8 @@ import io.sealift.model.FailureException;
 import io.sealift.model.RegionId;
 import io.sealift.model.StopSignal;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.PeerJson;
+import io.sealift.release.NewerReleaseException;
 import io.sealift.signature.Hashes;
 import io.sealift.ticket.TicketRefusedException;
 import io.sealift.ticket.TicketVerifier;
@@ -33,7 +34,9 @@ public record TicketGate(
       ConnectionGuard.placeOf(request).authenticated();
       return kind.cast(ticket);
     } catch (TicketRefusedException e) {
-      throw new HttpRefusalException(401, String.valueOf(e.getMessage()));
+      int status =
+          NewerReleaseException.in(e).isPresent() ? HttpRefusalException.NEEDS_UPGRADE : 401;
+      throw new HttpRefusalException(status, String.valueOf(e.getMessage()));
     }
   }
 
@@ -43,7 +46,10 @@ public record TicketGate(
       throw new HttpRefusalException(401, "ticket is for something else");
     }
     try {
-      return StrictJson.read(body, type);
+      return PeerJson.read(body, type);
+    } catch (NewerReleaseException e) {
+      throw new HttpRefusalException(
+          HttpRefusalException.NEEDS_UPGRADE, "the request " + e.getMessage());
     } catch (IOException e) {
       throw new HttpRefusalException(400, "the body is malformed");
     }

@@ -10,6 +10,7 @@ import io.sealift.disk.BlockHashes;
 import io.sealift.disk.Blocks;
 import io.sealift.disk.DiskHashes;
 import io.sealift.model.AttemptId;
+import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotGeometry;
@@ -60,7 +61,9 @@ class ManifestTest {
       for (int bit = 0; bit < 8; bit++) {
         file[at] ^= (byte) (1 << bit);
         assertThatThrownBy(() -> ManifestCodec.parse(file).verify(key))
-            .isInstanceOf(EnvelopeException.class);
+            .isInstanceOfSatisfying(
+                EnvelopeException.class,
+                e -> assertThat(e.code()).isEqualTo(FailureCode.SOURCE_CORRUPT));
         file[at] ^= (byte) (1 << bit);
       }
     }
@@ -96,7 +99,6 @@ class ManifestTest {
         "\"segment\":1,|\"segment\":2,|segments: segment 2: out of order or range",
         "\"plainBytes\":1000|\"plainBytes\":999|segments: segment 1: sizes do not fit the geometry",
         "\"sealedBlocks\":2|\"sealedBlocks\":9|segments: segment 0: sizes do not fit the geometry",
-        "\"region\":\"region-a\"|\"extra\":1,\"region\":\"region-a\"|extra",
         "\"region\":\"region-a\"|\"region\":\"../a\"|region",
         "\"snapshotId\":\"s-1\",||snapshotId",
       })

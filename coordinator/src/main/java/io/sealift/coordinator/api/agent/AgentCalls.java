@@ -1,6 +1,5 @@
 package io.sealift.coordinator.api.agent;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.http.PinnedClients;
 import io.sealift.http.WebRequest;
@@ -8,11 +7,13 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.model.TraceParent;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.CodedRefusal;
 import io.sealift.protocol.KeyTrial;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.Hashes;
 import io.sealift.ticket.TicketSigner;
 import io.sealift.ticket.TransferTicket;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
@@ -79,15 +80,14 @@ public final class AgentCalls {
       return Optional.empty();
     }
     try {
-      return Optional.of(response.status() == 403 ? code(response) : FailureCode.NO_AGENT);
-    } catch (JsonProcessingException e) {
+      return Optional.of(
+          switch (response.status()) {
+            case 403 -> CodedRefusal.read(response.body()).code();
+            case 426 -> FailureCode.NEEDS_UPGRADE;
+            default -> FailureCode.NO_AGENT;
+          });
+    } catch (IOException e) {
       return Optional.of(FailureCode.NO_AGENT);
     }
   }
-
-  private static FailureCode code(WebRequest.Reply refusal) throws JsonProcessingException {
-    return StrictJson.readLenient(refusal.body(), CodedRefusal.class).code();
-  }
-
-  private record CodedRefusal(FailureCode code) {}
 }

@@ -58,8 +58,8 @@ public record KeyTrials(KeyTrials.Agents agents) {
     if (refusal.isEmpty()) {
       return target.checked(KeyCheck.WORKS, Optional.empty());
     }
-    if (refusal.get() == FailureCode.NO_AGENT) {
-      // Not a problem for the target, because a copy waits until an agent runs.
+    if (refusal.get() == FailureCode.NO_AGENT || refusal.get() == FailureCode.NEEDS_UPGRADE) {
+      // Not a problem for the target, because a copy waits until an agent runs, or is upgraded.
       return target.checked(KeyCheck.UNANSWERED, Optional.empty());
     }
     return target.checked(

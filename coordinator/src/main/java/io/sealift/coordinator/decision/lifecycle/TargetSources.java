@@ -16,6 +16,8 @@ import io.sealift.protocol.Transfer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Changes where an open target reads. It keeps its finished segments, because its region has
@@ -30,9 +32,30 @@ public record TargetSources(DecisionContext context) implements Decider {
    * can reach none. A faulty hub is bypassed, because it must not cut off its sites.
    */
   public boolean takeAnother(TargetCopy target) {
+    return take(target, regions -> regions);
+  }
+
+  /**
+   * Continues a target from the region whose name follows, or else from the first. So each region
+   * gets its turn, although none is reported as faulty.
+   */
+  public boolean takeNext(TargetCopy target, RegionId present) {
+    Comparator<String> inTurn =
+        Comparator.<String, Boolean>comparing(name -> name.compareTo(present.value()) < 0)
+            .thenComparing(Comparator.naturalOrder());
+    return take(
+        target,
+        regions ->
+            regions
+                .filter(region -> !region.equals(present) && hasAgent(region))
+                .sorted(Comparator.comparing(RegionId::value, inTurn)));
+  }
+
+  private boolean take(TargetCopy target, UnaryOperator<Stream<RegionId>> choice) {
     List<List<Snapshot>> copies =
         target.snapshots().stream().map(disk -> candidates(target, disk)).toList();
-    for (RegionId region : copies.get(0).stream().map(Snapshot::region).distinct().toList()) {
+    for (RegionId region :
+        choice.apply(copies.get(0).stream().map(Snapshot::region).distinct()).toList()) {
       List<Snapshot> sources =
           copies.stream()
               .flatMap(all -> all.stream().filter(copy -> copy.region().equals(region)).limit(1))

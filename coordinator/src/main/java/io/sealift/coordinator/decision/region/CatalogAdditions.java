@@ -34,6 +34,7 @@ import io.sealift.protocol.Quotation;
 import io.sealift.protocol.SnapshotPlan;
 import io.sealift.publisher.ImageStatement;
 import io.sealift.publisher.PublisherSignature;
+import io.sealift.release.NewerReleaseException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -56,6 +57,11 @@ record CatalogAdditions(
     try {
       entry = CatalogEntry.parse(found.catalog());
     } catch (MessageFormatException e) {
+      Optional<NewerReleaseException> newer = NewerReleaseException.in(e);
+      if (newer.isPresent()
+          && CatalogEntry.isSigned(found.catalog(), context.signatures(), region)) {
+        return Optional.of("its catalogue entry " + newer.get().getMessage());
+      }
       return Optional.of(
           "its catalogue entry cannot be read: " + Quotation.value(String.valueOf(e.getMessage())));
     }

@@ -14,6 +14,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotId;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /** Decides what follows when a target or a reader says that a region has sent wrong bytes. */
 public record FaultySources(DecisionContext context) implements Decider {
@@ -22,6 +23,11 @@ public record FaultySources(DecisionContext context) implements Decider {
    * oldest report makes room, and its reporter can repeat it.
    */
   static final int MAX_REPORTS = 1_000;
+
+  /** Each change of the source adds a try, because the target itself may be too old for months. */
+  private static final int FEWEST_TRIES = 4;
+
+  private static final int MOST_TRIES = 12;
 
   /** Continues a copy from another source after its task has failed, or ends it. */
   public void failed(TargetCopy target, CopyTask task, FailureCode code, String reason) {
@@ -47,6 +53,24 @@ public record FaultySources(DecisionContext context) implements Decider {
   public boolean leave(TargetCopy target, CopyTask task) {
     sources(target, task).forEach(source -> record(source, target.reporter()));
     return new TargetSources(context).takeAnother(target);
+  }
+
+  /**
+   * Tries another source for a task that needs an upgrade, and reports nobody. Otherwise a source
+   * could hold a copy up by a claim to be newer. Returns whether the source has changed.
+   */
+  public boolean passOver(CopyTask task) {
+    Optional<TargetCopy> target =
+        state().target(task.targetId()).filter(open -> !open.state().isEnd());
+    if (target.isEmpty()
+        || task.dispatch() < Math.min(MOST_TRIES, FEWEST_TRIES + target.get().failedAttempts())
+        || !(task.work() instanceof CopyTask.Segment || task.work() instanceof CopyTask.Prepare)) {
+      return false;
+    }
+    List<Snapshot> sources = sources(target.get(), task);
+    return !sources.isEmpty()
+        && new TargetSources(context)
+            .takeNext(target.get().withFailedAttempt(), sources.get(0).region());
   }
 
   private List<Snapshot> sources(TargetCopy target, CopyTask task) {

@@ -3,6 +3,9 @@ package io.sealift.site.broker;
 import io.sealift.file.DataFormat;
 import io.sealift.file.Directories;
 import io.sealift.file.DiskReserve;
+import io.sealift.release.NewerReleaseException;
+import io.sealift.release.ProgramRelease;
+import io.sealift.release.ReleaseNumber;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -36,7 +39,7 @@ final class BrokerStorage {
   private static final String CHECKPOINTS = ".*(checkpoint|quorum-state|cleanshutdown)";
   private static final String FORMATTED = "meta.properties";
 
-  private static final Pattern FORMAT_MARK = Pattern.compile("sealift-format-(\\d{1,4})");
+  private static final Pattern FORMAT_MARK = Pattern.compile("sealift-format-(\\d{1,4})-?(.*)");
 
   /** An empty file, which no power cut can damage. */
   private static final String CURRENT_FORMAT = "sealift-format-" + DataFormat.CURRENT;
@@ -98,7 +101,14 @@ final class BrokerStorage {
         Objects.requireNonNullElse(directory.resolve(DATA).toFile().list(), new String[0])) {
       Matcher mark = FORMAT_MARK.matcher(name);
       if (mark.matches()) {
-        DataFormat.require("the cluster in " + directory, Integer.parseInt(mark.group(1)));
+        String subject = "the cluster in " + directory;
+        Optional<ReleaseNumber> needed =
+            ReleaseNumber.parse(mark.group(2))
+                .filter(release -> release.isNewerThan(ProgramRelease.CURRENT.version()));
+        if (needed.isPresent()) {
+          throw new DataFormat.OtherFormatException(subject, new NewerReleaseException(needed));
+        }
+        DataFormat.require(subject, Integer.parseInt(mark.group(1)));
       }
     }
   }

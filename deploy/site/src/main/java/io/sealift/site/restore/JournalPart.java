@@ -21,7 +21,7 @@ import io.sealift.file.Owners;
 import io.sealift.model.Generation;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.ReadableTime;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.PeerJson;
 import io.sealift.signature.AccessKey;
 import io.sealift.site.restore.part.OpenedBackup;
 import io.sealift.site.restore.part.Part;
@@ -243,7 +243,7 @@ record JournalPart(CoordinatorFiles files, short replicas, JournalKafka kafka) i
   }
 
   private static JournalTopic.Extent savedExtent(BackupContents contents) throws IOException {
-    return StrictJson.read(contents.bytes(HeadOfficeBackup.EXTENT), JournalTopic.Extent.class);
+    return PeerJson.read(contents.bytes(HeadOfficeBackup.EXTENT), JournalTopic.Extent.class);
   }
 
   /**

@@ -10,7 +10,6 @@ import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.file.DataFormat;
 import io.sealift.file.Owners;
 import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
@@ -192,7 +191,6 @@ public final class RestoreCommand extends Subcommand {
       SealedBackup.read(newest);
       return newest;
     } catch (IOException e) {
-      DataFormat.rethrowRefusal(e);
       // An older backup lacks decisions, so only the user may choose it.
       Path intact = directory.list().stream().findFirst().orElseThrow(() -> e).file();
       throw new IOException("%s; the newest intact one is %s".formatted(e.getMessage(), intact), e);

@@ -74,6 +74,7 @@ class ArchitectureTest {
     "io.sealift.patch..",
     "io.sealift.protocol..",
     "io.sealift.publisher..",
+    "io.sealift.release..",
     "io.sealift.schedule..",
     "io.sealift.signature..",
     "io.sealift.telemetry..",
@@ -153,7 +154,8 @@ class ArchitectureTest {
             "ManifestCodec",
             "KeyFilter", // This one and the next one check for null.
             "RpcParameters",
-            "KeyRingFile"); // Reads only what the agent has encrypted.
+            "PeerJson",
+            "SealedBackup"); // Reads only what the agent has encrypted.
   }
 
   @Test

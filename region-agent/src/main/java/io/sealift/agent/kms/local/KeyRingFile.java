@@ -5,7 +5,10 @@ import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.OuterKey;
 import io.sealift.cipher.DrawnPassword;
 import io.sealift.cipher.PasswordSeal;
+import io.sealift.file.DataFormat;
+import io.sealift.protocol.PeerJson;
 import io.sealift.protocol.StrictJson;
+import io.sealift.release.NewerReleaseException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -68,10 +71,17 @@ final class KeyRingFile {
       throws IOException, GeneralSecurityException, KmsException {
     byte[] plain = OuterKey.hasSealed(file) ? decryptWithOuterKey(file) : decrypt(file, passwords);
     try {
-      return JSON.readValue(plain, KeyRing.class);
+      // An unknown field may limit a key, and the next change would drop it.
+      return PeerJson.readWhole(plain, KeyRing.class);
+    } catch (NewerReleaseException e) {
+      throw refusal(e);
     } finally {
       Arrays.fill(plain, (byte) 0);
     }
+  }
+
+  private static IOException refusal(NewerReleaseException newer) {
+    return new DataFormat.OtherFormatException("the key ring", newer);
   }
 
   private byte[] decryptWithOuterKey(byte[] file)
@@ -99,7 +109,11 @@ final class KeyRingFile {
         Arrays.copyOfRange(file, line.length() + 1, file.length), List.of(known.password()));
   }
 
-  private byte[] decrypt(byte[] sealed, List<String> passwords) throws GeneralSecurityException {
+  private byte[] decrypt(byte[] sealed, List<String> passwords)
+      throws IOException, GeneralSecurityException {
+    if (PasswordSeal.isNewer(sealed, passwords)) {
+      throw refusal(new NewerReleaseException(Optional.empty()));
+    }
     Optional<byte[]> opened =
         newest != null && passwords.stream().anyMatch(newest::isUnder)
             ? newest.open(sealed)

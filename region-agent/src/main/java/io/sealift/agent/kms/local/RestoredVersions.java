@@ -2,6 +2,7 @@ package io.sealift.agent.kms.local;
 
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.SharedFiles;
+import io.sealift.protocol.PeerJson;
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
 import java.util.Map;
@@ -36,7 +37,7 @@ record RestoredVersions(Map<String, Integer> versions) {
       Optional<SharedFiles.Content> file = files.recent(NAME);
       return file.isEmpty()
           ? new RestoredVersions(Map.of())
-          : StrictJson.read(file.get().bytes(), RestoredVersions.class);
+          : PeerJson.read(file.get().bytes(), RestoredVersions.class);
     } catch (IOException e) {
       return new RestoredVersions(Map.of());
     }

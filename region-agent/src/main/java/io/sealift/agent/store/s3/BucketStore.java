@@ -106,7 +106,8 @@ final class BucketStore implements SegmentStore {
 
   @Override
   public void requireWorking(StoreException problem) throws StoreException {
-    if (problem.code().isOutage()) {
+    // One newer snapshot must not stop the work on the others.
+    if (problem.code().isOutage() && problem.code() != FailureCode.NEEDS_UPGRADE) {
       throw problem;
     }
   }

@@ -132,4 +132,20 @@ class StoreMarkerTest {
     assertThatThrownBy(() -> location.check(AgentId.of(NORTH, 1))).hasMessageStartingWith(refusal);
     assertThat(directory.toFile().list()).containsExactly("snapshots");
   }
+
+  @Test
+  void aNewerMarkerKeepsItsFieldsOrNamesItsRelease() throws Exception {
+    Path marker = directory.resolve("store.json");
+    Files.writeString(
+        marker, "{\"format\":2,\"region\":\"north\",\"storeId\":\"st-1\",\"later\":1}");
+    StoreIdentity accepted = new StoreIdentity(new StoreId("st-1"), Optional.of(CLUSTER));
+
+    open(directory).keep(accepted);
+
+    assertThat(open(directory).identity()).isEqualTo(accepted);
+    assertThat(marker).content().contains("\"later\":1");
+    Files.writeString(marker, "{\"format\":3,\"needsRelease\":\"99.0.0\"}");
+    assertThatThrownBy(() -> open(directory))
+        .hasMessageStartingWith("the store %s needs Sealift 99.0.0", directory);
+  }
 }

@@ -10,7 +10,7 @@ import io.sealift.coordinator.backup.HeadOfficeBackup;
 import io.sealift.coordinator.backup.RecoveryFile;
 import io.sealift.coordinator.backup.SavedKeyRings;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.PeerJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ public record OpenedBackup(Path file, SealedBackup sealed, RecoveryKey key, Back
   }
 
   public RecoveryFile recovery() throws IOException {
-    return StrictJson.read(
+    return PeerJson.read(
         part(HeadOfficeBackup.PART).bytes(HeadOfficeBackup.RECOVERY), RecoveryFile.class);
   }
 
@@ -74,7 +74,7 @@ public record OpenedBackup(Path file, SealedBackup sealed, RecoveryKey key, Back
         SealedBackup.read(part + " in " + file, part(part).bytes(SavedKeyRings.CURRENT));
     // The head office has checked the ring's signer, and has signed this whole file.
     return Optional.of(
-        StrictJson.read(
+        PeerJson.read(
             ring.content(recovery().keys().keyFor(ring, key), ring.signer()),
             BackupContents.class));
   }

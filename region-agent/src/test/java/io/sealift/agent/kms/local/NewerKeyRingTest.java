@@ -1,0 +1,65 @@
+package io.sealift.agent.kms.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.agent.testing.LoneKms;
+import io.sealift.cipher.PasswordSeal;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.StrictJson;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A restore moves a damaged key ring away, but must leave that of a later release. */
+class NewerKeyRingTest {
+  private final KeyRingPlace place;
+  private final KeyRingCopy backup;
+  private final Path file;
+
+  NewerKeyRingTest(@TempDir Path root) throws Exception {
+    place = KeyRingPlace.in(root.resolve("keys"));
+    var unused = LoneKms.ring(place, new RegionId("north"), Clock.systemUTC()).keyService();
+    backup = KeyRingCopy.read(place);
+    file = root.resolve("keys").resolve(RingFiles.RING);
+  }
+
+  private void assertRefused(byte[] ring, String reason) throws IOException {
+    Files.write(file, ring);
+    assertThatThrownBy(() -> new StoredRing(place, new SecureRandom()).change(same -> same))
+        .hasMessageContaining(reason);
+    assertThatThrownBy(() -> backup.restoreTo(place, Instant.EPOCH)).hasMessageContaining(reason);
+    assertThat(file).hasBinaryContent(ring);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"later, needs a newer Sealift", "needsRelease, needs Sealift 99.0.0"})
+  void aNewFieldIsNeverDropped(String field, String reason) throws Exception {
+    PasswordSeal seal =
+        PasswordSeal.of(place.passwords().all().get(0), Files.readAllBytes(file)).orElseThrow();
+    ObjectNode ring = StrictJson.mapper().valueToTree(backup.ring());
+
+    assertRefused(
+        seal.seal(StrictJson.bytes(ring.put(field, "99.0.0")), new SecureRandom()), reason);
+  }
+
+  @Test
+  void aLaterVersionDiffersFromAFlippedBit() throws IOException {
+    byte[] flipped = Files.readAllBytes(file);
+    flipped[3] ^= 1;
+    assertRefused(ByteBuffer.allocate(100).putInt(5).array(), "needs a newer Sealift");
+
+    Files.write(file, flipped);
+
+    assertThat(backup.restoreTo(place, Instant.EPOCH).changes()).contains("restored");
+  }
+}
