@@ -1,6 +1,5 @@
 package io.sealift.agent.snapshot;
 
-import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
@@ -275,7 +274,7 @@ public final class CommittedSnapshots implements NamedFiles {
   public boolean areCertain(SnapshotId snapshot) {
     try {
       UnverifiedManifest manifest = read(snapshot);
-      open(manifest, keys.uncached()).close();
+      OpenedSnapshot.of(manifest, keys.uncached()).close();
       return !manifest.hasUnknownFields();
     } catch (StoreException | KmsException e) {
       LOGGER
@@ -292,7 +291,7 @@ public final class CommittedSnapshots implements NamedFiles {
    * cache. The caller must close the result.
    */
   public OpenedSnapshot open(SnapshotId snapshot) throws StoreException, KmsException {
-    return open(read(snapshot), keys.uncached());
+    return OpenedSnapshot.of(read(snapshot), keys.uncached());
   }
 
   /**
@@ -307,27 +306,7 @@ public final class CommittedSnapshots implements NamedFiles {
           FailureCode.SOURCE_CORRUPT,
           "the manifest of snapshot %s was altered".formatted(snapshot));
     }
-    return open(parse(snapshot, file), keys.uncached()).require(expected.digest());
-  }
-
-  private static OpenedSnapshot open(UnverifiedManifest unverified, KeyWrapper keys)
-      throws StoreException, KmsException {
-    UnverifiedManifest.Head head = unverified.head();
-    DataKey dataKey =
-        keys.unwrap(
-            head.wrappedKey(),
-            new EncryptionContext(head.region(), head.snapshotId(), head.sealId()));
-    try {
-      Manifest manifest = unverified.verify(dataKey);
-      return new OpenedSnapshot(manifest, manifest.openHashes(dataKey), dataKey);
-    } catch (EnvelopeException e) {
-      dataKey.close();
-      String subject =
-          e.code() == FailureCode.NEEDS_UPGRADE
-              ? "snapshot %s in region %s ".formatted(head.snapshotId(), head.region())
-              : "";
-      throw new StoreException(e.code(), subject + e.getMessage(), e);
-    }
+    return OpenedSnapshot.of(parse(snapshot, file), keys.uncached()).require(expected.digest());
   }
 
   /**
@@ -344,7 +323,7 @@ public final class CommittedSnapshots implements NamedFiles {
           known.get().hashes().orElseThrow(),
           keys.unwrap(manifest.wrappedKey(), EncryptionContext.of(manifest)));
     }
-    OpenedSnapshot opened = open(read(snapshot), keys);
+    OpenedSnapshot opened = OpenedSnapshot.of(read(snapshot), keys);
     manifests.keepVerified(opened.manifest(), opened.hashes());
     return opened;
   }

@@ -1,5 +1,10 @@
 package io.sealift.agent.snapshot;
 
+import io.sealift.agent.envelope.EnvelopeException;
+import io.sealift.agent.envelope.UnverifiedManifest;
+import io.sealift.agent.kms.EncryptionContext;
+import io.sealift.agent.kms.KeyWrapper;
+import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.store.StoreException;
@@ -13,7 +18,28 @@ import io.sealift.model.FailureCode;
  */
 public record OpenedSnapshot(Manifest manifest, DiskHashes hashes, DataKey dataKey)
     implements AutoCloseable {
-  /** Refuses a snapshot with other bytes than the journal names, and closes it then. */
+  /** Unwraps the data key, and verifies the manifest with it. */
+  static OpenedSnapshot of(UnverifiedManifest unverified, KeyWrapper keys)
+      throws StoreException, KmsException {
+    UnverifiedManifest.Head head = unverified.head();
+    DataKey dataKey =
+        keys.unwrap(
+            head.wrappedKey(),
+            new EncryptionContext(head.region(), head.snapshotId(), head.sealId()));
+    try {
+      Manifest manifest = unverified.verify(dataKey);
+      return new OpenedSnapshot(manifest, manifest.openHashes(dataKey), dataKey);
+    } catch (EnvelopeException e) {
+      dataKey.close();
+      String subject =
+          e.code() == FailureCode.NEEDS_UPGRADE
+              ? "snapshot %s in region %s ".formatted(head.snapshotId(), head.region())
+              : "";
+      throw new StoreException(e.code(), subject + e.getMessage(), e);
+    }
+  }
+
+/** Refuses a snapshot with other bytes than the journal names, and closes it then. */
   OpenedSnapshot require(DiskDigest digest) throws StoreException {
     if (!hashes.digest().equals(digest)) {
       close();

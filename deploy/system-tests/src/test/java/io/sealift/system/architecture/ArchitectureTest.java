@@ -148,14 +148,7 @@ class ArchitectureTest {
                 .filter(type -> !type.getPackageName().startsWith("io.sealift.benchmark"))
                 .map(JavaClass::getSimpleName))
         .containsOnly(
-            "StrictJson",
-            "JsonBody", // This one and the next two require an object first.
-            "JsonMessageCodec",
-            "ManifestCodec",
-            "KeyFilter", // This one and the next one check for null.
-            "RpcParameters",
-            "PeerJson",
-            "SealedBackup"); // Reads only what the agent has encrypted.
+            "StrictJson PeerJson JsonBody JsonMessageCodec ManifestCodec KeyFilter RpcParameters SealedBackup".split(" ", -1)); // Reads only what the agent has encrypted.
   }
 
   @Test
