@@ -1,6 +1,5 @@
 package io.sealift.agent.snapshot;
 
-import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
@@ -274,8 +273,9 @@ public final class CommittedSnapshots implements NamedFiles {
   @Override
   public boolean areCertain(SnapshotId snapshot) {
     try {
-      open(snapshot).close();
-      return true;
+      UnverifiedManifest manifest = read(snapshot);
+      OpenedSnapshot.of(manifest, keys.uncached()).close();
+      return !manifest.hasUnknownFields();
     } catch (StoreException | KmsException e) {
       LOGGER
           .atWarn()
@@ -291,7 +291,7 @@ public final class CommittedSnapshots implements NamedFiles {
    * cache. The caller must close the result.
    */
   public OpenedSnapshot open(SnapshotId snapshot) throws StoreException, KmsException {
-    return open(read(snapshot), keys.uncached());
+    return OpenedSnapshot.of(read(snapshot), keys.uncached());
   }
 
   /**
@@ -306,20 +306,7 @@ public final class CommittedSnapshots implements NamedFiles {
           FailureCode.SOURCE_CORRUPT,
           "the manifest of snapshot %s was altered".formatted(snapshot));
     }
-    return open(parse(snapshot, file), keys.uncached()).require(expected.digest());
-  }
-
-  private static OpenedSnapshot open(UnverifiedManifest unverified, KeyWrapper keys)
-      throws StoreException, KmsException {
-    DataKey dataKey =
-        keys.unwrap(unverified.claims().wrappedKey(), EncryptionContext.of(unverified.claims()));
-    try {
-      Manifest manifest = unverified.verify(dataKey);
-      return new OpenedSnapshot(manifest, manifest.openHashes(dataKey), dataKey);
-    } catch (EnvelopeException e) {
-      dataKey.close();
-      throw new StoreException(FailureCode.SOURCE_CORRUPT, String.valueOf(e.getMessage()), e);
-    }
+    return OpenedSnapshot.of(parse(snapshot, file), keys.uncached()).require(expected.digest());
   }
 
   /**
@@ -336,7 +323,7 @@ public final class CommittedSnapshots implements NamedFiles {
           known.get().hashes().orElseThrow(),
           keys.unwrap(manifest.wrappedKey(), EncryptionContext.of(manifest)));
     }
-    OpenedSnapshot opened = open(read(snapshot), keys);
+    OpenedSnapshot opened = OpenedSnapshot.of(read(snapshot), keys);
     manifests.keepVerified(opened.manifest(), opened.hashes());
     return opened;
   }
@@ -351,7 +338,7 @@ public final class CommittedSnapshots implements NamedFiles {
   /** Returns the key that the snapshot's manifest names. Empty if the manifest cannot be read. */
   public Optional<WrappedKey> keyOf(SnapshotId snapshot) {
     try {
-      return Optional.of(read(snapshot).claims().wrappedKey());
+      return Optional.of(read(snapshot).head().wrappedKey());
     } catch (StoreException e) {
       return Optional.empty();
     }
@@ -361,14 +348,21 @@ public final class CommittedSnapshots implements NamedFiles {
     return new SegmentFileName(receipt.segment(), receipt.attempt());
   }
 
-  private Manifest claims(SnapshotId snapshot) throws StoreException {
+  private Manifest claims(SnapshotId snapshot) throws StoreException, KmsException {
     Optional<Manifest> known = manifests.claims(snapshot);
     if (known.isPresent()) {
       return known.get();
     }
-    Manifest manifest = read(snapshot).claims();
-    manifests.keepClaims(manifest);
-    return manifest;
+    try {
+      Manifest manifest = read(snapshot).claims();
+      manifests.keepClaims(manifest);
+      return manifest;
+    } catch (EnvelopeException e) {
+      // Only the data key tells a newer manifest from a damaged one.
+      try (OpenedSnapshot opened = openAgain(snapshot)) {
+        return opened.manifest();
+      }
+    }
   }
 
   /** Returns the manifest's file, not authenticated. */
@@ -383,7 +377,7 @@ public final class CommittedSnapshots implements NamedFiles {
   private UnverifiedManifest parse(SnapshotId snapshot, byte[] bytes) throws StoreException {
     try {
       UnverifiedManifest manifest = ManifestCodec.parse(bytes);
-      Manifest claims = manifest.claims();
+      UnverifiedManifest.Head claims = manifest.head();
       if (!claims.snapshotId().equals(snapshot) || !claims.region().equals(region)) {
         throw new StoreException(
             FailureCode.SOURCE_CORRUPT,
