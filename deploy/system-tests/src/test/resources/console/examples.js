@@ -91,7 +91,9 @@
     rates: state === 'WAITING' ? undefined : { since: ago(220), stepSeconds: 5, bytes: rates([118, 64, 40, 142, 90][i], i) },
   })) });
 
-  const region = (name, agents, free, total, busy, rate) => ({ region: name, agents, storeFreeBytes: free * GIB, storeTotalBytes: total * GIB, storeMissing: false, storeUnknown: false, damagedSnapshots: 0,
+  const program = { version: '1.2.0', date: '2028-03-01', age: 'SAME' };
+  const oldProgram = { version: '0.1.0', date: '2027-01-01', age: 'TOO_OLD' };
+  const region = (name, agents, free, total, busy, rate) => ({ region: name, agents, program: agents > 0 ? program : oldProgram, storeFreeBytes: free * GIB, storeTotalBytes: total * GIB, storeMissing: false, storeUnknown: false, damagedSnapshots: 0,
     keyRing: { [OSAKA]: 'OUTDATED', [ZURICH]: 'MISSING' }[name] ?? 'IN_ORDER', keyRingProblem: name === ZURICH ? 'add its keys.vault settings' : undefined,
     lostImages: name === DUBLIN ? 1 : 0, brokenImages: images.filter((each) => each.region === name && ['LOST', 'DAMAGED'].includes(each.status)),
     scrub: { everySeconds: agents ? 30 * 86400 : 0, bytesPerSecond: 50 * MIB, running: agents === 1, lastEndedAt: ago(9 * 86400), nextAt: agents ? ago(-20 * 86400) : undefined, uncheckedSnapshots: agents === 3 ? 2 : 0 },
@@ -105,7 +107,7 @@
   const shops = Array.from({ length: 24 }, (each, i) => region(`site-${i + 10}`, i === 7 ? 0 : 1, i === 7 ? 0 : 40 + 37 * (i % 9), i === 7 ? 0 : 480, 0, 0))
     .map((each, i) => ({ ...each, via: i % 6 === 0 ? FRANKFURT : undefined, limitBytesPerSecond: [0, 2 * MIB][i % 11 - 3] }));
   const isThirty = () => location.hash.includes('thirty');
-  const agents = regions.flatMap((each) => Array.from({ length: each.agents }, (agent, i) => ({ agentId: `${each.region}-${i + 1}`, region: each.region, softwareVersion: '1.2.0', blockEndpoint: `10.4.${i}.17:7420`, slots: 8, freeSlots: 8 - 2 * each.running,
+  const agents = regions.flatMap((each) => Array.from({ length: each.agents }, (agent, i) => ({ agentId: `${each.region}-${i + 1}`, region: each.region, program, blockEndpoint: `10.4.${i}.17:7420`, slots: 8, freeSlots: 8 - 2 * each.running,
     sealEngine: 'AES-GCM', sealBytesPerSecond: 4200 * MIB, at: ago(2 + 500 * i), alive: i === 0 })));
   const account = (accountId, role, age, enabled) => ({ accountId, role, createdAt: ago(age), accessKeys: enabled.map((each) => ({ accessKeyId: id('a').slice(2).toUpperCase(), enabled: true, ...each })) });
   const host = (description, more) => ({ description, scope: { allow: 'PULL', regions: [FRANKFURT], images: ['web'] }, ...more });
@@ -141,8 +143,8 @@
     const osaka = /osaka=(\w+)/.exec(location.hash)?.[1] || 'AVAILABLE';
     const older = (names) => everywhere(names).map((each) => (each.region === OSAKA ? { ...each, state: osaka } : each));
     const ruled = [...complete, ZURICH].sort().map((name) => ({ region: name, keyName: 'default', optional: name === ZURICH, versionsBehind: { [ZURICH]: 2, 'site-17': 1 }[name] ?? running.filter((each) => each.region === name).length, ...(name === DUBLIN && under(keys[1])) }));
-    const host = (name, where, more) => ({ host: name, region: where, entry: 'web-frontend-proxmox', state: 'CURRENT', version: 11, reportedAt: ago(20 * 60), ...more });
-    const hosts = [...complete.map((name) => host('pve1', name)), host('pve1', ZURICH, { state: 'UNKNOWN', version: 9, reportedAt: ago(3 * HOUR) }), host('pve3', DUBLIN, { state: 'SILENT', version: 9, reportedAt: ago(9 * DAY) }),
+    const host = (name, where, more) => ({ host: name, region: where, entry: 'web-frontend-proxmox', state: 'CURRENT', version: 11, program, reportedAt: ago(20 * 60), ...more });
+    const hosts = [...complete.map((name) => host('pve1', name)), host('pve1', ZURICH, { state: 'UNKNOWN', version: 9, reportedAt: ago(3 * HOUR) }), host('pve3', DUBLIN, { state: 'SILENT', version: 9, program: oldProgram, reportedAt: ago(9 * DAY) }),
       host('pve2', FRANKFURT, { state: 'BEHIND', version: 9, error: 'qm set has failed with exit code 255: lvcreate: not enough free space in thin pool pve/data' })];
     return { name: web.name, owner: 'platform', hosts, latest: 11, versionCount: 6, shares: [{ account: 'partner' }, { account: 'qa', version: 11 }], rule: { allRegions: false, regions: ruled, keep: 2, graceSeconds: DAY, manual: false, held: false }, versions: [
       version(12, 2 * HOUR, [...[web, ...running].map(held), ...everywhere(further), missing(ZURICH)], { state: 'CANDIDATE', label: web.label, digest: web.digest, waitsFor: running.map((each) => each.region) }),
@@ -195,7 +197,7 @@
     const offline = problem('NO_AGENT', 'shop', 40 * MINUTE, 'shop is offline', { detail: OFFLINE, remedy: remedy('to see its last checks and log', 'region logs', 'shop'), consequences: [
       { code: 'RELEASE_BLOCKED', subject: 'ci/web', image: 'ci/web', message: 'ci/web:3 waits for it', until: ago(40 * MINUTE - DAY), remedy: remedy('to release it now', 'image release', 'web:3', '--force', '--account', 'ci') }] });
     return {
-      '/v1/regions': { regions: sites.map((site, i) => (isAway(site) ? region(site, 0, 0, 0, 0, 0) : region(site, 1, 380 - 37 * (i % 7), 480, 0, 0))) },
+      '/v1/regions': { program, regions: sites.map((site, i) => (isAway(site) ? region(site, 0, 0, 0, 0, 0) : region(site, 1, 380 - 37 * (i % 7), 480, 0, 0))) },
       '/v1/names': list('names', [named('ci', 'web', 3, isAway('shop')), named('platform', 'router', 14, false)]),
       '/v1/problems': list('problems', isAway('shop') ? [offline] : []),
       '/v1/jobs': list('jobs', []),
@@ -209,7 +211,7 @@
   const lists = {
     '/v1/sessions/current': () => ({ accountId: 'platform', role: option('role') || 'ADMINISTRATOR' }),
     '/v1/resource-groups': () => ({ resourceGroups: [{ resourceGroupId: 'rg-1', name: 'production' }] }),
-    '/v1/regions': () => ({ regions: isThirty() ? [...regions, ...shops] : regions, maxTargets: 5 }),
+    '/v1/regions': () => ({ regions: isThirty() ? [...regions, ...shops] : regions, maxTargets: 5, program }),
     '/v1/problems': () => list('problems', problems),
     '/v1/names': (query) => list('names', names(query)),
     '/v1/names/replicate': (query, { keep }) => ({ after: replicated(), copies: [{ version: 11, region: ZURICH }], deletions: keep === 1 ? [10, 9, 8] : [10, 8] }),

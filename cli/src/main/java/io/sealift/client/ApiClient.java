@@ -1,5 +1,7 @@
 package io.sealift.client;
 
+import io.sealift.release.NewerReleaseException;
+import io.sealift.release.ReleaseHeader;
 import io.sealift.api.ApiRoute;
 import io.sealift.api.ErrorJson;
 import io.sealift.api.ListFilter;
@@ -183,21 +185,20 @@ public final class ApiClient {
         route, route.repeatable() ? repeat(route, request) : once(route, request, ANSWER_TIMEOUT));
   }
 
-  private <A> A decode(ApiRoute<?, A> route, byte[] answer) throws IOException {
+  private <A> A decode(ApiRoute<?, A> route, HttpCall.Answer answer) throws IOException {
     try {
-      return ApiJson.decode(answer, route.answer());
-    } catch (IOException e) {
+      return answer.decode(route.answer()); } catch (NewerReleaseException e) { throw UpgradeNeededException.toRead("the answer of " + endpoint(), e); } catch (IOException e) {
       throw new IOException(
           "cannot read the answer of %s to %s: %s".formatted(endpoint(), route, e.getMessage()), e);
     }
   }
 
-  private byte[] repeat(ApiRoute<?, ?> route, Object request)
+  private HttpCall.Answer repeat(ApiRoute<?, ?> route, Object request)
       throws IOException, InterruptedException {
     Retries retries = new Retries(Backoff.REQUEST, timeout);
     for (int attempt = 1; ; attempt++) {
       try {
-        byte[] answer = once(route, request, ANSWER_TIMEOUT);
+        HttpCall.Answer answer = once(route, request, ANSWER_TIMEOUT);
         outage.ended(settings.endpoint());
         return answer;
       } catch (IOException e) {
@@ -226,7 +227,7 @@ public final class ApiClient {
         || (refusal.status() == UNAUTHORIZED && attempt == 1);
   }
 
-  private byte[] once(ApiRoute<?, ?> route, Object request, Duration timeout)
+  private HttpCall.Answer once(ApiRoute<?, ?> route, Object request, Duration timeout)
       throws IOException, InterruptedException {
     if (isStopped.getAsBoolean()) {
       throw unconnected(new ConnectException("the cluster is stopped"));
@@ -249,7 +250,7 @@ public final class ApiClient {
             settings.accessKey(),
             date,
             UUID.randomUUID().toString()));
-    HttpCall call = new HttpCall(method, uri, headers, server(), timeout);
+    HttpCall call = new HttpCall(method, uri, ReleaseHeader.addedTo(headers), server(), timeout);
     if (!outage.isReached()) {
       Duration limit = outage.connectLimit();
       call.reachingWithin(limit).connectingWithin(limit.multipliedBy(Outage.load()));
@@ -270,7 +271,7 @@ public final class ApiClient {
     }
     if (answer.status() < FIRST_ERROR) {
       outage.reached();
-      return answer.body();
+      return answer;
     }
     RestFailure refusal = refusal(answer.status(), answer.body());
     if (!refusal.isOutage()) {

@@ -1,5 +1,11 @@
 package io.sealift.client;
 
+import io.sealift.api.Refusal;
+import io.sealift.protocol.PeerJson;
+import io.sealift.release.NewerReleaseException;
+import io.sealift.release.ReleaseNumber;
+import java.time.LocalDate;
+import java.util.Arrays;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -50,10 +56,10 @@ public final class ApiJson {
 
   private ApiJson() {}
 
-  /** Decodes a record. The exception names a field that is missing or has a wrong value. */
+  /** Decodes a record. The exception names a field that is missing or has a wrong value. It is a {@link NewerReleaseException} in the cases of {@link PeerJson}. */
   public static <T> T decode(byte[] json, Class<T> type) throws IOException {
     try {
-      return type.cast(decode(StrictJson.mapper().readTree(json), type, "the top level"));
+      JsonNode tree = StrictJson.mapper().readTree(json); if (tree.has(PeerJson.NEEDS_RELEASE)) { PeerJson.requireRelease(json); } return type.cast(decode(tree, type, "the top level"));
     } catch (JsonProcessingException e) {
       throw new IOException("it is not JSON", e);
     }
@@ -106,7 +112,11 @@ public final class ApiJson {
         throw new IOException(field + (isAbsent ? " is missing" : " has another type"));
       }
       return value;
-    } catch (IllegalArgumentException | DateTimeException e) {
+    } catch (NewerReleaseException e) {
+if (raw != Refusal.class) { throw e; }
+// An unknown reason still refuses its image, but must not hide the other images of a site.
+return Refusal.of(Reason.CONFLICT, "", "the image is refused for a reason that " + e.getMessage());
+} catch (IllegalArgumentException | DateTimeException e) { if (e.getCause() instanceof NewerReleaseException newer) { throw newer; }
       // The reason may quote the value.
       String reason = ForeignText.of(String.valueOf(e.getMessage()));
       throw new IOException("%s is malformed: %s".formatted(field, reason), e);
@@ -133,7 +143,7 @@ public final class ApiJson {
   }
 
   /** Returns null if the JSON has another type. */
-  private static @Nullable Object scalar(JsonNode json, Class<?> type) {
+  private static @Nullable Object scalar(JsonNode json, Class<?> type) throws NewerReleaseException {
     if (type == boolean.class || type == Boolean.class) {
       return json.isBoolean() ? json.booleanValue() : null;
     }
@@ -146,7 +156,7 @@ public final class ApiJson {
     return json.isTextual() ? text(json.textValue(), type) : null;
   }
 
-  private static @Nullable Object text(String text, Class<?> type) {
+  private static @Nullable Object text(String text, Class<?> type) throws NewerReleaseException {
     if (type == String.class) {
       return text;
     }
@@ -156,9 +166,8 @@ public final class ApiJson {
     if (type == UUID.class) {
       return UUID.fromString(text);
     }
-    if (type == Reason.class) {
-      return Reason.valueOf(text);
-    }
+    if (type == LocalDate.class) { return LocalDate.parse(text); }
+if (type.isEnum()) { return Arrays.stream(type.getEnumConstants()).filter(constant -> constant.toString().equals(text)).findAny().orElseThrow(() -> new NewerReleaseException(Optional.empty())); }
     if (type == Endpoint.class) {
       return Endpoint.parse(text);
     }
@@ -248,7 +257,7 @@ public final class ApiJson {
     Shape(Class<?> type) {
       components = type.getRecordComponents();
       isText =
-          type == Open.class
+          type == Open.class || type == ReleaseNumber.class
               || type == Endpoint.class
               || (components.length == 1 && components[0].getName().equals("value"));
       Class<?>[] types = new Class<?>[components.length];

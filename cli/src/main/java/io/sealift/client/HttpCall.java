@@ -1,5 +1,8 @@
 package io.sealift.client;
 
+import io.sealift.release.NewerReleaseException;
+import io.sealift.release.ReleaseHeader;
+import io.sealift.release.ReleaseNumber;
 import io.sealift.client.report.Amounts;
 import io.sealift.http.WebRequest;
 import io.sealift.http.WebResponse;
@@ -44,9 +47,18 @@ public final class HttpCall implements AutoCloseable {
   private Optional<WebResponse> response = Optional.empty();
   private Duration reach = Duration.ofSeconds(5);
 
-  /** The status and the body of a response. */
+  /** The status, the body and the {@link ReleaseHeader} of a response. */
   @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
-  public record Answer(int status, byte[] body) {}
+  public record Answer(int status, byte[] body, String release) {
+/** A newer server's answer that this release cannot read is not malformed, but too new. */
+public <T> T decode(Class<T> type) throws IOException {
+try { return ApiJson.decode(body, type); } catch (IOException e) {
+Optional<ReleaseNumber> server = ReleaseHeader.newer(release);
+if (server.isEmpty() || NewerReleaseException.in(e).flatMap(NewerReleaseException::needed).isPresent()) { throw e; }
+IOException newer = new NewerReleaseException(server);
+newer.initCause(e);
+throw newer;
+}}}
 
   /**
    * Prepares a request, and sends nothing yet.
@@ -80,7 +92,7 @@ public final class HttpCall implements AutoCloseable {
       response = Optional.of(head);
       return new Answer(
           head.status(),
-          within(timeout.multipliedBy(MAX_ROUNDS), () -> request.finish(head, maxAnswerBytes)));
+          within(timeout.multipliedBy(MAX_ROUNDS), () -> request.finish(head, maxAnswerBytes)), head.header(ReleaseHeader.NAME));
     } finally {
       close();
     }

@@ -1,8 +1,8 @@
 package io.sealift.client;
 
+import io.sealift.release.NewerReleaseException;
 import io.sealift.api.Remedy;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
 import io.sealift.signature.AccessKey;
 import java.io.IOException;
@@ -57,7 +57,7 @@ public final class SavedContexts {
       saved.contexts().forEach((name, variables) -> contexts.put(name, new TreeMap<>(variables)));
       return new SavedContexts(
           file, saved.current().filter(saved.contexts()::containsKey), contexts);
-    } catch (IOException e) {
+    } catch (NewerReleaseException e) { throw CommandFailure.failed(String.valueOf(UpgradeNeededException.toRead(file.get(), e).getMessage()), e); } catch (IOException e) {
       throw CommandFailure.failed(
           "%s is damaged: delete it, and log in again".formatted(file.get()), e);
     }
@@ -191,6 +191,6 @@ public final class SavedContexts {
             () -> CommandFailure.usage("HOME is not set: there is no place to save contexts"));
 
     Directories.createPrivate(Objects.requireNonNull(target.getParent()));
-    AtomicFile.writePrivate(target, ApiJson.pretty(new Content(chosen, contexts)));
+    new ClientFile<>(target, Content.class).write(new Content(chosen, contexts));
   }
 }

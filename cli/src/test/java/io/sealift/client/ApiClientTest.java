@@ -1,5 +1,6 @@
 package io.sealift.client;
 
+import io.sealift.release.ReleaseHeader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -216,4 +217,13 @@ class ApiClientTest {
       throw new AssertionError(e);
     }
   }
+
+
+@Test void anUnreadableAnswerOfANewerServerNamesItsRelease() {
+ApiClient client = clientOf(exchange -> {
+if (ReleaseHeader.OWN.equals(exchange.getRequestHeaders().getFirst(ReleaseHeader.NAME))) { exchange.getResponseHeaders().set(ReleaseHeader.NAME, "99.0.0"); }
+exchange.sendResponseHeaders(200, 2); exchange.getResponseBody().write(new byte[] {'{', '}'}); exchange.close(); });
+
+assertThatThrownBy(() -> client.call(ImageApi.LIST_IMAGES)).hasMessageContainingAll("needs Sealift 99.0.0", "upgrade Sealift on this machine");
+}
 }

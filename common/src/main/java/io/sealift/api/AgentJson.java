@@ -9,7 +9,7 @@ import java.time.Instant;
 public record AgentJson(
     AgentId agentId,
     RegionId region,
-    String softwareVersion,
+    ProgramJson program,
     Open<Endpoint> blockEndpoint,
     Open<Endpoint> controlEndpoint,
     String certificateSha256,

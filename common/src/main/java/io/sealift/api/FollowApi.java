@@ -1,5 +1,6 @@
 package io.sealift.api;
 
+import io.sealift.release.ProgramRelease;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.Quotation;
 import java.time.Instant;
@@ -22,6 +23,7 @@ public final class FollowApi {
    * @param hasTimer whether the host reports at least once an hour
    * @param version that of the current template; absent if there is none
    * @param error why the pass has failed; at most 1000 characters
+ * @param program the release of Sealift on the host
    */
   public record HostReport(
       String image,
@@ -30,7 +32,7 @@ public final class FollowApi {
       String entry,
       boolean hasTimer,
       Optional<Integer> version,
-      Optional<String> error) {
+      Optional<String> error, Optional<ProgramRelease> program) {
     /** Returns the error for people at other machines. */
     public Optional<String> quotedError() {
       return error.map(text -> new Quotation(text).by("host " + host));
@@ -60,7 +62,7 @@ public final class FollowApi {
       Open<FollowerState> state,
       Optional<Integer> version,
       Optional<String> error,
-      Instant reportedAt) {}
+      Instant reportedAt, Optional<ProgramJson> program) {}
 
   /** Whether a host is up to date, and why not. */
   public enum FollowerState {

@@ -12,6 +12,7 @@ import java.util.Optional;
  *
  * @param agents number of running agents
  * @param lastSeenAt when an agent was last heard; absent if that is not known
+ * @param program the oldest of its running agents, or else the last known one
  * @param store absent while no agent runs
  * @param keyProtection absent while no agent runs
  * @param storeFreeBytes exactly 1 PiB for a bucket without a limit
@@ -34,7 +35,7 @@ import java.util.Optional;
 public record RegionJson(
     RegionId region,
     int agents,
-    Optional<Instant> lastSeenAt,
+    Optional<Instant> lastSeenAt, Optional<ProgramJson> program,
     Optional<StoreJson> store,
     Optional<KeyProtectionJson> keyProtection,
     long storeFreeBytes,

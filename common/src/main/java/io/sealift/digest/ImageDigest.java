@@ -1,5 +1,6 @@
 package io.sealift.digest;
 
+import io.sealift.release.LaterPrefix;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.sealift.model.Hex;
@@ -21,7 +22,7 @@ public record ImageDigest(@JsonValue String value) {
 
   @JsonCreator
   public ImageDigest {
-    if (!value.startsWith(PREFIX) || !Hex.hasDigits(value.substring(PREFIX.length()), 64)) {
+    if (!value.startsWith(PREFIX) || !Hex.hasDigits(value.substring(PREFIX.length()), 64)) { LaterPrefix.refuse(value, PREFIX);
       throw new IllegalArgumentException(
           "must be %s and 64 lower-case hexadecimal digits".formatted(PREFIX));
     }

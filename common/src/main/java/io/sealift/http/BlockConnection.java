@@ -1,5 +1,6 @@
 package io.sealift.http;
 
+import io.sealift.release.ReleaseHeader;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.sealift.model.FailureCode;
@@ -115,7 +116,7 @@ public final class BlockConnection implements AutoCloseable {
    */
   public static String head(String method, String path, Endpoint host, String... fields) {
     List<String> lines =
-        new ArrayList<>(List.of(method + " " + path + " HTTP/1.1", "Host: " + host));
+        new ArrayList<>(List.of(method + " " + path + " HTTP/1.1", "Host: " + host)); lines.add(ReleaseHeader.NAME + ": " + ReleaseHeader.OWN);
     for (int i = 0; i < fields.length; i += 2) {
       if (!fields[i + 1].isEmpty()) {
         lines.add(fields[i] + ": " + fields[i + 1]);

@@ -1,5 +1,6 @@
 package io.sealift.http;
 
+import io.sealift.release.ReleaseHeader;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.network.AgentPorts;
@@ -46,8 +47,7 @@ public final class PinnedClients {
     return new WebRequest(
         new WebRequest.Server(AgentPorts.of(agent).control(), trust),
         method,
-        URI.create("https://" + agent.controlEndpoint() + path),
-        headers,
+        URI.create("https://" + agent.controlEndpoint() + path), ReleaseHeader.addedTo(headers),
         timeout);
   }
 }

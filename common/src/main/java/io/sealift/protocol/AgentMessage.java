@@ -1,5 +1,6 @@
 package io.sealift.protocol;
 
+import io.sealift.release.ProgramRelease;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.model.AgentId;
 import io.sealift.model.AgentName;
@@ -69,7 +70,7 @@ public sealed interface AgentMessage extends RegionMessage {
       AgentId agentId,
       RegionId region,
       StoreIdentity store,
-      String softwareVersion,
+      ProgramRelease program,
       Endpoint blockEndpoint,
       Endpoint controlEndpoint,
       Optional<Endpoint> ownEndpoint,
@@ -92,12 +93,12 @@ public sealed interface AgentMessage extends RegionMessage {
     private static final int MAX_CHARACTERS = 200;
 
     public AgentRegistered {
-      Stream.of(softwareVersion, certificateSha256, grantPublicKey, signingPublicKey, sealEngine)
+      Stream.of( certificateSha256, grantPublicKey, signingPublicKey, sealEngine)
           .filter(text -> text.length() > MAX_CHARACTERS || !ForeignText.isPrintable(text))
           .forEach(
               text -> {
                 throw new IllegalArgumentException(
-                    "an agent's keys and versions have at most 200 characters each, all printable");
+                    "an agent's keys and names have at most 200 characters each, all printable");
               });
     }
 

@@ -1,5 +1,6 @@
 package io.sealift.ticket;
 
+import io.sealift.release.ProgramRelease;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.protocol.DirectiveMessage;
@@ -63,7 +64,7 @@ public final class TicketSigner {
   public DirectiveMessage.TicketKey announcement() {
     String key = Ed25519.encode(keyPair.getPublic());
     return new DirectiveMessage.TicketKey(
-        coordinatorId, key, clock.instant(), Optional.empty(), Optional.empty());
+        coordinatorId, key, clock.instant(), Optional.empty(), Optional.empty(),ProgramRelease.CURRENT.version());
   }
 
   /** The current time, for the expiry of this signer's tickets. */

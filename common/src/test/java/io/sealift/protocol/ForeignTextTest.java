@@ -1,5 +1,6 @@
 package io.sealift.protocol;
 
+import io.sealift.release.ProgramRelease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -114,8 +115,7 @@ class ForeignTextTest {
                 new AgentMessage.AgentRegistered(
                     AGENT,
                     NORTH,
-                    TestMessages.STORE,
-                    "1",
+                    TestMessages.STORE,ProgramRelease.CURRENT,
                     endpoint,
                     endpoint,
                     Optional.empty(),

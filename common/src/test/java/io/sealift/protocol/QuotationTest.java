@@ -26,12 +26,12 @@ class QuotationTest {
       Set.of(
 
           // Through Quotation.value.
-          "AgentRegistered.softwareVersion",
+          
           "AgentRegistered.sealEngine",
           "AgentRegistered.certificateSha256",
           "StoreStatus.location",
           // One word, by the constructor.
-          "Endpoint.host",
+          "Endpoint.host","ReleaseNumber.text",
           "CheckResult.check",
           "OtherAddresses.hosts",
           "CommittedSnapshot.dataSegments",

@@ -1,5 +1,8 @@
 package io.sealift.protocol;
 
+import io.sealift.release.ProgramRelease;
+import io.sealift.release.ReleaseNumber;
+import java.time.LocalDate;
 import io.sealift.api.KeyJson;
 import io.sealift.api.Open;
 import io.sealift.digest.DiskDigest;
@@ -187,7 +190,7 @@ final class TestMessages {
             Map.of(
                 SOUTH, new TargetDirective(TargetDirective.State.PAUSED, Optional.of(1_048_576L)))),
         new DirectiveMessage.TicketKey(
-            "c1", "MCowBQYDK2VwAyEA", NOON, Optional.empty(), Optional.empty()),
+            "c1", "MCowBQYDK2VwAyEA", NOON, Optional.empty(), Optional.empty(),new ReleaseNumber("0.1.0")),
         new DirectiveMessage.StoreAccepted(SOUTH, new StoreId("st-70"), new ClusterId("cl-1")),
         new DirectiveMessage.KeyRingAccepted(
             SOUTH,
@@ -211,8 +214,7 @@ final class TestMessages {
         new AgentMessage.AgentRegistered(
             AGENT,
             SOUTH,
-            STORE,
-            "0.1.0",
+            STORE,new ProgramRelease(new ReleaseNumber("0.1.0"), LocalDate.of(2027, 1, 1)),
             new Endpoint("10.0.0.7", 7101),
             new Endpoint("[fd00::7]", 7102),
             Optional.of(new Endpoint("192.168.0.7", 9102)),

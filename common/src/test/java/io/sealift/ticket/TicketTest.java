@@ -1,5 +1,6 @@
 package io.sealift.ticket;
 
+import io.sealift.release.ProgramRelease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -153,7 +154,7 @@ class TicketTest {
     String key = signer.announcement().publicKey();
     var absurd =
         new DirectiveMessage.TicketKey(
-            "c1", key, Instant.parse(at), Optional.empty(), Optional.empty());
+            "c1", key, Instant.parse(at), Optional.empty(), Optional.empty(),ProgramRelease.CURRENT.version());
 
     assertThatIllegalArgumentException()
         .isThrownBy(() -> verifier.trust(absurd, Duration.ZERO))

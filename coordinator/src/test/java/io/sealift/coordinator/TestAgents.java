@@ -1,5 +1,6 @@
 package io.sealift.coordinator;
 
+import io.sealift.release.ProgramRelease;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.model.AgentId;
 import io.sealift.model.AgentName;
@@ -70,8 +71,7 @@ public final class TestAgents {
     return new AgentRegistered(
         name.agentId(),
         name.region(),
-        store.identity(),
-        "0.1.0",
+        store.identity(),ProgramRelease.CURRENT,
         new Endpoint("127.0.0.1", 7001),
         port.endpoint(),
         Optional.empty(),
@@ -108,8 +108,7 @@ public final class TestAgents {
     return new AgentRegistered(
         plain.agentId(),
         region,
-        plain.store(),
-        plain.softwareVersion(),
+        plain.store(),ProgramRelease.CURRENT,
         plain.blockEndpoint(),
         plain.controlEndpoint(),
         Optional.empty(),

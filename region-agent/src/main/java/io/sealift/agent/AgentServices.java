@@ -1,5 +1,6 @@
 package io.sealift.agent;
 
+import io.sealift.release.ProgramRelease;
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.attempt.AttemptMetrics;
 import io.sealift.agent.attempt.Reporter;
@@ -73,7 +74,6 @@ import io.vertx.core.Vertx;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -341,9 +341,7 @@ final class AgentServices implements AutoCloseable {
     return new AgentRegistered(
         settings.agentId(),
         settings.region(),
-        admission.identity(),
-        Objects.requireNonNullElse(
-            getClass().getPackage().getImplementationVersion(), "development"),
+        admission.identity(),ProgramRelease.CURRENT,
         endpoints.block(),
         endpoints.control(),
         Optional.of(endpoints.own()).filter(own -> !own.equals(endpoints.control())),

@@ -1,5 +1,6 @@
 package io.sealift.agent;
 
+import io.sealift.release.ProgramRelease;
 import io.sealift.agent.UserCalls.Answer;
 import io.sealift.agent.UserCalls.Message;
 import io.sealift.agent.pull.PretendedLinks;
@@ -392,8 +393,7 @@ final class FakeCoordinator implements AutoCloseable {
     return new AgentRegistered(
         id,
         real.region(),
-        real.store(),
-        real.softwareVersion(),
+        real.store(),ProgramRelease.CURRENT,
         blocks,
         real.controlEndpoint(),
         Optional.empty(),

@@ -1,5 +1,6 @@
 package io.sealift.agent;
 
+import io.sealift.release.ProgramRelease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -75,8 +76,7 @@ class GrantCertificateTest {
     return new AgentRegistered(
         CALLER,
         south.region(),
-        south.store(),
-        south.softwareVersion(),
+        south.store(),ProgramRelease.CURRENT,
         south.blockEndpoint(),
         south.controlEndpoint(),
         Optional.empty(),

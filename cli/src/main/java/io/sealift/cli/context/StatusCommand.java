@@ -1,5 +1,6 @@
 package io.sealift.cli.context;
 
+import io.sealift.cli.terminal.ProgramLines;
 import io.sealift.api.AccountApi;
 import io.sealift.api.AccountApi.SessionJson;
 import io.sealift.api.AccountRole;
@@ -47,15 +48,15 @@ public final class StatusCommand extends ClientCommand {
     printout.line("Address   %s  (%s)".formatted(client.endpoint(), clusterSource()));
     ApiClient hurried = client.withTimeout(TIMEOUT);
     SessionJson session = hurried.call(AccountApi.GET_SESSION);
-    List<RegionJson> regions = hurried.call(RegionApi.LIST_REGIONS).regions();
+    RegionApi.RegionsJson cluster = hurried.call(RegionApi.LIST_REGIONS); List<RegionJson> regions = cluster.regions();
     List<Problem> problems = hurried.call(RegionApi.LIST_PROBLEMS).problems();
     Map<String, Object> result = new LinkedHashMap<>();
     result.put("endpoint", client.endpoint());
     result.put("source", clusterSource());
     result.put("problems", problems);
-    result.put("regions", regions);
+    result.put("regions", regions); result.put("program", cluster.program());
     printout.line("Console   " + consoleAddress());
-    printAccount(session);
+    printPrograms(cluster); printAccount(session);
     List<LinkJson> links = List.of();
     if (session.scope().isEmpty()) {
       links = hurried.call(RegionApi.LIST_LINKS).links();
@@ -91,7 +92,13 @@ public final class StatusCommand extends ClientCommand {
     exitWith(problems.stream().anyMatch(Problem::needsPerson) ? ExitCode.FAILED : ExitCode.DONE);
   }
 
-  private void printAccount(SessionJson session) {
+  private void printPrograms(RegionApi.RegionsJson cluster) {
+ProgramLines programs = new ProgramLines();
+cluster.regions().forEach(site -> programs.add(site.region().value(), site.program()));
+programs.ofSites(cluster.program(), printout.columns()).forEach(printout::line);
+}
+
+private void printAccount(SessionJson session) {
     String rights =
         session
             .scope()

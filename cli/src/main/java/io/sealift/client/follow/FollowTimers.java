@@ -1,5 +1,6 @@
 package io.sealift.client.follow;
 
+import io.sealift.client.ClientFile;
 import io.sealift.client.ApiJson;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
@@ -60,7 +61,7 @@ public final class FollowTimers {
     List<Saved> all = new ArrayList<>();
     for (Path file : Directories.list(SAVED)) {
       if (file.toString().endsWith(".json")) {
-        all.add(ApiJson.decode(Files.readAllBytes(file), Saved.class));
+        all.add(new ClientFile<>(file, Saved.class).read());
       }
     }
     return all;
@@ -110,6 +111,8 @@ public final class FollowTimers {
     script.append(
         command.stream().map(ShellWord::quoted).collect(Collectors.joining(" ", "exec ", "\n")));
     Directories.createPrivate(SAVED);
+// Refuses to replace the timer of a newer release.
+var unusedEntry = new ClientFile<>(SAVED.resolve(entry.id() + ".json"), Saved.class).find();
     AtomicFile.writePrivate(SAVED.resolve(entry.id() + ".sh"), script.toString());
     AtomicFile.writePrivate(
         SAVED.resolve(entry.id() + ".json"),

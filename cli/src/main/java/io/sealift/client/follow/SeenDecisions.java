@@ -1,9 +1,10 @@
 package io.sealift.client.follow;
 
+import io.sealift.client.ClientFile;
+import io.sealift.client.UpgradeNeededException;
 import io.sealift.client.ApiJson;
 import io.sealift.client.follow.Platform.Template;
 import io.sealift.client.report.Notes;
-import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
 import io.sealift.view.DecisionStamp;
 import io.sealift.view.NameHistory;
@@ -68,8 +69,9 @@ public final class SeenDecisions {
    * Returns whether the offered version must get the name; false if the region is only behind the
    * host. It saves the decision first, so that a site cannot undo it by breaking off the download.
    */
-  boolean admit(SiteImage latest, NameHistory history, List<Template> present)
-      throws OlderOfferException {
+  boolean admit(SiteImage latest, NameHistory history, List<Template> present) throws OlderOfferException, UpgradeNeededException {
+// If a newer release's file counted as none, a site could replay an old decision.
+var unused = new ClientFile<>(file, Saved.class).find();
     DecisionStamp stamp = history.stamp();
     String offer =
         "region %s offers %s:%d".formatted(entry.region(), entry.image(), latest.image().version());
@@ -172,7 +174,7 @@ public final class SeenDecisions {
     saved = Optional.of(next);
     try {
       Directories.createPrivate(file.resolveSibling(""));
-      AtomicFile.writePrivate(file, ApiJson.pretty(next));
+      new ClientFile<>(file, Saved.class).write(next);
     } catch (IOException e) {
       notes.warn("cannot save the last decision, so the site could undo it: " + e.getMessage());
     }

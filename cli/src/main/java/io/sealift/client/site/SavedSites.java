@@ -1,5 +1,7 @@
 package io.sealift.client.site;
 
+import io.sealift.client.ClientFile;
+import io.sealift.client.UpgradeNeededException;
 import io.sealift.api.AccountApi.SessionJson;
 import io.sealift.api.RegionApi;
 import io.sealift.api.SitesJson;
@@ -9,7 +11,6 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.SavedContexts;
-import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
 import io.sealift.model.RegionId;
 import java.io.IOException;
@@ -113,7 +114,12 @@ public final class SavedSites {
     return known.isPresent();
   }
 
-  private static String fileName(String text) {
+  /** Fails if this host knows nothing only because its file needs a newer release. */
+void requireUsable() throws UpgradeNeededException {
+if (file.isPresent()) { var unused = new ClientFile<>(file.get(), Known.class).find(); }
+}
+
+private static String fileName(String text) {
     return text.replaceAll("[^A-Za-z0-9.-]+", "_");
   }
 
@@ -138,7 +144,7 @@ public final class SavedSites {
     try {
       if (file.isPresent()) {
         Directories.createPrivate(Directories.of(file.get()));
-        AtomicFile.writePrivate(file.get(), ApiJson.pretty(merged));
+        new ClientFile<>(file.get(), Known.class).write(merged);
         isWritten = true;
       }
     } catch (IOException e) {

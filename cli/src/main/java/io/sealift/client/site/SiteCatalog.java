@@ -1,5 +1,8 @@
 package io.sealift.client.site;
 
+import io.sealift.client.UpgradeNeededException;
+import io.sealift.release.LaterPrefix;
+import io.sealift.release.NewerReleaseException;
 import io.sealift.api.ImageJson;
 import io.sealift.api.ImageName;
 import io.sealift.api.Reason;
@@ -47,8 +50,7 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
       if (!signed.isSignedBy(coordinators)) {
         throw new ForgedImageException(site.region());
       }
-      SiteImage entry =
-          ApiJson.decode(signed.text().getBytes(StandardCharsets.UTF_8), SiteImage.class);
+      SiteImage entry = decode(signed, site.region());
       if (!entry.image().region().equals(site.region())) {
         throw new ForgedImageException(site.region());
       }
@@ -58,7 +60,13 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
     return new SiteCatalog(site.region(), account, images);
   }
 
-  /** Returns the images that {@link #find} needs for this text. */
+  /** An entry is never left out, because an older version could then pass as the latest. */
+private static SiteImage decode(SignedImage signed, RegionId region) throws IOException {
+try { return ApiJson.decode(signed.text().getBytes(StandardCharsets.UTF_8), SiteImage.class);
+} catch (NewerReleaseException e) { throw UpgradeNeededException.toRead("an image in region " + region, e); }
+}
+
+/** Returns the images that {@link #find} needs for this text. */
   static HostApi.ImageChoice choiceFor(String text) {
     if (WHOLE_ID.matcher(text).matches()) {
       return new HostApi.ImageChoice(Optional.empty(), Optional.of(new ImageId(text)));
@@ -136,6 +144,8 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
   }
 
   private RestFailure missing(String text) {
+Optional<NewerReleaseException> newer = ImageName.parse(text).flatMap(ImageName::digest).flatMap(digest -> LaterPrefix.of(digest, ImageDigest.PREFIX));
+if (newer.isPresent()) { return RestFailure.of(Refusal.of(Reason.INVALID, "", "this digest " + newer.get().getMessage())); }
     return RestFailure.of(
         Refusal.of(
             Reason.NOT_FOUND,

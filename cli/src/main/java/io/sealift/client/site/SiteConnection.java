@@ -1,5 +1,8 @@
 package io.sealift.client.site;
 
+import io.sealift.client.UpgradeNeededException;
+import io.sealift.release.NewerReleaseException;
+import io.sealift.release.ReleaseHeader;
 import io.sealift.api.ApiRoute;
 import io.sealift.api.ErrorJson;
 import io.sealift.api.SitesJson.SiteAgentJson;
@@ -106,7 +109,7 @@ record SiteConnection(
   private static HttpCall prepare(
       WebRequest.Server agent, ApiRoute<?, ?> route, Map<String, String> headers) {
     URI uri = URI.create("https://" + agent.dialer().endpoint() + route.path());
-    return new HttpCall(route.method(), uri, headers, agent, TIMEOUT).reachingWithin(REACH);
+    return new HttpCall(route.method(), uri, ReleaseHeader.addedTo(headers), agent, TIMEOUT).reachingWithin(REACH);
   }
 
   private static <A> A send(HttpCall call, ApiRoute<?, A> route, byte[] body)
@@ -115,8 +118,7 @@ record SiteConnection(
         call.send(body, route.equals(HostApi.FIND_IMAGES) ? MAX_LIST_BYTES : MAX_ANSWER_BYTES);
     if (answer.status() == HttpURLConnection.HTTP_OK) {
       try {
-        return ApiJson.decode(answer.body(), route.answer());
-      } catch (IOException e) {
+        return answer.decode(route.answer()); } catch (NewerReleaseException e) { throw UpgradeNeededException.toRead("its answer", e); } catch (IOException e) {
         // The decoder's message may repeat the agent's text.
         throw new IOException("its answer is malformed", e);
       }

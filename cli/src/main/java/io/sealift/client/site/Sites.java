@@ -92,7 +92,7 @@ public final class Sites {
       try {
         var unused = atOffice(saved::refresh);
       } catch (NoCoordinatorException e) {
-        if (!saved.borrow()) {
+        saved.requireUsable(); if (!saved.borrow()) {
           throw e;
         }
       }

@@ -1,5 +1,8 @@
 package io.sealift.client.transfer;
 
+import io.sealift.client.UpgradeNeededException;
+import io.sealift.release.NewerReleaseException;
+import io.sealift.release.ReleaseHeader;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.api.Open;
@@ -182,7 +185,7 @@ public final class AgentClient {
     SegmentTransfer.Start start =
         new SegmentTransfer.Start(Base64.getEncoder().encodeToString(key), Optional.of(transfer));
     HttpCall call = prepare("POST", path, disk);
-    byte[] answer = send(call, ApiJson.encode(start), MAX_ANSWER_BYTES);
+    HttpCall.Answer answer = send(call, ApiJson.encode(start), MAX_ANSWER_BYTES);
     return ready(answer, call.connection().way());
   }
 
@@ -194,7 +197,7 @@ public final class AgentClient {
    * Takes only the port from the agent's answer, so that an agent cannot send the client to another
    * machine.
    */
-  Announced ready(byte[] answer, Way proved) throws IOException {
+  Announced ready(HttpCall.Answer answer, Way proved) throws IOException {
     SegmentTransfer.Ready ready = decode(answer, SegmentTransfer.Ready.class);
     return new Announced(ports.block(proved, ready.endpoint().port()), ready.transferId());
   }
@@ -208,13 +211,13 @@ public final class AgentClient {
   /** Returns the list of a disk's segments, after checking it against the coordinator's digest. */
   public DiskHashes hashes(TransferOffer.OfferedDisk disk)
       throws IOException, InterruptedException {
-    byte[] answer =
+    HttpCall.Answer answer =
         send(prepare("GET", path("downloads", disk, "hashes"), disk), new byte[0], MAX_LIST_BYTES);
     DiskHashes hashes;
     try {
       String encoded = decode(answer, SegmentTransfer.SegmentList.class).hashes();
       hashes = DiskHashes.decode(disk.geometry(), Base64.getDecoder().decode(encoded));
-    } catch (IOException | IllegalArgumentException | MessageFormatException e) {
+    } catch (UpgradeNeededException e) { throw e; } catch (IOException | IllegalArgumentException | MessageFormatException e) {
       throw new WrongDataException("the list of segments is malformed", e);
     }
     try {
@@ -235,10 +238,9 @@ public final class AgentClient {
         : LocalFileException.of(e);
   }
 
-  private static <T> T decode(byte[] answer, Class<T> type) throws IOException {
+  private static <T> T decode(HttpCall.Answer answer, Class<T> type) throws IOException {
     try {
-      return ApiJson.decode(answer, type);
-    } catch (IOException e) {
+      return answer.decode(type); } catch (NewerReleaseException e) { throw UpgradeNeededException.toRead("the agent's answer", e); } catch (IOException e) {
       throw new IOException("the agent's answer is malformed", e);
     }
   }
@@ -248,10 +250,10 @@ public final class AgentClient {
         Map.of(
             "Authorization", "Sealift-Ticket " + disk.ticket(), "Content-Type", "application/json");
     return new HttpCall(
-        method, URI.create("https://" + endpoint + path), headers, server, stallLimit);
+        method, URI.create("https://" + endpoint + path), ReleaseHeader.addedTo(headers), server, stallLimit);
   }
 
-  private byte[] send(HttpCall call, byte[] body, int maxBytes)
+  private HttpCall.Answer send(HttpCall call, byte[] body, int maxBytes)
       throws IOException, InterruptedException {
     HttpCall.Answer answer;
     try {
@@ -272,7 +274,7 @@ public final class AgentClient {
     if (answer.status() != OK) {
       throw refusal(answer.status(), answer.body());
     }
-    return answer.body();
+    return answer;
   }
 
   private static String path(String kind, TransferOffer.OfferedDisk disk, String which) {

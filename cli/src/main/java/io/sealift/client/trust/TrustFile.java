@@ -1,5 +1,7 @@
 package io.sealift.client.trust;
 
+import io.sealift.release.LaterPrefix;
+import io.sealift.release.NewerReleaseException;
 import io.sealift.api.ImageJson;
 import io.sealift.api.ImageName;
 import io.sealift.api.SignatureJson;
@@ -94,7 +96,11 @@ public record TrustFile(Path path, List<PublisherKey> keys) {
     if (trusted.isPresent()) {
       return trusted.get().name().orElse(trusted.get().fingerprint());
     }
-    String found =
+    List<NewerReleaseException> later = given.stream().flatMap(each -> LaterPrefix.of(each.text(), "sealift/1/").stream()).toList();
+if (!later.isEmpty() && signers.size() + later.size() == given.size()) {
+throw new UntrustedImageException("--trust: cannot check %s, because its signature %s".formatted(version, later.get(0).getMessage()));
+}
+String found =
         signers.size() < given.size()
             ? "it has a signature that does not fit it, so the cluster may be compromised"
             : signers.isEmpty()

@@ -1,5 +1,6 @@
 package io.sealift.client.follow;
 
+import io.sealift.release.ProgramRelease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.FollowApi.HostReport;
@@ -21,7 +22,7 @@ final class LastPassTest {
 
   private static HostReport report(Optional<String> error) {
     return new HostReport(
-        "web", TestSite.SOUTH, "pve1", "web-proxmox", true, Optional.of(1), error);
+        "web", TestSite.SOUTH, "pve1", "web-proxmox", true, Optional.of(1), error,Optional.of(ProgramRelease.CURRENT));
   }
 
   private static LastPass failed(Optional<LastPass> last, String error, boolean byTimer) {

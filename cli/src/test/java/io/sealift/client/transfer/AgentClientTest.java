@@ -1,5 +1,6 @@
 package io.sealift.client.transfer;
 
+import io.sealift.client.HttpCall;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -100,11 +101,14 @@ class AgentClientTest {
             .put("transferId", "t1");
 
     Way proved = Dialer.of(new Endpoint("127.0.0.1", 1)).ways().get(0);
-    assertThat(client.ready(ApiJson.encode(answer), proved).endpoint())
+    assertThat(client.ready(received(answer), proved).endpoint())
         .isEqualTo(new Endpoint("127.0.0.1", 2375));
     assertThatThrownBy(
-            () -> client.ready(ApiJson.encode(answer.put("transferId", "x\r\n\r\nPOST /")), proved))
+            () -> client.ready(received(answer.put("transferId", "x\r\n\r\nPOST /")), proved))
         .isInstanceOf(IOException.class)
         .hasMessage("the agent's answer is malformed");
   }
+
+
+private static HttpCall.Answer received(Object body) throws IOException { return new HttpCall.Answer(200, ApiJson.encode(body), ""); }
 }

@@ -274,7 +274,7 @@ public final class JobDecider {
    */
   public void agent(AgentMessage.AgentRegistered agent, Instant heardAt) {
     roster.heard(agent, heardAt);
-    absences.heard(agent.region(), heardAt);
+    absences.heard(agent.region(), agent.program(), heardAt);
     visits.add(agent.region());
   }
 

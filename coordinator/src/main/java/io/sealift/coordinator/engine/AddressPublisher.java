@@ -149,8 +149,7 @@ final class AddressPublisher implements RecordHandler {
     return new AgentRegistered(
         agent.agentId(),
         agent.region(),
-        agent.store(),
-        "",
+        agent.store(),agent.program(),
         agent.blockEndpoint(),
         agent.controlEndpoint(),
         Optional.empty(),

@@ -136,7 +136,7 @@ final class HostChecks {
         hosts);
   }
 
-  private static String imageOf(Follower host) {
+  static String imageOf(Follower host) {
     NameId nameId = host.nameId();
     return nameId.account().equals(host.account()) ? nameId.name() : nameId.toString();
   }

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.query;
 
+import io.sealift.api.ProgramJson;
 import io.sealift.api.FollowApi;
 import io.sealift.api.ImageJson;
 import io.sealift.api.ImageStatus;
@@ -130,7 +131,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
                     Open.of(host.state(state)),
                     host.report().version(),
                     host.report().quotedError(),
-                    ClockReading.timeOfDay(state, host.heardAt())))
+                    ClockReading.timeOfDay(state, host.heardAt()), host.report().program().map(ProgramJson::of)))
         .toList();
   }
 

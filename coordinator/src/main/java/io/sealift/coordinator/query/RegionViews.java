@@ -1,5 +1,8 @@
 package io.sealift.coordinator.query;
 
+import io.sealift.api.ProgramJson;
+import io.sealift.coordinator.state.RegionAbsence;
+import io.sealift.protocol.AgentRegistry;
 import io.sealift.api.AgentJson;
 import io.sealift.api.KeyProtectionJson;
 import io.sealift.api.KeyProtectionJson.UnprotectedImage;
@@ -37,7 +40,7 @@ public final class RegionViews {
     return new AgentJson(
         agent.agentId(),
         agent.region(),
-        Quotation.value(agent.softwareVersion()),
+        ProgramJson.of(agent.program()),
         Open.of(agent.blockEndpoint()),
         Open.of(agent.controlEndpoint()),
         Quotation.value(agent.certificateSha256()),
@@ -49,6 +52,16 @@ public final class RegionViews {
         agent.sealBytesPerSecond(),
         agent.at(),
         alive);
+  }
+
+  /** Returns the oldest release of a region's running agents, or else the last known one. */
+  public static Optional<ProgramJson> program(ClusterState state, LiveAgents agents, RegionId region, Instant now) {
+    return agents.aliveIn(region, now).stream()
+        .map(AgentRegistered::program)
+        .reduce((one, other) -> one.version().isNewerThan(other.version()) ? other : one)
+        .or(() -> RegionAbsence.of(state, region).flatMap(RegionAbsence::program))
+        .or(() -> agents.of(region).stream().max(Comparator.comparing(AgentRegistry.Heard::at)).map(heard -> heard.agent().program()))
+        .map(ProgramJson::of);
   }
 
   /** Combines the reports of a region's running agents. Empty without agents. */

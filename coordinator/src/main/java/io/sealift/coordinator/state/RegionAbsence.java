@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.release.ProgramRelease;
 import io.sealift.model.RegionId;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,9 +13,10 @@ import java.util.stream.Stream;
  * @param since the start in {@code EngineTime}, which leaves out stops and jumps of the clock
  * @param lastContact the time of day; empty if the engine's owner has never heard the region
  * @param notedSeconds the length when it last passed the waiting time of a rule
+ * @param program that of the agent that was heard last; empty like the last contact
  */
 public record RegionAbsence(
-    RegionId region, Instant since, Optional<Instant> lastContact, long notedSeconds)
+    RegionId region, Instant since, Optional<Instant> lastContact, long notedSeconds, Optional<ProgramRelease> program)
     implements Entity {
   public static final String KIND = "region-absence/";
 
@@ -42,6 +44,6 @@ public record RegionAbsence(
 
   public RegionAbsence notedAt(Instant engineTime) {
     return new RegionAbsence(
-        region, since, lastContact, Duration.between(since, engineTime).toSeconds());
+        region, since, lastContact, Duration.between(since, engineTime).toSeconds(),program);
   }
 }

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.api;
 
+import io.sealift.release.ProgramRelease;
 import static io.sealift.coordinator.api.ApiFixture.ALICE_KEY;
 import static io.sealift.coordinator.api.ApiFixture.BOB_KEY;
 import static io.sealift.coordinator.api.FakeJournal.ALICE;
@@ -63,7 +64,7 @@ final class ConsequencesTest extends ProblemsFixture {
 
   private void offline(RegionId region, RegionId... others) {
     pass(300, others);
-    api.cluster.put(new RegionAbsence(region, NOW, Optional.of(NOW), 0));
+    api.cluster.put(new RegionAbsence(region, NOW, Optional.of(NOW), 0,Optional.empty()));
   }
 
   private void join(RegionId region) {
@@ -82,7 +83,7 @@ final class ConsequencesTest extends ProblemsFixture {
 
   @Test
   void anOfflineSiteIsOneProblem() throws Exception {
-    var report = new FollowApi.HostReport("m-web", WEST, "pve1", "e", true, empty(), empty());
+    var report = new FollowApi.HostReport("m-web", WEST, "pve1", "e", true, empty(), empty(),Optional.of(ProgramRelease.CURRENT));
     api.cluster.put(new Follower(new NameId(ALICE, "m-web"), ALICE, report, NOW));
     api.agents.views().wants(WEST, "view-2", NOW);
     offline(WEST, EAST);

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.decision;
 
+import io.sealift.release.ProgramRelease;
 import static io.sealift.coordinator.decision.FakeRegions.ACME;
 import static io.sealift.coordinator.decision.FakeRegions.NORTH;
 import static io.sealift.coordinator.decision.FakeRegions.SOUTH;
@@ -28,7 +29,7 @@ class FollowersTest {
   private static Command report(RegionId region, String host, String error) {
     return new NameCommand.ReportHost(
         new FollowApi.HostReport(
-            "web", region, host, "web-incus", true, Optional.of(1), Optional.of(error)));
+            "web", region, host, "web-incus", true, Optional.of(1), Optional.of(error),Optional.of(ProgramRelease.CURRENT)));
   }
 
   private List<String> hosts() {
@@ -64,7 +65,7 @@ class FollowersTest {
   @Test
   void aVersionThatCannotExistIsRefusedAndNotFound() {
     var report =
-        new FollowApi.HostReport("web", NORTH, "a", "b", true, Optional.of(0), Optional.empty());
+        new FollowApi.HostReport("web", NORTH, "a", "b", true, Optional.of(0), Optional.empty(),Optional.of(ProgramRelease.CURRENT));
 
     assertThat(web.refusal(new NameCommand.ReportHost(report))).contains("must be 1 to");
     assertThat(web.versions.find(0)).isEmpty();

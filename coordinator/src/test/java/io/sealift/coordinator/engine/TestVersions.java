@@ -1,5 +1,8 @@
 package io.sealift.coordinator.engine;
 
+import io.sealift.release.ProgramRelease;
+import io.sealift.release.ReleaseNumber;
+import java.time.LocalDate;
 import io.sealift.api.Build;
 import io.sealift.api.FollowApi;
 import io.sealift.api.ImportedFrom;
@@ -46,7 +49,7 @@ final class TestVersions {
             "web-proxmox",
             true,
             Optional.of(7),
-            Optional.of("no space")),
+            Optional.of("no space"),Optional.of(new ProgramRelease(new ReleaseNumber("0.1.0"), LocalDate.of(2027, 1, 1)))),
         TestEntities.AT);
   }
 
@@ -84,7 +87,7 @@ final class TestVersions {
         "follower",
         follower(),
         "region-absence",
-        new RegionAbsence(TestEntities.SOUTH, TestEntities.AT, Optional.of(TestEntities.AT), 3_600),
+        new RegionAbsence(TestEntities.SOUTH, TestEntities.AT, Optional.of(TestEntities.AT), 3_600,Optional.of(new ProgramRelease(new ReleaseNumber("0.1.0"), LocalDate.of(2027, 1, 1)))),
         "share",
         share,
         "suspended-share",

@@ -1,5 +1,7 @@
 package io.sealift.agent.server;
 
+import io.sealift.protocol.PeerJson;
+import io.sealift.release.NewerReleaseException;
 import io.sealift.agent.server.AnnouncedTransfers.Announced;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.TicketGate;
@@ -10,7 +12,6 @@ import io.sealift.model.StopSignal;
 import io.sealift.model.TraceParent;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.SegmentTransfer;
-import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.Transfer;
 import io.sealift.ticket.TransferTicket;
 import io.vertx.core.http.HttpHeaders;
@@ -124,8 +125,7 @@ public final class AnnouncementHandler {
 
   private static SegmentTransfer.Start read(byte[] body) throws HttpRefusalException {
     try {
-      return StrictJson.read(body, SegmentTransfer.Start.class);
-    } catch (IOException e) {
+      return PeerJson.read(body, SegmentTransfer.Start.class); } catch (NewerReleaseException e) { throw new HttpRefusalException(400, "for this transfer, the site " + e.getMessage()); } catch (IOException e) {
       throw new HttpRefusalException(400, "the body is malformed");
     }
   }

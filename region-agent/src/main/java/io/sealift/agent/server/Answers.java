@@ -1,5 +1,6 @@
 package io.sealift.agent.server;
 
+import io.sealift.release.ReleaseHeader;
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.kms.KmsException;
@@ -70,7 +71,14 @@ final class Answers {
     end(refusal.status(), "text/plain; charset=utf-8", refusal.line());
   }
 
-  private void log(HttpRefusalException refusal) {
+  /** A newer client must not take a path that this release lacks for a missing image. */
+void refuseUnknownPath() {
+ReleaseHeader.advice("this site", request.getHeader(ReleaseHeader.NAME)).ifPresentOrElse(
+advice -> fail(RefusedException.invalid("", "the path is unknown" + advice)),
+() -> refuse(new HttpRefusalException(404, "no such resource")));
+}
+
+private void log(HttpRefusalException refusal) {
     LOGGER
         .atInfo()
         .addKeyValue("path", request.path())

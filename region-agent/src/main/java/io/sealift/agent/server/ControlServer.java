@@ -122,7 +122,7 @@ public final class ControlServer extends HttpPort {
       receiveShort(
           request, answers, body -> transfers.announce(request, body, answers, blockPort.get()));
     } else if (!transfers.describe(request, answers)) {
-      answers.refuse(new HttpRefusalException(404, "no such resource"));
+      answers.refuseUnknownPath();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.sealift.agent.server;
 
+import io.sealift.release.ReleaseHeader;
 import io.sealift.connection.ConnectionGuard;
 import io.sealift.connection.OwnSockets;
 import io.sealift.connection.WatchedTransport;
@@ -82,7 +83,10 @@ public abstract class HttpPort {
           }
           place.arrived();
           request.response().endHandler(ended -> place.answered());
-          requests.handle(request);
+          if (request.headers().contains(ReleaseHeader.NAME)) {
+// At the last moment, because a refusal clears the headers.
+request.response().headersEndHandler(last -> request.response().headers().set(ReleaseHeader.NAME, ReleaseHeader.OWN));
+} requests.handle(request);
         });
   }
 

@@ -1,5 +1,6 @@
 package io.sealift.agent.intake;
 
+import io.sealift.release.ProgramRelease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.transfer.SourceAgents;
@@ -33,8 +34,7 @@ class AddressListenerTest {
       new AgentRegistered(
           new AgentId("north-1"),
           NORTH,
-          new StoreIdentity(new StoreId("st-1"), Optional.empty()),
-          "",
+          new StoreIdentity(new StoreId("st-1"), Optional.empty()),ProgramRelease.CURRENT,
           new Endpoint("north", 1),
           new Endpoint("north", 2),
           Optional.empty(),

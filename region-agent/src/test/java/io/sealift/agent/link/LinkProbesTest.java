@@ -1,5 +1,6 @@
 package io.sealift.agent.link;
 
+import io.sealift.release.ProgramRelease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.transfer.SourceAgents;
@@ -39,8 +40,7 @@ class LinkProbesTest {
         new AgentRegistered(
             new AgentId("agent-" + number),
             region,
-            new StoreIdentity(new StoreId("st-1"), Optional.empty()),
-            "1",
+            new StoreIdentity(new StoreId("st-1"), Optional.empty()),ProgramRelease.CURRENT,
             endpoint,
             endpoint,
             Optional.empty(),

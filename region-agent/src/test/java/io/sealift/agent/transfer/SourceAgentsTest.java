@@ -1,5 +1,6 @@
 package io.sealift.agent.transfer;
 
+import io.sealift.release.ProgramRelease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.model.AgentId;
@@ -33,8 +34,7 @@ class SourceAgentsTest {
         new AgentRegistered(
             new AgentId(id),
             REGION,
-            new StoreIdentity(new StoreId("st-1"), Optional.empty()),
-            "1",
+            new StoreIdentity(new StoreId("st-1"), Optional.empty()),ProgramRelease.CURRENT,
             new Endpoint("127.0.0.1", 1),
             new Endpoint("127.0.0.1", 2),
             Optional.empty(),

@@ -1,5 +1,6 @@
 package io.sealift.agent.transfer;
 
+import io.sealift.release.ProgramRelease;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.server.BlockServer;
 import io.sealift.agent.server.HttpPort;
@@ -118,8 +119,7 @@ final class TransferFixture implements AutoCloseable {
     return new AgentRegistered(
         new AgentId(agentId),
         region,
-        new StoreIdentity(new StoreId("st-1"), Optional.empty()),
-        "test",
+        new StoreIdentity(new StoreId("st-1"), Optional.empty()),ProgramRelease.CURRENT,
         at,
         at,
         Optional.empty(),

@@ -1,5 +1,6 @@
 package io.sealift.cli.command.catalog;
 
+import io.sealift.api.ProgramJson;
 import io.sealift.api.AccountApi;
 import io.sealift.api.AccountApi.ResourceGroupJson;
 import io.sealift.api.AccountApi.ResourceGroupsJson;
@@ -190,7 +191,7 @@ public record Listing<A, T>(
             new Column<>("VIA", region -> region.via().map(RegionId::value).orElse("-")),
             new Column<>("LIMIT", region -> RegionSet.limit(region.limitBytesPerSecond())),
             new Column<>("SCRUB", region -> scrub(region.scrub())),
-            new Column<>("MAX OFFLINE", RegionSet::offlineLimit)));
+            new Column<>("MAX OFFLINE", RegionSet::offlineLimit), new Column<>("SEALIFT", region -> region.program().map(ProgramJson::words).orElse("unknown"))));
   }
 
   public static Listing<AgentsJson, AgentJson> agents() {
@@ -203,7 +204,7 @@ public record Listing<A, T>(
             new Column<>("REGION", AgentJson::region),
             new Column<>("STATE", agent -> agent.alive() ? "up" : "down"),
             new Column<>("ADDRESS", AgentJson::blockEndpoint),
-            new Column<>("VERSION", AgentJson::softwareVersion)));
+            new Column<>("SEALIFT", agent -> agent.program().words())));
   }
 
   private static <T> Column<T> created(Function<T, Instant> time) {

@@ -1,5 +1,6 @@
 package io.sealift.cli.command.image;
 
+import io.sealift.release.ProgramRelease;
 import io.sealift.api.FollowApi.HostReport;
 import io.sealift.api.Remedy;
 import io.sealift.cli.command.CommandFailures;
@@ -123,7 +124,7 @@ record ReportedPass(
             entry.id(),
             FollowTimers.has(entry),
             pass.version(),
-            error);
+            error,Optional.of(ProgramRelease.CURRENT));
     LastPass.after(
             last, report, Instant.now(), wanted, error.isPresent() || pass.wasRefused(), byTimer)
         .saveAndReport(cache.directory(), region.sites(), notes);

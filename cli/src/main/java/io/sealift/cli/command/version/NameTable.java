@@ -1,5 +1,6 @@
 package io.sealift.cli.command.version;
 
+import io.sealift.cli.terminal.ProgramLines;
 import io.sealift.api.FollowApi.FollowerJson;
 import io.sealift.api.FollowApi.FollowerState;
 import io.sealift.api.ImageStatus;
@@ -87,7 +88,7 @@ final class NameTable {
     List<String> notes = new ArrayList<>();
     names.forEach(named -> rule(named).ifPresent(notes::add));
     names.forEach(named -> addBehind(named, notes));
-    names.forEach(named -> addHosts(named, notes, now));
+    names.forEach(named -> addHosts(named, notes, now, columns));
     names.forEach(named -> addShares(named, notes));
     rows.forEach(row -> addReasons(row, notes, printout.program(), now));
     if (!notes.isEmpty()) {
@@ -197,7 +198,7 @@ final class NameTable {
   }
 
   /** Counts the hosts with the latest version, and names each other one. */
-  private void addHosts(NameJson named, List<String> notes, Instant now) {
+  private void addHosts(NameJson named, List<String> notes, Instant now, int columns) {
     List<FollowerJson> hosts =
         named.hosts().orElse(List.of()).stream()
             .filter(host -> region.map(host.region().value()::equals).orElse(true))
@@ -232,6 +233,9 @@ final class NameTable {
                 .formatted(host.host(), host.region(), host.entry(), has, why(host, now)));
       }
     }
+ProgramLines programs = new ProgramLines();
+hosts.forEach(host -> programs.add(host.host() + " in " + host.region(), host.program()));
+notes.addAll(programs.ofHosts(columns));
   }
 
   private static String why(FollowerJson host, Instant now) {

@@ -1,5 +1,13 @@
 package io.sealift.cli.command.vm;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.client.ApiJson;
+import io.sealift.client.UpgradeNeededException;
+import io.sealift.protocol.PeerJson;
+import io.sealift.protocol.StrictJson;
+import io.sealift.release.NewerReleaseException;
+import java.util.Map;
 import io.sealift.api.ImageJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
@@ -63,13 +71,15 @@ record VmDiskFile(Path path, KeyFile content) {
   static VmDiskFile read(Path disk) throws IOException, CommandFailure {
     Path file = keyFileOf(disk);
     try (InputStream input = Files.newInputStream(file)) {
-      return new VmDiskFile(disk, CODEC.decode(input.readNBytes(MAX_KEY_FILE_BYTES)));
-    } catch (NoSuchFileException e) {
+      byte[] json = input.readNBytes(MAX_KEY_FILE_BYTES); PeerJson.requireRelease(json);
+return new VmDiskFile(disk, CODEC.decode(json)); } catch (NoSuchFileException e) {
       throw CommandFailure.notFound(
           "no such file: %s; 'disk create' writes it, and it must stay next to the disk"
               .formatted(file),
           e);
-    } catch (MessageFormatException e) {
+    } catch (MessageFormatException | NewerReleaseException | JsonProcessingException e) {
+Optional<NewerReleaseException> newer = NewerReleaseException.in(e);
+if (newer.isPresent()) { throw UpgradeNeededException.toRead(file, newer.get()); }
       throw CommandFailure.refused(
           "%s is not the key file of a disk: %s".formatted(file, e.getMessage()), e);
     }
@@ -85,16 +95,12 @@ record VmDiskFile(Path path, KeyFile content) {
 
   /** Replaces the key file in one step, so that it names another copy of the image. */
   VmDiskFile moveTo(ImageJson image) throws IOException {
-    KeyFile moved =
-        new KeyFile(
-            content.diskId(),
-            image.imageId(),
-            ImageNames.version(image),
-            image.region().value(),
-            content.digest(),
-            content.wrapped());
-    AtomicFile.writePrivate(keyFileOf(path), CODEC.encode(moved));
-    return new VmDiskFile(path, moved);
+    Map<String, Object> changed = Map.of("imageId", image.imageId(), "image", ImageNames.version(image), "region", image.region());
+// Keeps the fields of a newer release, which may be needed to open the disk.
+JsonNode old = StrictJson.mapper().readTree(Files.readAllBytes(keyFileOf(path)));
+byte[] moved = ApiJson.encode(ApiJson.merged(old, changed));
+AtomicFile.writePrivate(keyFileOf(path), moved);
+return new VmDiskFile(path, PeerJson.read(moved, KeyFile.class));
   }
 
   /** The same path for all ways to name the disk's directory. */

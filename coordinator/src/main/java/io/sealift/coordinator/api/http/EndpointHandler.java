@@ -1,5 +1,8 @@
 package io.sealift.coordinator.api.http;
 
+import io.sealift.api.Reason;
+import io.sealift.release.ReleaseHeader;
+import java.util.List;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sealift.api.ErrorJson;
@@ -201,7 +204,17 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
     pipeline.write(exchange, response(exchange, refusal));
   }
 
-  private static Response response(HttpExchange exchange, Refusal refusal) {
+  /** A newer client must not take an unknown path for a missing object, or a new field for a typo. */
+private static Refusal forNewerClient(Refusal refusal, String advice) {
+boolean mayBeNew = switch (refusal.code()) {
+case INVALID, METHOD_NOT_ALLOWED -> refusal.reason().publishedName().isEmpty();
+case NOT_FOUND -> refusal.field().equals("path");
+default -> false; };
+return mayBeNew ? new Refusal(Reason.INVALID, refusal.field(), List.of(refusal.text() + advice), refusal.remedy()) : refusal;
+}
+
+private static Response response(HttpExchange exchange, Refusal plain) {
+Refusal refusal = ReleaseHeader.advice("the head office", exchange.request().getHeader(ReleaseHeader.NAME)).map(advice -> forNewerClient(plain, advice)).orElse(plain);
     int status = refusal.code().status();
     return new Response.Json(
         status,

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.api.http;
 
+import io.sealift.release.ReleaseHeader;
 import io.sealift.connection.ConnectionGuard;
 import io.sealift.connection.FairPlaces;
 import io.sealift.model.AccountId;
@@ -70,7 +71,8 @@ final class ResponseWriter {
     new EventStream(exchange.context(), head(exchange), events, workers, whenOver).start();
   }
 
-  private static HttpServerResponse head(HttpExchange exchange) {
+  private static HttpServerResponse head(HttpExchange exchange) { if (exchange.request().headers().contains(ReleaseHeader.NAME)) {
+exchange.request().response().putHeader(ReleaseHeader.NAME, ReleaseHeader.OWN); }
     return exchange
         .request()
         .response()

@@ -1,5 +1,7 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.api.ProgramJson;
+import io.sealift.release.ProgramRelease;
 import io.sealift.api.AccountRole;
 import io.sealift.api.RegionApi;
 import io.sealift.api.RegionApi.AgentsJson;
@@ -50,7 +52,7 @@ public record RegionsResource(
     return Response.ok(
         new RegionsJson(
             call.read(state -> regions.regions(state, counted, call.isAdministrator(), now)),
-            maxTargets));
+            maxTargets, ProgramJson.of(ProgramRelease.CURRENT)));
   }
 
   // Only administrators count the copies of other accounts. A key with a scope counts none, because

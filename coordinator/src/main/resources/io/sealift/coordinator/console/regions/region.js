@@ -7,6 +7,7 @@ import { t } from '../texts.js';
 import { Alert, Empty, failureText, Heading, Loading, State, When } from '../parts/basics.js';
 import { usePolled } from '../parts/polled.js';
 import { Problems } from '../parts/problems.js';
+import { Program, programColumn } from '../parts/program.js';
 import { Table } from '../parts/table.js';
 import { CopyState } from '../versions/facts.js';
 import { RegionHosts } from '../versions/hosts.js';
@@ -29,7 +30,7 @@ export function Region({ view, session }) {
   if (!region) return html`<${Empty} page title=${found.value ? t('region.none', { region: view.id }) : failureText(found.failure)}><p>${back}</p><//>`;
   const own = agents.filter((agent) => agent.region === view.id);
   const mayChange = session.role === 'ADMINISTRATOR';
-  return html`<${Heading} title=${view.id} back=${back} facts=${html`<${Online} ...${region} /><${Behind} ...${region} />`}>
+  return html`<${Heading} title=${view.id} back=${back} facts=${html`<${Online} ...${region} /><${Behind} ...${region} />${region.program && html`<span>${t('program')} <${Program} ...${region.program} /></span>`}`}>
       <div class="row controls"><a class="button" href=${address('jobs', '', { region: view.id })}>${t('nav.jobs')}</a>
         <a class="button" href=${address('images', '', { region: view.id })}>${t('nav.images')}</a></div><//>
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
@@ -63,6 +64,6 @@ const AGENTS = () => [
   { id: 'address', label: t('agent.address'), isLabelled: true, cell: (agent) => agent.blockEndpoint },
   { id: 'slots', label: t('agent.slots'), align: 'end', isLabelled: true, cell: (agent) => t('agent.busy', { busy: agent.slots - agent.freeSlots, slots: agent.slots }) },
   { id: 'engine', label: t('agent.engine'), align: 'end', isLabelled: true, cell: (agent) => html`<span title=${agent.sealEngine}>${rate(agent.sealBytesPerSecond)}</span>` },
-  { id: 'version', label: t('agent.version'), isLabelled: true, cell: (agent) => agent.softwareVersion },
+  programColumn(),
   { id: 'seen', label: t('agent.seen'), isLabelled: true, cell: (agent) => html`<${When} at=${agent.at} />` },
 ];

@@ -6,6 +6,7 @@ import { t } from '../texts.js';
 import { Alert, Empty, failureText, Heading, Loading } from '../parts/basics.js';
 import { usePolled } from '../parts/polled.js';
 import { about, needsPerson, Problems, useProblems } from '../parts/problems.js';
+import { programColumn } from '../parts/program.js';
 import { Table } from '../parts/table.js';
 import { versionsAddress } from '../versions/facts.js';
 import { isFine } from '../versions/hosts.js';
@@ -20,8 +21,8 @@ export const PAUSE = 3000;
 const RULES_PAUSE = 10000;
 
 async function loadRegions() {
-  const [{ regions }, { links }] = await Promise.all([api.get('/v1/regions'), api.get('/v1/links')]);
-  return regions.map((each) => ({ ...each, links: links.filter(({ target }) => target === each.region) }));
+  const [{ regions, program }, { links }] = await Promise.all([api.get('/v1/regions'), api.get('/v1/links')]);
+  return regions.map((each) => ({ ...each, officeProgram: program, links: links.filter(({ target }) => target === each.region) }));
 }
 
 /** How far the region is behind with each name that a rule sends there. */
@@ -74,7 +75,7 @@ export function useRegions(session) {
 export function Regions({ session }) {
   const found = useRegions(session);
   const { value: regions, problems } = found;
-  return html`<${Heading} title=${t('nav.regions')} facts=${regions?.length > 0 && totalsText(regions)}>
+  return html`<${Heading} title=${t('nav.regions')} facts=${regions?.length > 0 && html`<span>${totalsText(regions)}</span><span>${t('program.office', regions[0].officeProgram)}</span>`}>
       ${session.role === 'ADMINISTRATOR' && regions && html`<${AddRegion} regions=${regions} onChanged=${found.again} />`}<//>
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
     ${!regions && !found.failure && html`<${Loading} />`}
@@ -98,4 +99,5 @@ const COLUMNS = () => [
   { id: 'behind', label: t('versions'), cell: (region) => html`<${Behind} ...${region} />` },
   { id: 'space', label: t('regions.space'), cell: (region) => region.storeTotalBytes > 0 && html`<${Space} ...${region} />` },
   { id: 'link', label: t('regions.link'), cell: (region) => region.agents > 0 && html`<${LinkSummary} ...${region} />` },
+  programColumn(),
 ];

@@ -5,11 +5,12 @@ import { moment } from '../format.js';
 import { t } from '../texts.js';
 import { State, When } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
+import { isTooOld, programColumn } from '../parts/program.js';
 import { Table } from '../parts/table.js';
 
 const isCurrent = ({ state }) => state === 'CURRENT';
 
-export const isFine = (host) => isCurrent(host) && !host.error;
+export const isFine = (host) => isCurrent(host) && !host.error && !isTooOld(host);
 
 const needsPerson = ({ state, error }) => state === 'SILENT' || state === 'WITHDRAWN' || Boolean(error);
 
@@ -40,6 +41,7 @@ const columnsWith = (second) => [
   second,
   { id: 'version', label: t('version'), isLabelled: true, cell: ({ state, version = t('hosts.none') }) => (state === 'UNKNOWN' ? html`<span class="soft">${t('hosts.was', { version })}</span>` : version) },
   { id: 'host-state', label: t('images.state'), isWide: true, cell: (host) => html`<${HostState} ...${host} /> ${fails(host) && html`<div class="small soft whole">${host.error}</div>`}` },
+  programColumn(),
   { id: 'reported', label: t('hosts.reported'), isLabelled: true, cell: ({ reportedAt }) => html`<${When} at=${reportedAt} />` },
 ];
 

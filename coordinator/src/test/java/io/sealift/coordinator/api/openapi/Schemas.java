@@ -87,9 +87,10 @@ final class Schemas {
       case "Optional", "Open" -> of(parts.get(0));
       case "List" -> schema.put("type", "array").set("items", of(parts.get(0)));
       case "Map" -> schema.put("type", "object").set("additionalProperties", of(parts.get(1)));
-      case "String" -> schema.put("type", "string");
+      case "String", "ReleaseNumber" -> schema.put("type", "string");
       case "Instant" -> schema.put("type", "string").put("format", "date-time");
-      case "Boolean" -> schema.put("type", "boolean");
+      case "LocalDate" -> schema.put("type", "string").put("format", "date");
+case "Boolean" -> schema.put("type", "boolean");
       case "Integer" -> number(schema, false);
       case "Long" -> number(schema, true);
       case "JsonNode" -> schema.put("$ref", reference(sources.type(UNPARSED)));

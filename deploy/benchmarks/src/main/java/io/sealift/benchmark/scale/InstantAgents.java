@@ -1,5 +1,6 @@
 package io.sealift.benchmark.scale;
 
+import io.sealift.release.ProgramRelease;
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.KeyId;
@@ -32,8 +33,7 @@ final class InstantAgents {
     return new AgentRegistered(
         agent,
         region,
-        new StoreIdentity(new StoreId(StoreId.PREFIX + "bench"), Optional.empty()),
-        "0.1.0",
+        new StoreIdentity(new StoreId(StoreId.PREFIX + "bench"), Optional.empty()),ProgramRelease.CURRENT,
         new Endpoint("127.0.0.1", 7001),
         new Endpoint("127.0.0.1", 7002),
         Optional.empty(),

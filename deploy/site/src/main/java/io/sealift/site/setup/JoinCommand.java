@@ -1,5 +1,8 @@
 package io.sealift.site.setup;
 
+import io.sealift.client.UpgradeNeededException;
+import io.sealift.release.LaterPrefix;
+import io.sealift.release.NewerReleaseException;
 import io.sealift.api.LinkJson;
 import io.sealift.api.SiteApi;
 import io.sealift.api.SiteApi.JoinStatusJson;
@@ -183,7 +186,8 @@ public final class JoinCommand extends Subcommand {
         tokenText.equals("-")
             ? new String(readInput(MAX_TOKEN_BYTES), StandardCharsets.UTF_8)
             : tokenText;
-    lineKey = RecoveryKey.inToken(text);
+    Optional<NewerReleaseException> newer = LaterPrefix.of(text.strip(), "sl1.");
+if (newer.isPresent()) { throw UpgradeNeededException.toRead("the token", newer.get()); } lineKey = RecoveryKey.inToken(text);
     return JoinToken.parse(lineKey.map(key -> text.replace(key.tokenSuffix(), "")).orElse(text))
         .orElseThrow(
             () ->

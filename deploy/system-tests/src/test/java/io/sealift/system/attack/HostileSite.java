@@ -1,5 +1,6 @@
 package io.sealift.system.attack;
 
+import io.sealift.release.ProgramRelease;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.certificate.ClientCertificates;
 import io.sealift.agent.grant.GrantKeyPair;
@@ -74,8 +75,7 @@ final class HostileSite implements AutoCloseable {
           new AgentRegistered(
               ID,
               region,
-              source.store(),
-              "1",
+              source.store(),ProgramRelease.CURRENT,
               source.blockEndpoint(),
               source.controlEndpoint(),
               Optional.empty(),

@@ -1,5 +1,6 @@
 package io.sealift.system.attack;
 
+import io.sealift.release.ProgramRelease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.AccountApi;
@@ -100,8 +101,7 @@ class RecordFloodIT {
             new AgentRegistered(
                 new AgentId("thief"),
                 SHOP,
-                new StoreIdentity(new StoreId("st-1"), Optional.empty()),
-                "1",
+                new StoreIdentity(new StoreId("st-1"), Optional.empty()),ProgramRelease.CURRENT,
                 nowhere,
                 nowhere,
                 Optional.empty(),
