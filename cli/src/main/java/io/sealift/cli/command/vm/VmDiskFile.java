@@ -71,13 +71,12 @@ record VmDiskFile(Path path, KeyFile content) {
   static VmDiskFile read(Path disk) throws IOException, CommandFailure {
     Path file = keyFileOf(disk);
     try (InputStream input = Files.newInputStream(file)) {
-      byte[] json = input.readNBytes(MAX_KEY_FILE_BYTES); PeerJson.requireRelease(json);
-return new VmDiskFile(disk, CODEC.decode(json)); } catch (NoSuchFileException e) {
+      return new VmDiskFile(disk, CODEC.decode(input.readNBytes(MAX_KEY_FILE_BYTES))); } catch (NoSuchFileException e) {
       throw CommandFailure.notFound(
           "no such file: %s; 'disk create' writes it, and it must stay next to the disk"
               .formatted(file),
           e);
-    } catch (MessageFormatException | NewerReleaseException | JsonProcessingException e) {
+    } catch (MessageFormatException  e) {
 Optional<NewerReleaseException> newer = NewerReleaseException.in(e);
 if (newer.isPresent()) { throw UpgradeNeededException.toRead(file, newer.get()); }
       throw CommandFailure.refused(

@@ -74,7 +74,7 @@ final class ConsoleFiles {
           "parts/links.js",
           "parts/menu.js",
           "parts/polled.js",
-          "parts/problems.js",
+          "parts/problems.js", "parts/program.js",
           "parts/table.js",
           "parts/watched.js",
           "regions/add.js",
