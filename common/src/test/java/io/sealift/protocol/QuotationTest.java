@@ -26,12 +26,11 @@ class QuotationTest {
       Set.of(
 
           // Through Quotation.value.
-          
           "AgentRegistered.sealEngine",
           "AgentRegistered.certificateSha256",
           "StoreStatus.location",
           // One word, by the constructor.
-          "Endpoint.host","ReleaseNumber.text",
+          "Endpoint.host",
           "CheckResult.check",
           "OtherAddresses.hosts",
           "CommittedSnapshot.dataSegments",

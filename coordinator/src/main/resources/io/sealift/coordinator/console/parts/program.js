@@ -7,7 +7,9 @@ const TONES = { TOO_OLD: 'bad', NEWER: 'warn' };
 export const isTooOld = ({ program }) => program?.age === 'TOO_OLD';
 
 /** Only a release that needs an action has a colour. */
-export const Program = ({ version, date, age }) => html`<span class=${TONES[age] ? 'badge' : 'soft'} data-tone=${TONES[age]}
-  title=${t('program.date', { version, date })}>${TONES[age] ? t('program.' + age, { version }) : version}</span>`;
+export function Program({ version, date, age }) {
+  const tone = TONES[age];
+  return html`<span class=${tone ? 'badge' : 'soft'} data-tone=${tone} title=${t('program.date', { version, date })}>${tone ? t('program.' + age, { version }) : version}</span>`;
+}
 
 export const programColumn = () => ({ id: 'program', label: t('program'), isLabelled: true, cell: ({ program }) => program && html`<${Program} ...${program} />` });

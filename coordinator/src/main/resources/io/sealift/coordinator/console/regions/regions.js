@@ -75,7 +75,7 @@ export function useRegions(session) {
 export function Regions({ session }) {
   const found = useRegions(session);
   const { value: regions, problems } = found;
-  return html`<${Heading} title=${t('nav.regions')} facts=${regions?.length > 0 && html`<span>${totalsText(regions)}</span><span>${t('program.office', regions[0].officeProgram)}</span>`}>
+  return html`<${Heading} title=${t('nav.regions')} facts=${regions?.length > 0 && `${totalsText(regions)} · ${t('program.office', regions[0].officeProgram)}`}>
       ${session.role === 'ADMINISTRATOR' && regions && html`<${AddRegion} regions=${regions} onChanged=${found.again} />`}<//>
     ${found.failure && html`<${Alert}>${failureText(found.failure)}<//>`}
     ${!regions && !found.failure && html`<${Loading} />`}
