@@ -1,7 +1,5 @@
 package io.sealift.client;
 
-import io.sealift.release.NewerReleaseException;
-import io.sealift.release.ReleaseHeader;
 import io.sealift.api.ApiRoute;
 import io.sealift.api.ErrorJson;
 import io.sealift.api.ListFilter;
@@ -11,6 +9,8 @@ import io.sealift.http.WebRequest;
 import io.sealift.network.Proxies;
 import io.sealift.network.ProxyException;
 import io.sealift.network.Urls;
+import io.sealift.release.NewerReleaseException;
+import io.sealift.release.ReleaseHeader;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.signature.AccessKey;
@@ -187,7 +187,10 @@ public final class ApiClient {
 
   private <A> A decode(ApiRoute<?, A> route, HttpCall.Answer answer) throws IOException {
     try {
-      return answer.decode(route.answer()); } catch (NewerReleaseException e) { throw UpgradeNeededException.toRead("the answer of " + endpoint(), e); } catch (IOException e) {
+      return answer.decode(route.answer());
+    } catch (NewerReleaseException e) {
+      throw UpgradeNeededException.toRead("the answer of " + endpoint(), e);
+    } catch (IOException e) {
       throw new IOException(
           "cannot read the answer of %s to %s: %s".formatted(endpoint(), route, e.getMessage()), e);
     }

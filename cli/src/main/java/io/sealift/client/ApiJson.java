@@ -1,21 +1,19 @@
 package io.sealift.client;
 
-import io.sealift.api.Refusal;
-import io.sealift.protocol.PeerJson;
-import io.sealift.release.NewerReleaseException;
-import io.sealift.release.ReleaseNumber;
-import java.time.LocalDate;
-import java.util.Arrays;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.api.Open;
 import io.sealift.api.Reason;
+import io.sealift.api.Refusal;
 import io.sealift.api.WeeklyHours;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.ForeignText;
+import io.sealift.protocol.PeerJson;
 import io.sealift.protocol.StrictJson;
+import io.sealift.release.NewerReleaseException;
+import io.sealift.release.ReleaseNumber;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
@@ -23,7 +21,9 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -56,10 +56,17 @@ public final class ApiJson {
 
   private ApiJson() {}
 
-  /** Decodes a record. The exception names a field that is missing or has a wrong value. It is a {@link NewerReleaseException} in the cases of {@link PeerJson}. */
+  /**
+   * Decodes a record. The exception names a field that is missing or has a wrong value. It is a
+   * {@link NewerReleaseException} in the cases of {@link PeerJson}.
+   */
   public static <T> T decode(byte[] json, Class<T> type) throws IOException {
     try {
-      JsonNode tree = StrictJson.mapper().readTree(json); if (tree.has(PeerJson.NEEDS_RELEASE)) { PeerJson.requireRelease(json); } return type.cast(decode(tree, type, "the top level"));
+      JsonNode tree = StrictJson.mapper().readTree(json);
+      if (tree.has(PeerJson.NEEDS_RELEASE)) {
+        PeerJson.requireRelease(json);
+      }
+      return type.cast(decode(tree, type, "the top level"));
     } catch (JsonProcessingException e) {
       throw new IOException("it is not JSON", e);
     }
@@ -113,10 +120,16 @@ public final class ApiJson {
       }
       return value;
     } catch (NewerReleaseException e) {
-if (raw != Refusal.class) { throw e; }
-// An unknown reason still refuses its image, but must not hide the other images of a site.
-return Refusal.of(Reason.CONFLICT, "", "the image is refused for a reason that " + e.getMessage());
-} catch (IllegalArgumentException | DateTimeException e) { if (e.getCause() instanceof NewerReleaseException newer) { throw newer; }
+      if (raw != Refusal.class) {
+        throw e;
+      }
+      // An unknown reason still refuses its image, but must not hide the other images of a site.
+      return Refusal.of(
+          Reason.CONFLICT, "", "the image is refused for a reason that " + e.getMessage());
+    } catch (IllegalArgumentException | DateTimeException e) {
+      if (e.getCause() instanceof NewerReleaseException newer) {
+        throw newer;
+      }
       // The reason may quote the value.
       String reason = ForeignText.of(String.valueOf(e.getMessage()));
       throw new IOException("%s is malformed: %s".formatted(field, reason), e);
@@ -143,7 +156,8 @@ return Refusal.of(Reason.CONFLICT, "", "the image is refused for a reason that "
   }
 
   /** Returns null if the JSON has another type. */
-  private static @Nullable Object scalar(JsonNode json, Class<?> type) throws NewerReleaseException {
+  private static @Nullable Object scalar(JsonNode json, Class<?> type)
+      throws NewerReleaseException {
     if (type == boolean.class || type == Boolean.class) {
       return json.isBoolean() ? json.booleanValue() : null;
     }
@@ -166,8 +180,15 @@ return Refusal.of(Reason.CONFLICT, "", "the image is refused for a reason that "
     if (type == UUID.class) {
       return UUID.fromString(text);
     }
-    if (type == LocalDate.class) { return LocalDate.parse(text); }
-if (type.isEnum()) { return Arrays.stream(type.getEnumConstants()).filter(constant -> constant.toString().equals(text)).findAny().orElseThrow(() -> new NewerReleaseException(Optional.empty())); }
+    if (type == LocalDate.class) {
+      return LocalDate.parse(text);
+    }
+    if (type.isEnum()) {
+      return Arrays.stream(type.getEnumConstants())
+          .filter(constant -> constant.toString().equals(text))
+          .findAny()
+          .orElseThrow(() -> new NewerReleaseException(Optional.empty()));
+    }
     if (type == Endpoint.class) {
       return Endpoint.parse(text);
     }
@@ -257,7 +278,8 @@ if (type.isEnum()) { return Arrays.stream(type.getEnumConstants()).filter(consta
     Shape(Class<?> type) {
       components = type.getRecordComponents();
       isText =
-          type == Open.class || type == ReleaseNumber.class
+          type == Open.class
+              || type == ReleaseNumber.class
               || type == Endpoint.class
               || (components.length == 1 && components[0].getName().equals("value"));
       Class<?>[] types = new Class<?>[components.length];

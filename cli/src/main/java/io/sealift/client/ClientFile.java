@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
+
 /**
  * A private JSON file of the command line. A newer release may have written it: before a downgrade,
  * or while an older server still runs.
@@ -37,7 +38,9 @@ public record ClientFile<T extends Record>(Path path, Class<T> type) {
     }
   }
 
-  /** Keeps unknown fields of the top level, and never replaces a file that needs a newer release. */
+  /**
+   * Keeps unknown fields of the top level, and never replaces a file that needs a newer release.
+   */
   public void write(T content) throws IOException {
     ObjectNode unknown = JsonNodeFactory.instance.objectNode();
     find().ifPresent(old -> unknown.setAll((ObjectNode) ApiJson.tree(old)));

@@ -1,12 +1,12 @@
 package io.sealift.client;
 
-import io.sealift.release.NewerReleaseException;
-import io.sealift.release.ReleaseHeader;
-import io.sealift.release.ReleaseNumber;
 import io.sealift.client.report.Amounts;
 import io.sealift.http.WebRequest;
 import io.sealift.http.WebResponse;
 import io.sealift.network.Dialed;
+import io.sealift.release.NewerReleaseException;
+import io.sealift.release.ReleaseHeader;
+import io.sealift.release.ReleaseNumber;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -50,15 +50,22 @@ public final class HttpCall implements AutoCloseable {
   /** The status, the body and the {@link ReleaseHeader} of a response. */
   @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
   public record Answer(int status, byte[] body, String release) {
-/** A newer server's answer that this release cannot read is not malformed, but too new. */
-public <T> T decode(Class<T> type) throws IOException {
-try { return ApiJson.decode(body, type); } catch (IOException e) {
-Optional<ReleaseNumber> server = ReleaseHeader.newer(release);
-if (server.isEmpty() || NewerReleaseException.in(e).flatMap(NewerReleaseException::needed).isPresent()) { throw e; }
-IOException newer = new NewerReleaseException(server);
-newer.initCause(e);
-throw newer;
-}}}
+    /** A newer server's answer that this release cannot read is not malformed, but too new. */
+    public <T> T decode(Class<T> type) throws IOException {
+      try {
+        return ApiJson.decode(body, type);
+      } catch (IOException e) {
+        Optional<ReleaseNumber> server = ReleaseHeader.newer(release);
+        if (server.isEmpty()
+            || NewerReleaseException.in(e).flatMap(NewerReleaseException::needed).isPresent()) {
+          throw e;
+        }
+        IOException newer = new NewerReleaseException(server);
+        newer.initCause(e);
+        throw newer;
+      }
+    }
+  }
 
   /**
    * Prepares a request, and sends nothing yet.
@@ -92,7 +99,8 @@ throw newer;
       response = Optional.of(head);
       return new Answer(
           head.status(),
-          within(timeout.multipliedBy(MAX_ROUNDS), () -> request.finish(head, maxAnswerBytes)), head.header(ReleaseHeader.NAME));
+          within(timeout.multipliedBy(MAX_ROUNDS), () -> request.finish(head, maxAnswerBytes)),
+          head.header(ReleaseHeader.NAME));
     } finally {
       close();
     }

@@ -1,9 +1,9 @@
 package io.sealift.client;
 
-import io.sealift.release.NewerReleaseException;
 import io.sealift.api.Remedy;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.file.Directories;
+import io.sealift.release.NewerReleaseException;
 import io.sealift.signature.AccessKey;
 import java.io.IOException;
 import java.net.URI;
@@ -57,7 +57,10 @@ public final class SavedContexts {
       saved.contexts().forEach((name, variables) -> contexts.put(name, new TreeMap<>(variables)));
       return new SavedContexts(
           file, saved.current().filter(saved.contexts()::containsKey), contexts);
-    } catch (NewerReleaseException e) { throw CommandFailure.failed(String.valueOf(UpgradeNeededException.toRead(file.get(), e).getMessage()), e); } catch (IOException e) {
+    } catch (NewerReleaseException e) {
+      throw CommandFailure.failed(
+          String.valueOf(UpgradeNeededException.toRead(file.get(), e).getMessage()), e);
+    } catch (IOException e) {
       throw CommandFailure.failed(
           "%s is damaged: delete it, and log in again".formatted(file.get()), e);
     }

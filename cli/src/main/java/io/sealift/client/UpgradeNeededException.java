@@ -2,6 +2,7 @@ package io.sealift.client;
 
 import io.sealift.release.NewerReleaseException;
 import java.io.IOException;
+
 /** Tells the user that this machine needs a newer release, and for what. */
 public final class UpgradeNeededException extends IOException {
   private UpgradeNeededException(String message, NewerReleaseException cause) {
@@ -10,6 +11,7 @@ public final class UpgradeNeededException extends IOException {
 
   /** Takes a file, or words such as "the agent's answer". */
   public static UpgradeNeededException toRead(Object data, NewerReleaseException cause) {
-    return new UpgradeNeededException("%s %s; upgrade Sealift on this machine".formatted(data, cause.getMessage()), cause);
+    return new UpgradeNeededException(
+        "%s %s; upgrade Sealift on this machine".formatted(data, cause.getMessage()), cause);
   }
 }

@@ -232,14 +232,21 @@ class SigningTest extends WithTransfers {
     assertRefused(trusting("golden"), "a signature that does not fit it");
   }
 
-  @Test void aLaterFormOfSignatureIsRefusedWithoutAnAlarm() {
-signed(genuine, "ci");
-proxy.alter("GET /v1/lookup", answer -> answer.withObject("/image/signatures/0").put("text", "sealift/2/image").put("signature", "AAAA"));
+  @Test
+  void aLaterFormOfSignatureIsRefusedWithoutAnAlarm() {
+    signed(genuine, "ci");
+    proxy.alter(
+        "GET /v1/lookup",
+        answer ->
+            answer
+                .withObject("/image/signatures/0")
+                .put("text", "sealift/2/image")
+                .put("signature", "AAAA"));
 
-assertRefused(trusting("golden"), "its signature needs a newer Sealift");
-}
+    assertRefused(trusting("golden"), "its signature needs a newer Sealift");
+  }
 
-@Test
+  @Test
   void aRuleHoldsBackAnUnsignedVersionAndSaysSo() {
     signed(genuine, "ci");
     assertThat(run("image replicate golden --to a --trust " + file("ci.pub")).out())

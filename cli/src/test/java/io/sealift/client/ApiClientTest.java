@@ -1,6 +1,5 @@
 package io.sealift.client;
 
-import io.sealift.release.ReleaseHeader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +14,7 @@ import io.sealift.api.Reason;
 import io.sealift.api.Refusal;
 import io.sealift.authority.CertificateAuthority;
 import io.sealift.protocol.StrictJson;
+import io.sealift.release.ReleaseHeader;
 import io.sealift.signature.AccessKey;
 import io.sealift.tls.Pem;
 import io.sealift.tls.TlsCertificate;
@@ -218,12 +218,21 @@ class ApiClientTest {
     }
   }
 
+  @Test
+  void anUnreadableAnswerOfANewerServerNamesItsRelease() {
+    ApiClient client =
+        clientOf(
+            exchange -> {
+              if (ReleaseHeader.OWN.equals(
+                  exchange.getRequestHeaders().getFirst(ReleaseHeader.NAME))) {
+                exchange.getResponseHeaders().set(ReleaseHeader.NAME, "99.0.0");
+              }
+              exchange.sendResponseHeaders(200, 2);
+              exchange.getResponseBody().write(new byte[] {'{', '}'});
+              exchange.close();
+            });
 
-@Test void anUnreadableAnswerOfANewerServerNamesItsRelease() {
-ApiClient client = clientOf(exchange -> {
-if (ReleaseHeader.OWN.equals(exchange.getRequestHeaders().getFirst(ReleaseHeader.NAME))) { exchange.getResponseHeaders().set(ReleaseHeader.NAME, "99.0.0"); }
-exchange.sendResponseHeaders(200, 2); exchange.getResponseBody().write(new byte[] {'{', '}'}); exchange.close(); });
-
-assertThatThrownBy(() -> client.call(ImageApi.LIST_IMAGES)).hasMessageContainingAll("needs Sealift 99.0.0", "upgrade Sealift on this machine");
-}
+    assertThatThrownBy(() -> client.call(ImageApi.LIST_IMAGES))
+        .hasMessageContainingAll("needs Sealift 99.0.0", "upgrade Sealift on this machine");
+  }
 }

@@ -1,8 +1,8 @@
 package io.sealift.api;
 
-import io.sealift.release.ProgramRelease;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.Quotation;
+import io.sealift.release.ProgramRelease;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -23,7 +23,7 @@ public final class FollowApi {
    * @param hasTimer whether the host reports at least once an hour
    * @param version that of the current template; absent if there is none
    * @param error why the pass has failed; at most 1000 characters
- * @param program the release of Sealift on the host
+   * @param program the release of Sealift on the host
    */
   public record HostReport(
       String image,
@@ -32,7 +32,8 @@ public final class FollowApi {
       String entry,
       boolean hasTimer,
       Optional<Integer> version,
-      Optional<String> error, Optional<ProgramRelease> program) {
+      Optional<String> error,
+      Optional<ProgramRelease> program) {
     /** Returns the error for people at other machines. */
     public Optional<String> quotedError() {
       return error.map(text -> new Quotation(text).by("host " + host));
@@ -62,7 +63,8 @@ public final class FollowApi {
       Open<FollowerState> state,
       Optional<Integer> version,
       Optional<String> error,
-      Instant reportedAt, Optional<ProgramJson> program) {}
+      Instant reportedAt,
+      Optional<ProgramJson> program) {}
 
   /** Whether a host is up to date, and why not. */
   public enum FollowerState {

@@ -1,6 +1,7 @@
 package io.sealift.api;
 
 import io.sealift.release.ProgramRelease;
+
 /**
  * The release of Sealift that a machine runs, as the machine has last reported it.
  *
@@ -22,7 +23,8 @@ public record ProgramJson(String version, String date, Open<ProgramAge> age) {
 
   /** Compares a release with this program, which must be the head office. */
   public static ProgramJson of(ProgramRelease program) {
-    return new ProgramJson(program.version().text(), program.date().toString(), Open.of(ageOf(program)));
+    return new ProgramJson(
+        program.version().text(), program.date().toString(), Open.of(ageOf(program)));
   }
 
   private static ProgramAge ageOf(ProgramRelease program) {

@@ -32,7 +32,8 @@ public final class RegionApi {
   /**
    * @param maxTargets how many regions one copy request may name
    * @param program that of the coordinator that answers
- */ public record RegionsJson(List<RegionJson> regions, int maxTargets, ProgramJson program) {}
+   */
+  public record RegionsJson(List<RegionJson> regions, int maxTargets, ProgramJson program) {}
 
   /** The problems that need a person are first. */
   public record ProblemsJson(List<Problem> problems) {}

@@ -35,7 +35,8 @@ import java.util.Optional;
 public record RegionJson(
     RegionId region,
     int agents,
-    Optional<Instant> lastSeenAt, Optional<ProgramJson> program,
+    Optional<Instant> lastSeenAt,
+    Optional<ProgramJson> program,
     Optional<StoreJson> store,
     Optional<KeyProtectionJson> keyProtection,
     long storeFreeBytes,

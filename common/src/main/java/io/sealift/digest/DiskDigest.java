@@ -1,9 +1,9 @@
 package io.sealift.digest;
 
-import io.sealift.release.LaterPrefix;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.sealift.model.Hex;
+import io.sealift.release.LaterPrefix;
 import java.util.HexFormat;
 
 /**
@@ -18,7 +18,8 @@ public record DiskDigest(@JsonValue String value) {
   @JsonCreator
   public DiskDigest {
     if (!value.startsWith(PREFIX) || !Hex.hasDigits(value.substring(PREFIX.length()), 64)) {
-      LaterPrefix.refuse(value, PREFIX); throw new IllegalArgumentException(
+      LaterPrefix.refuse(value, PREFIX);
+      throw new IllegalArgumentException(
           "must be %s and 64 lower-case hexadecimal digits".formatted(PREFIX));
     }
   }

@@ -1,9 +1,9 @@
 package io.sealift.digest;
 
-import io.sealift.release.LaterPrefix;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.sealift.model.Hex;
+import io.sealift.release.LaterPrefix;
 import io.sealift.signature.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -22,7 +22,8 @@ public record ImageDigest(@JsonValue String value) {
 
   @JsonCreator
   public ImageDigest {
-    if (!value.startsWith(PREFIX) || !Hex.hasDigits(value.substring(PREFIX.length()), 64)) { LaterPrefix.refuse(value, PREFIX);
+    if (!value.startsWith(PREFIX) || !Hex.hasDigits(value.substring(PREFIX.length()), 64)) {
+      LaterPrefix.refuse(value, PREFIX);
       throw new IllegalArgumentException(
           "must be %s and 64 lower-case hexadecimal digits".formatted(PREFIX));
     }

@@ -1,6 +1,5 @@
 package io.sealift.http;
 
-import io.sealift.release.ReleaseHeader;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.sealift.model.FailureCode;
@@ -9,6 +8,7 @@ import io.sealift.model.StopSignal;
 import io.sealift.network.Dialed;
 import io.sealift.network.Dialer;
 import io.sealift.protocol.Endpoint;
+import io.sealift.release.ReleaseHeader;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
@@ -116,7 +116,8 @@ public final class BlockConnection implements AutoCloseable {
    */
   public static String head(String method, String path, Endpoint host, String... fields) {
     List<String> lines =
-        new ArrayList<>(List.of(method + " " + path + " HTTP/1.1", "Host: " + host)); lines.add(ReleaseHeader.NAME + ": " + ReleaseHeader.OWN);
+        new ArrayList<>(List.of(method + " " + path + " HTTP/1.1", "Host: " + host));
+    lines.add(ReleaseHeader.NAME + ": " + ReleaseHeader.OWN);
     for (int i = 0; i < fields.length; i += 2) {
       if (!fields[i + 1].isEmpty()) {
         lines.add(fields[i] + ": " + fields[i + 1]);

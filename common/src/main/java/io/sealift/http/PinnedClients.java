@@ -1,10 +1,10 @@
 package io.sealift.http;
 
-import io.sealift.release.ReleaseHeader;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.network.AgentPorts;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.release.ReleaseHeader;
 import io.sealift.tls.CertificateTrust;
 import java.net.URI;
 import java.time.Duration;
@@ -47,7 +47,8 @@ public final class PinnedClients {
     return new WebRequest(
         new WebRequest.Server(AgentPorts.of(agent).control(), trust),
         method,
-        URI.create("https://" + agent.controlEndpoint() + path), ReleaseHeader.addedTo(headers),
+        URI.create("https://" + agent.controlEndpoint() + path),
+        ReleaseHeader.addedTo(headers),
         timeout);
   }
 }

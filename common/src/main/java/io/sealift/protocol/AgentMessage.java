@@ -1,10 +1,10 @@
 package io.sealift.protocol;
 
-import io.sealift.release.ProgramRelease;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.model.AgentId;
 import io.sealift.model.AgentName;
 import io.sealift.model.RegionId;
+import io.sealift.release.ProgramRelease;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.time.Instant;
@@ -93,7 +93,7 @@ public sealed interface AgentMessage extends RegionMessage {
     private static final int MAX_CHARACTERS = 200;
 
     public AgentRegistered {
-      Stream.of( certificateSha256, grantPublicKey, signingPublicKey, sealEngine)
+      Stream.of(certificateSha256, grantPublicKey, signingPublicKey, sealEngine)
           .filter(text -> text.length() > MAX_CHARACTERS || !ForeignText.isPrintable(text))
           .forEach(
               text -> {

@@ -1,6 +1,5 @@
 package io.sealift.protocol;
 
-import io.sealift.release.ReleaseNumber;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sealift.model.AgentId;
 import io.sealift.model.AgentName;
@@ -12,6 +11,7 @@ import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
 import io.sealift.model.Right;
 import io.sealift.model.StoreId;
+import io.sealift.release.ReleaseNumber;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -49,13 +49,14 @@ public sealed interface DirectiveMessage {
    * @param wallClock the coordinator's time of day; absent if it is about {@code at}
    * @param confirmed the time of day that elapsed time confirms; absent if it is the wall clock's
    * @param release the coordinator's, so that a newer agent can send only what it reads
- */
+   */
   record TicketKey(
       String coordinatorId,
       String publicKey,
       Instant at,
       Optional<Instant> wallClock,
-      Optional<Instant> confirmed, ReleaseNumber release)
+      Optional<Instant> confirmed,
+      ReleaseNumber release)
       implements DirectiveMessage {
     /** The prefix of the keys of these records. */
     public static final String KIND = "ticket-key/";
@@ -67,7 +68,7 @@ public sealed interface DirectiveMessage {
     public TicketKey with(Instant now, Instant sure) {
       var wall = Optional.of(now).filter(time -> Duration.between(at, time).abs().toSeconds() > 0);
       var differing = Optional.of(sure).filter(time -> !time.equals(now));
-      return new TicketKey(coordinatorId, publicKey, at, wall, differing,release);
+      return new TicketKey(coordinatorId, publicKey, at, wall, differing, release);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.sealift.release;
 
 import java.util.Optional;
 import java.util.regex.Pattern;
+
 /** Recognizes a token, digest or statement whose prefix has a higher number, as {@code sl2-}. */
 public final class LaterPrefix {
   private LaterPrefix() {}
@@ -18,9 +19,11 @@ public final class LaterPrefix {
         : Optional.empty();
   }
 
-
-/** Throws that refusal as the cause of an {@link IllegalArgumentException}, for constructors. */
-public static void refuse(String text, String known) {
-Optional<NewerReleaseException> newer = of(text, known);
-if (newer.isPresent()) { throw new IllegalArgumentException(newer.get().getMessage(), newer.get()); } }
+  /** Throws that refusal as the cause of an {@link IllegalArgumentException}, for constructors. */
+  public static void refuse(String text, String known) {
+    Optional<NewerReleaseException> newer = of(text, known);
+    if (newer.isPresent()) {
+      throw new IllegalArgumentException(newer.get().getMessage(), newer.get());
+    }
+  }
 }

@@ -143,8 +143,11 @@ public final class MetricNames {
       meaning = "Registered agents. Every region of the cluster has a series.")
   public static final String AGENTS = "sealift.agents";
 
-@Metric(kind = GAUGE, tags = "region; version; age: same, older, too-old, newer", meaning = "1 for the release of Sealift at the site; the last known one while it is offline.")
-public static final String REGION_PROGRAM = "sealift.region.program";
+  @Metric(
+      kind = GAUGE,
+      tags = "region; version; age: same, older, too-old, newer",
+      meaning = "1 for the release of Sealift at the site; the last known one while it is offline.")
+  public static final String REGION_PROGRAM = "sealift.region.program";
 
   @Metric(
       kind = GAUGE,

@@ -1,10 +1,10 @@
 package io.sealift.ticket;
 
-import io.sealift.release.ProgramRelease;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.JsonMessageCodec;
+import io.sealift.release.ProgramRelease;
 import io.sealift.schedule.SteadyClock;
 import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
@@ -64,7 +64,12 @@ public final class TicketSigner {
   public DirectiveMessage.TicketKey announcement() {
     String key = Ed25519.encode(keyPair.getPublic());
     return new DirectiveMessage.TicketKey(
-        coordinatorId, key, clock.instant(), Optional.empty(), Optional.empty(),ProgramRelease.CURRENT.version());
+        coordinatorId,
+        key,
+        clock.instant(),
+        Optional.empty(),
+        Optional.empty(),
+        ProgramRelease.CURRENT.version());
   }
 
   /** The current time, for the expiry of this signer's tickets. */

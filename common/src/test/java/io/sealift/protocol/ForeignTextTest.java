@@ -1,6 +1,5 @@
 package io.sealift.protocol;
 
-import io.sealift.release.ProgramRelease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +12,7 @@ import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
 import io.sealift.protocol.ReportMessage.AttemptFailed;
 import io.sealift.protocol.ReportMessage.SnapshotsVerified;
+import io.sealift.release.ProgramRelease;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Collections;
@@ -115,7 +115,8 @@ class ForeignTextTest {
                 new AgentMessage.AgentRegistered(
                     AGENT,
                     NORTH,
-                    TestMessages.STORE,ProgramRelease.CURRENT,
+                    TestMessages.STORE,
+                    ProgramRelease.CURRENT,
                     endpoint,
                     endpoint,
                     Optional.empty(),

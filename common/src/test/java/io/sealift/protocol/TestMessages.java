@@ -1,8 +1,5 @@
 package io.sealift.protocol;
 
-import io.sealift.release.ProgramRelease;
-import io.sealift.release.ReleaseNumber;
-import java.time.LocalDate;
 import io.sealift.api.KeyJson;
 import io.sealift.api.Open;
 import io.sealift.digest.DiskDigest;
@@ -22,10 +19,13 @@ import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StoreId;
 import io.sealift.model.TaskId;
+import io.sealift.release.ProgramRelease;
+import io.sealift.release.ReleaseNumber;
 import io.sealift.view.HostKey;
 import io.sealift.view.SignedImage;
 import io.sealift.view.ViewMessage;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -190,7 +190,12 @@ final class TestMessages {
             Map.of(
                 SOUTH, new TargetDirective(TargetDirective.State.PAUSED, Optional.of(1_048_576L)))),
         new DirectiveMessage.TicketKey(
-            "c1", "MCowBQYDK2VwAyEA", NOON, Optional.empty(), Optional.empty(),new ReleaseNumber("0.1.0")),
+            "c1",
+            "MCowBQYDK2VwAyEA",
+            NOON,
+            Optional.empty(),
+            Optional.empty(),
+            new ReleaseNumber("0.1.0")),
         new DirectiveMessage.StoreAccepted(SOUTH, new StoreId("st-70"), new ClusterId("cl-1")),
         new DirectiveMessage.KeyRingAccepted(
             SOUTH,
@@ -214,7 +219,8 @@ final class TestMessages {
         new AgentMessage.AgentRegistered(
             AGENT,
             SOUTH,
-            STORE,new ProgramRelease(new ReleaseNumber("0.1.0"), LocalDate.of(2027, 1, 1)),
+            STORE,
+            new ProgramRelease(new ReleaseNumber("0.1.0"), LocalDate.of(2027, 1, 1)),
             new Endpoint("10.0.0.7", 7101),
             new Endpoint("[fd00::7]", 7102),
             Optional.of(new Endpoint("192.168.0.7", 9102)),

@@ -1,6 +1,5 @@
 package io.sealift.ticket;
 
-import io.sealift.release.ProgramRelease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -20,6 +19,7 @@ import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.PreparedSnapshot;
 import io.sealift.protocol.TaskHead;
 import io.sealift.protocol.WrappedKey;
+import io.sealift.release.ProgramRelease;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -154,7 +154,12 @@ class TicketTest {
     String key = signer.announcement().publicKey();
     var absurd =
         new DirectiveMessage.TicketKey(
-            "c1", key, Instant.parse(at), Optional.empty(), Optional.empty(),ProgramRelease.CURRENT.version());
+            "c1",
+            key,
+            Instant.parse(at),
+            Optional.empty(),
+            Optional.empty(),
+            ProgramRelease.CURRENT.version());
 
     assertThatIllegalArgumentException()
         .isThrownBy(() -> verifier.trust(absurd, Duration.ZERO))

@@ -1,6 +1,5 @@
 package io.sealift.coordinator;
 
-import io.sealift.release.ProgramRelease;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.model.AgentId;
 import io.sealift.model.AgentName;
@@ -13,6 +12,7 @@ import io.sealift.protocol.Quotation;
 import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.StoreStatus;
 import io.sealift.protocol.StrictJson;
+import io.sealift.release.ProgramRelease;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -71,7 +71,8 @@ public final class TestAgents {
     return new AgentRegistered(
         name.agentId(),
         name.region(),
-        store.identity(),ProgramRelease.CURRENT,
+        store.identity(),
+        ProgramRelease.CURRENT,
         new Endpoint("127.0.0.1", 7001),
         port.endpoint(),
         Optional.empty(),
@@ -108,7 +109,8 @@ public final class TestAgents {
     return new AgentRegistered(
         plain.agentId(),
         region,
-        plain.store(),ProgramRelease.CURRENT,
+        plain.store(),
+        ProgramRelease.CURRENT,
         plain.blockEndpoint(),
         plain.controlEndpoint(),
         Optional.empty(),

@@ -1,6 +1,5 @@
 package io.sealift.agent;
 
-import io.sealift.release.ProgramRelease;
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.attempt.AttemptMetrics;
 import io.sealift.agent.attempt.Reporter;
@@ -65,6 +64,7 @@ import io.sealift.protocol.ReportMessage.DamageSuspected;
 import io.sealift.protocol.ReportMessage.StoreInventory;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.StoreStatus;
+import io.sealift.release.ProgramRelease;
 import io.sealift.schedule.SteadyClock;
 import io.sealift.telemetry.Telemetry;
 import io.sealift.ticket.TicketVerifier;
@@ -341,7 +341,8 @@ final class AgentServices implements AutoCloseable {
     return new AgentRegistered(
         settings.agentId(),
         settings.region(),
-        admission.identity(),ProgramRelease.CURRENT,
+        admission.identity(),
+        ProgramRelease.CURRENT,
         endpoints.block(),
         endpoints.control(),
         Optional.of(endpoints.own()).filter(own -> !own.equals(endpoints.control())),

@@ -1,6 +1,5 @@
 package io.sealift.agent;
 
-import io.sealift.release.ProgramRelease;
 import io.sealift.agent.UserCalls.Answer;
 import io.sealift.agent.UserCalls.Message;
 import io.sealift.agent.pull.PretendedLinks;
@@ -36,6 +35,7 @@ import io.sealift.protocol.StoreStatus;
 import io.sealift.protocol.TaskHead;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.Transfer;
+import io.sealift.release.ProgramRelease;
 import io.sealift.signature.Hashes;
 import io.sealift.ticket.TicketSigner;
 import io.sealift.ticket.TransferTicket;
@@ -393,7 +393,8 @@ final class FakeCoordinator implements AutoCloseable {
     return new AgentRegistered(
         id,
         real.region(),
-        real.store(),ProgramRelease.CURRENT,
+        real.store(),
+        ProgramRelease.CURRENT,
         blocks,
         real.controlEndpoint(),
         Optional.empty(),

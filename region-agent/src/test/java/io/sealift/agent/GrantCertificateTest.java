@@ -1,6 +1,5 @@
 package io.sealift.agent;
 
-import io.sealift.release.ProgramRelease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +16,7 @@ import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.StoreStatus;
+import io.sealift.release.ProgramRelease;
 import io.sealift.schedule.SteadyClock;
 import io.sealift.ticket.TicketVerifier;
 import io.sealift.tls.CertificateTrust;
@@ -76,7 +76,8 @@ class GrantCertificateTest {
     return new AgentRegistered(
         CALLER,
         south.region(),
-        south.store(),ProgramRelease.CURRENT,
+        south.store(),
+        ProgramRelease.CURRENT,
         south.blockEndpoint(),
         south.controlEndpoint(),
         Optional.empty(),

@@ -1,7 +1,5 @@
 package io.sealift.agent;
 
-import io.sealift.release.ReleaseHeader;
-import java.util.Base64;
 import static io.sealift.agent.site.TestViews.ACME;
 import static io.sealift.agent.site.TestViews.HOST;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,6 +20,7 @@ import io.sealift.protocol.KeyState;
 import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.Transfer;
+import io.sealift.release.ReleaseHeader;
 import io.sealift.signature.AccessKey;
 import io.sealift.view.HostApi;
 import io.sealift.view.HostApi.DiskPassphrase;
@@ -32,6 +31,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -182,23 +182,39 @@ class HostRequestsTest {
     assertThat(refusal(post(HostApi.CREATE_DISK_KEY, proof, Map.of()))).startsWith("400 ");
   }
 
-  private HttpResponse<byte[]> asNewer(String path, String ticket, String field, String value) throws Exception {
-byte[] body = StrictJson.bytes(Map.of("key", Base64.getEncoder().encodeToString(KEY), field, value));
-HttpResponse<byte[]> answer = FakeCoordinator.call(north, FakeCoordinator.request(north, path, ticket).header(ReleaseHeader.NAME, "99.0.0").POST(HttpRequest.BodyPublishers.ofByteArray(body)).build());
-assertThat(answer.headers().allValues(ReleaseHeader.NAME)).containsExactly(ReleaseHeader.OWN);
-return answer; }
+  private HttpResponse<byte[]> asNewer(String path, String ticket, String field, String value)
+      throws Exception {
+    byte[] body =
+        StrictJson.bytes(Map.of("key", Base64.getEncoder().encodeToString(KEY), field, value));
+    HttpResponse<byte[]> answer =
+        FakeCoordinator.call(
+            north,
+            FakeCoordinator.request(north, path, ticket)
+                .header(ReleaseHeader.NAME, "99.0.0")
+                .POST(HttpRequest.BodyPublishers.ofByteArray(body))
+                .build());
+    assertThat(answer.headers().allValues(ReleaseHeader.NAME)).containsExactly(ReleaseHeader.OWN);
+    return answer;
+  }
 
-@Test void aNewerHostIsServedOrLearnsWhatTheSiteNeeds() throws Exception {
-for (String path : List.of(HostApi.FIND_IMAGES.path(), SEGMENT, "/v1/reads/s-web")) {
-assertThat(asNewer(path, proof, "later", "x").statusCode()).isEqualTo(200);
-assertThat(asNewer(path, proof, "needsRelease", "99.0.0").body()).asString().contains("the site needs Sealift 99.0.0");
-assertThat(asNewer(path, "forged", "needsRelease", "99.0.0").statusCode()).isEqualTo(401);
-}
-assertThat(asNewer(SEGMENT, proof, "transfer", "LATER").body()).asString().contains("the site needs a newer Sealift");
-assertThat(refusal(asNewer("/v1/site/later", proof, "later", "x"))).startsWith("400 ").contains("upgrade to 99.0.0");
-}
+  @Test
+  void aNewerHostIsServedOrLearnsWhatTheSiteNeeds() throws Exception {
+    for (String path : List.of(HostApi.FIND_IMAGES.path(), SEGMENT, "/v1/reads/s-web")) {
+      assertThat(asNewer(path, proof, "later", "x").statusCode()).isEqualTo(200);
+      assertThat(asNewer(path, proof, "needsRelease", "99.0.0").body())
+          .asString()
+          .contains("the site needs Sealift 99.0.0");
+      assertThat(asNewer(path, "forged", "needsRelease", "99.0.0").statusCode()).isEqualTo(401);
+    }
+    assertThat(asNewer(SEGMENT, proof, "transfer", "LATER").body())
+        .asString()
+        .contains("the site needs a newer Sealift");
+    assertThat(refusal(asNewer("/v1/site/later", proof, "later", "x")))
+        .startsWith("400 ")
+        .contains("upgrade to 99.0.0");
+  }
 
-@Test
+  @Test
   void aDiskKeyNeedsAnOwnKeyThatTheViewShowsAsEnabled() throws Exception {
     KeyId id = new KeyId(KeyId.PREFIX + "vms");
     north.run(

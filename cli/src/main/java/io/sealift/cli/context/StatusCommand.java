@@ -1,6 +1,5 @@
 package io.sealift.cli.context;
 
-import io.sealift.cli.terminal.ProgramLines;
 import io.sealift.api.AccountApi;
 import io.sealift.api.AccountApi.SessionJson;
 import io.sealift.api.AccountRole;
@@ -19,6 +18,7 @@ import io.sealift.cli.command.backup.BackupTable;
 import io.sealift.cli.command.region.LinkTable;
 import io.sealift.cli.command.region.StoreAndKeys;
 import io.sealift.cli.terminal.ProblemLines;
+import io.sealift.cli.terminal.ProgramLines;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.Amounts;
@@ -48,15 +48,18 @@ public final class StatusCommand extends ClientCommand {
     printout.line("Address   %s  (%s)".formatted(client.endpoint(), clusterSource()));
     ApiClient hurried = client.withTimeout(TIMEOUT);
     SessionJson session = hurried.call(AccountApi.GET_SESSION);
-    RegionApi.RegionsJson cluster = hurried.call(RegionApi.LIST_REGIONS); List<RegionJson> regions = cluster.regions();
+    RegionApi.RegionsJson cluster = hurried.call(RegionApi.LIST_REGIONS);
+    List<RegionJson> regions = cluster.regions();
     List<Problem> problems = hurried.call(RegionApi.LIST_PROBLEMS).problems();
     Map<String, Object> result = new LinkedHashMap<>();
     result.put("endpoint", client.endpoint());
     result.put("source", clusterSource());
     result.put("problems", problems);
-    result.put("regions", regions); result.put("program", cluster.program());
+    result.put("regions", regions);
+    result.put("program", cluster.program());
     printout.line("Console   " + consoleAddress());
-    printPrograms(cluster); printAccount(session);
+    printPrograms(cluster);
+    printAccount(session);
     List<LinkJson> links = List.of();
     if (session.scope().isEmpty()) {
       links = hurried.call(RegionApi.LIST_LINKS).links();
@@ -93,12 +96,12 @@ public final class StatusCommand extends ClientCommand {
   }
 
   private void printPrograms(RegionApi.RegionsJson cluster) {
-ProgramLines programs = new ProgramLines();
-cluster.regions().forEach(site -> programs.add(site.region().value(), site.program()));
-programs.ofSites(cluster.program(), printout.columns()).forEach(printout::line);
-}
+    ProgramLines programs = new ProgramLines();
+    cluster.regions().forEach(site -> programs.add(site.region().value(), site.program()));
+    programs.ofSites(cluster.program(), printout.columns()).forEach(printout::line);
+  }
 
-private void printAccount(SessionJson session) {
+  private void printAccount(SessionJson session) {
     String rights =
         session
             .scope()

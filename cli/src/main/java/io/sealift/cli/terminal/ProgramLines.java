@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+
 /** Groups machines by their release of Sealift, so that thirty equal ones take one line. */
 public final class ProgramLines {
   private final Set<String> same = new HashSet<>();
@@ -47,19 +48,20 @@ public final class ProgramLines {
   /** Names each machine that differs from the head office. */
   private List<String> named(String format, int columns) {
     List<String> lines = new ArrayList<>();
-    others.forEach((release, machines) -> {
-      String start = format.formatted(release);
-      StringBuilder line = new StringBuilder(start);
-      for (String machine : machines) {
-        String next = " " + machine + ",";
-        if (line.length() > start.length() && line.length() + next.length() > columns) {
-          lines.add(line.toString());
-          line = new StringBuilder(" ".repeat(start.length()));
-        }
-        line.append(next);
-      }
-      lines.add(line.substring(0, line.length() - 1));
-    });
+    others.forEach(
+        (release, machines) -> {
+          String start = format.formatted(release);
+          StringBuilder line = new StringBuilder(start);
+          for (String machine : machines) {
+            String next = " " + machine + ",";
+            if (line.length() > start.length() && line.length() + next.length() > columns) {
+              lines.add(line.toString());
+              line = new StringBuilder(" ".repeat(start.length()));
+            }
+            line.append(next);
+          }
+          lines.add(line.substring(0, line.length() - 1));
+        });
     return lines;
   }
 }

@@ -1,7 +1,7 @@
 package io.sealift.client.follow;
 
-import io.sealift.client.ClientFile;
 import io.sealift.client.ApiJson;
+import io.sealift.client.ClientFile;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ShellWord;
@@ -111,8 +111,8 @@ public final class FollowTimers {
     script.append(
         command.stream().map(ShellWord::quoted).collect(Collectors.joining(" ", "exec ", "\n")));
     Directories.createPrivate(SAVED);
-// Refuses to replace the timer of a newer release.
-var unusedEntry = new ClientFile<>(SAVED.resolve(entry.id() + ".json"), Saved.class).find();
+    // Refuses to replace the timer of a newer release.
+    var unusedEntry = new ClientFile<>(SAVED.resolve(entry.id() + ".json"), Saved.class).find();
     AtomicFile.writePrivate(SAVED.resolve(entry.id() + ".sh"), script.toString());
     AtomicFile.writePrivate(
         SAVED.resolve(entry.id() + ".json"),

@@ -1,12 +1,12 @@
 package io.sealift.client.follow;
 
-import io.sealift.client.ClientFile;
-import io.sealift.release.ProgramRelease;
 import io.sealift.api.FollowApi;
 import io.sealift.api.FollowApi.HostReport;
 import io.sealift.client.ApiJson;
+import io.sealift.client.ClientFile;
 import io.sealift.client.report.Notes;
 import io.sealift.client.site.Sites;
+import io.sealift.release.ProgramRelease;
 import io.sealift.schedule.Backoff;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,7 +75,8 @@ public record LastPass(
         report.entry(),
         report.hasTimer(),
         report.version(),
-        report.error().map(text -> text.replaceAll("[\\w.-]*\\d[\\w.-]*( ([KMGT]i)?B)?", "")),report.program());
+        report.error().map(text -> text.replaceAll("[\\w.-]*\\d[\\w.-]*( ([KMGT]i)?B)?", "")),
+        report.program());
   }
 
   /**
@@ -84,7 +85,11 @@ public record LastPass(
    */
   public Optional<Duration> waitFor(Optional<String> nowWanted, Instant now) {
     Duration left = Duration.between(now, at.plus(Backoff.FOLLOW.after(failures)));
-    return failures > 0 && report.program().equals(Optional.of(ProgramRelease.CURRENT)) && wanted.equals(nowWanted) && !now.isBefore(at) && !left.isNegative()
+    return failures > 0
+            && report.program().equals(Optional.of(ProgramRelease.CURRENT))
+            && wanted.equals(nowWanted)
+            && !now.isBefore(at)
+            && !left.isNegative()
         ? Optional.of(left)
         : Optional.empty();
   }
@@ -109,7 +114,8 @@ public record LastPass(
       notes.warn("the head office gets this result later: " + e.getMessage());
     }
     try {
-      new ClientFile<>(directory.resolve(FILE), LastPass.class).write(new LastPass(report, at, wanted, failures, byTimer, reported));
+      new ClientFile<>(directory.resolve(FILE), LastPass.class)
+          .write(new LastPass(report, at, wanted, failures, byTimer, reported));
     } catch (IOException e) {
       notes.warn("cannot save this result: " + e.getMessage());
     }

@@ -1,8 +1,8 @@
 package io.sealift.client.follow;
 
+import io.sealift.client.ApiJson;
 import io.sealift.client.ClientFile;
 import io.sealift.client.UpgradeNeededException;
-import io.sealift.client.ApiJson;
 import io.sealift.client.follow.Platform.Template;
 import io.sealift.client.report.Notes;
 import io.sealift.file.Directories;
@@ -69,9 +69,10 @@ public final class SeenDecisions {
    * Returns whether the offered version must get the name; false if the region is only behind the
    * host. It saves the decision first, so that a site cannot undo it by breaking off the download.
    */
-  boolean admit(SiteImage latest, NameHistory history, List<Template> present) throws OlderOfferException, UpgradeNeededException {
-// If a newer release's file counted as none, a site could replay an old decision.
-var unused = new ClientFile<>(file, Saved.class).find();
+  boolean admit(SiteImage latest, NameHistory history, List<Template> present)
+      throws OlderOfferException, UpgradeNeededException {
+    // If a newer release's file counted as none, a site could replay an old decision.
+    var unused = new ClientFile<>(file, Saved.class).find();
     DecisionStamp stamp = history.stamp();
     String offer =
         "region %s offers %s:%d".formatted(entry.region(), entry.image(), latest.image().version());

@@ -1,7 +1,5 @@
 package io.sealift.client.site;
 
-import io.sealift.client.ClientFile;
-import io.sealift.client.UpgradeNeededException;
 import io.sealift.api.AccountApi.SessionJson;
 import io.sealift.api.RegionApi;
 import io.sealift.api.SitesJson;
@@ -9,8 +7,10 @@ import io.sealift.api.SitesJson.SiteAgentJson;
 import io.sealift.api.SitesJson.SiteJson;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
+import io.sealift.client.ClientFile;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.SavedContexts;
+import io.sealift.client.UpgradeNeededException;
 import io.sealift.file.Directories;
 import io.sealift.model.RegionId;
 import java.io.IOException;
@@ -115,11 +115,13 @@ public final class SavedSites {
   }
 
   /** Fails if this host knows nothing only because its file needs a newer release. */
-void requireUsable() throws UpgradeNeededException {
-if (file.isPresent()) { var unused = new ClientFile<>(file.get(), Known.class).find(); }
-}
+  void requireUsable() throws UpgradeNeededException {
+    if (file.isPresent()) {
+      var unused = new ClientFile<>(file.get(), Known.class).find();
+    }
+  }
 
-private static String fileName(String text) {
+  private static String fileName(String text) {
     return text.replaceAll("[^A-Za-z0-9.-]+", "_");
   }
 

@@ -1,8 +1,5 @@
 package io.sealift.client.site;
 
-import io.sealift.client.UpgradeNeededException;
-import io.sealift.release.LaterPrefix;
-import io.sealift.release.NewerReleaseException;
 import io.sealift.api.ImageJson;
 import io.sealift.api.ImageName;
 import io.sealift.api.Reason;
@@ -12,11 +9,14 @@ import io.sealift.api.VersionJson;
 import io.sealift.client.ApiJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
+import io.sealift.client.UpgradeNeededException;
 import io.sealift.client.site.SavedSites.SavedSite;
 import io.sealift.digest.ImageDigest;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
+import io.sealift.release.LaterPrefix;
+import io.sealift.release.NewerReleaseException;
 import io.sealift.ticket.TextVerifier;
 import io.sealift.view.HostApi;
 import io.sealift.view.SignedImage;
@@ -61,12 +61,15 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
   }
 
   /** An entry is never left out, because an older version could then pass as the latest. */
-private static SiteImage decode(SignedImage signed, RegionId region) throws IOException {
-try { return ApiJson.decode(signed.text().getBytes(StandardCharsets.UTF_8), SiteImage.class);
-} catch (NewerReleaseException e) { throw UpgradeNeededException.toRead("an image in region " + region, e); }
-}
+  private static SiteImage decode(SignedImage signed, RegionId region) throws IOException {
+    try {
+      return ApiJson.decode(signed.text().getBytes(StandardCharsets.UTF_8), SiteImage.class);
+    } catch (NewerReleaseException e) {
+      throw UpgradeNeededException.toRead("an image in region " + region, e);
+    }
+  }
 
-/** Returns the images that {@link #find} needs for this text. */
+  /** Returns the images that {@link #find} needs for this text. */
   static HostApi.ImageChoice choiceFor(String text) {
     if (WHOLE_ID.matcher(text).matches()) {
       return new HostApi.ImageChoice(Optional.empty(), Optional.of(new ImageId(text)));
@@ -144,8 +147,14 @@ try { return ApiJson.decode(signed.text().getBytes(StandardCharsets.UTF_8), Site
   }
 
   private RestFailure missing(String text) {
-Optional<NewerReleaseException> newer = ImageName.parse(text).flatMap(ImageName::digest).flatMap(digest -> LaterPrefix.of(digest, ImageDigest.PREFIX));
-if (newer.isPresent()) { return RestFailure.of(Refusal.of(Reason.INVALID, "", "this digest " + newer.get().getMessage())); }
+    Optional<NewerReleaseException> newer =
+        ImageName.parse(text)
+            .flatMap(ImageName::digest)
+            .flatMap(digest -> LaterPrefix.of(digest, ImageDigest.PREFIX));
+    if (newer.isPresent()) {
+      return RestFailure.of(
+          Refusal.of(Reason.INVALID, "", "this digest " + newer.get().getMessage()));
+    }
     return RestFailure.of(
         Refusal.of(
             Reason.NOT_FOUND,

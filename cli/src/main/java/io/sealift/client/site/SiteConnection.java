@@ -1,20 +1,20 @@
 package io.sealift.client.site;
 
-import io.sealift.client.UpgradeNeededException;
-import io.sealift.release.NewerReleaseException;
-import io.sealift.release.ReleaseHeader;
 import io.sealift.api.ApiRoute;
 import io.sealift.api.ErrorJson;
 import io.sealift.api.SitesJson.SiteAgentJson;
 import io.sealift.client.ApiJson;
 import io.sealift.client.HttpCall;
 import io.sealift.client.RestFailure;
+import io.sealift.client.UpgradeNeededException;
 import io.sealift.http.WebRequest;
 import io.sealift.model.RegionId;
 import io.sealift.network.AgentPorts;
 import io.sealift.network.Dialer;
 import io.sealift.network.Proxies;
 import io.sealift.network.Way;
+import io.sealift.release.NewerReleaseException;
+import io.sealift.release.ReleaseHeader;
 import io.sealift.signature.AccessKey;
 import io.sealift.tls.CertificateTrust;
 import io.sealift.view.HostApi;
@@ -109,7 +109,8 @@ record SiteConnection(
   private static HttpCall prepare(
       WebRequest.Server agent, ApiRoute<?, ?> route, Map<String, String> headers) {
     URI uri = URI.create("https://" + agent.dialer().endpoint() + route.path());
-    return new HttpCall(route.method(), uri, ReleaseHeader.addedTo(headers), agent, TIMEOUT).reachingWithin(REACH);
+    return new HttpCall(route.method(), uri, ReleaseHeader.addedTo(headers), agent, TIMEOUT)
+        .reachingWithin(REACH);
   }
 
   private static <A> A send(HttpCall call, ApiRoute<?, A> route, byte[] body)
@@ -118,7 +119,10 @@ record SiteConnection(
         call.send(body, route.equals(HostApi.FIND_IMAGES) ? MAX_LIST_BYTES : MAX_ANSWER_BYTES);
     if (answer.status() == HttpURLConnection.HTTP_OK) {
       try {
-        return answer.decode(route.answer()); } catch (NewerReleaseException e) { throw UpgradeNeededException.toRead("its answer", e); } catch (IOException e) {
+        return answer.decode(route.answer());
+      } catch (NewerReleaseException e) {
+        throw UpgradeNeededException.toRead("its answer", e);
+      } catch (IOException e) {
         // The decoder's message may repeat the agent's text.
         throw new IOException("its answer is malformed", e);
       }

@@ -92,7 +92,8 @@ public final class Sites {
       try {
         var unused = atOffice(saved::refresh);
       } catch (NoCoordinatorException e) {
-        saved.requireUsable(); if (!saved.borrow()) {
+        saved.requireUsable();
+        if (!saved.borrow()) {
           throw e;
         }
       }

@@ -1,14 +1,12 @@
 package io.sealift.client.transfer;
 
-import io.sealift.client.UpgradeNeededException;
-import io.sealift.release.NewerReleaseException;
-import io.sealift.release.ReleaseHeader;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.api.Open;
 import io.sealift.cipher.TransferCipher;
 import io.sealift.client.ApiJson;
 import io.sealift.client.HttpCall;
+import io.sealift.client.UpgradeNeededException;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.delta.ReadRequest;
 import io.sealift.delta.RefusedByPeerException;
@@ -30,6 +28,8 @@ import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.Quotation;
 import io.sealift.protocol.SegmentTransfer;
 import io.sealift.protocol.Transfer;
+import io.sealift.release.NewerReleaseException;
+import io.sealift.release.ReleaseHeader;
 import io.sealift.tls.CertificateTrust;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -217,7 +217,9 @@ public final class AgentClient {
     try {
       String encoded = decode(answer, SegmentTransfer.SegmentList.class).hashes();
       hashes = DiskHashes.decode(disk.geometry(), Base64.getDecoder().decode(encoded));
-    } catch (UpgradeNeededException e) { throw e; } catch (IOException | IllegalArgumentException | MessageFormatException e) {
+    } catch (UpgradeNeededException e) {
+      throw e;
+    } catch (IOException | IllegalArgumentException | MessageFormatException e) {
       throw new WrongDataException("the list of segments is malformed", e);
     }
     try {
@@ -240,7 +242,10 @@ public final class AgentClient {
 
   private static <T> T decode(HttpCall.Answer answer, Class<T> type) throws IOException {
     try {
-      return answer.decode(type); } catch (NewerReleaseException e) { throw UpgradeNeededException.toRead("the agent's answer", e); } catch (IOException e) {
+      return answer.decode(type);
+    } catch (NewerReleaseException e) {
+      throw UpgradeNeededException.toRead("the agent's answer", e);
+    } catch (IOException e) {
       throw new IOException("the agent's answer is malformed", e);
     }
   }
@@ -250,7 +255,11 @@ public final class AgentClient {
         Map.of(
             "Authorization", "Sealift-Ticket " + disk.ticket(), "Content-Type", "application/json");
     return new HttpCall(
-        method, URI.create("https://" + endpoint + path), ReleaseHeader.addedTo(headers), server, stallLimit);
+        method,
+        URI.create("https://" + endpoint + path),
+        ReleaseHeader.addedTo(headers),
+        server,
+        stallLimit);
   }
 
   private HttpCall.Answer send(HttpCall call, byte[] body, int maxBytes)

@@ -1,11 +1,11 @@
 package io.sealift.client.trust;
 
-import io.sealift.release.LaterPrefix;
 import io.sealift.api.ImageJson;
 import io.sealift.api.ImageName;
 import io.sealift.client.ImageNames;
 import io.sealift.digest.DiskDigest;
 import io.sealift.digest.ImageDigest;
+import io.sealift.release.LaterPrefix;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,7 +23,10 @@ public final class DigestCheck {
   public static void require(String typed, ImageJson image) throws UntrustedImageException {
     Optional<String> pinned = ImageName.parse(typed).flatMap(ImageName::digest);
     if (pinned.isPresent() && !pinned.equals(image.digest().map(ImageDigest::value))) {
-      throw new UntrustedImageException(LaterPrefix.of(pinned.get(), ImageDigest.PREFIX).map(newer -> "this digest " + newer.getMessage()).orElse(forged(image, pinned.get())));
+      throw new UntrustedImageException(
+          LaterPrefix.of(pinned.get(), ImageDigest.PREFIX)
+              .map(newer -> "this digest " + newer.getMessage())
+              .orElse(forged(image, pinned.get())));
     }
     Optional<String> flaw =
         flaw(image, image.disks().stream().map(ImageJson.ImageDisk::digest).toList());

@@ -1,7 +1,5 @@
 package io.sealift.client.trust;
 
-import io.sealift.release.LaterPrefix;
-import io.sealift.release.NewerReleaseException;
 import io.sealift.api.ImageJson;
 import io.sealift.api.ImageName;
 import io.sealift.api.SignatureJson;
@@ -11,6 +9,8 @@ import io.sealift.file.Directories;
 import io.sealift.publisher.ImageStatement;
 import io.sealift.publisher.PublisherKey;
 import io.sealift.publisher.PublisherSignature;
+import io.sealift.release.LaterPrefix;
+import io.sealift.release.NewerReleaseException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -96,11 +96,14 @@ public record TrustFile(Path path, List<PublisherKey> keys) {
     if (trusted.isPresent()) {
       return trusted.get().name().orElse(trusted.get().fingerprint());
     }
-    List<NewerReleaseException> later = given.stream().flatMap(each -> LaterPrefix.of(each.text(), "sealift/1/").stream()).toList();
-if (!later.isEmpty() && signers.size() + later.size() == given.size()) {
-throw new UntrustedImageException("--trust: cannot check %s, because its signature %s".formatted(version, later.get(0).getMessage()));
-}
-String found =
+    List<NewerReleaseException> later =
+        given.stream().flatMap(each -> LaterPrefix.of(each.text(), "sealift/1/").stream()).toList();
+    if (!later.isEmpty() && signers.size() + later.size() == given.size()) {
+      throw new UntrustedImageException(
+          "--trust: cannot check %s, because its signature %s"
+              .formatted(version, later.get(0).getMessage()));
+    }
+    String found =
         signers.size() < given.size()
             ? "it has a signature that does not fit it, so the cluster may be compromised"
             : signers.isEmpty()

@@ -1,9 +1,9 @@
 package io.sealift.client.follow;
 
-import io.sealift.release.ProgramRelease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.FollowApi.HostReport;
+import io.sealift.release.ProgramRelease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +22,14 @@ final class LastPassTest {
 
   private static HostReport report(Optional<String> error) {
     return new HostReport(
-        "web", TestSite.SOUTH, "pve1", "web-proxmox", true, Optional.of(1), error,Optional.of(ProgramRelease.CURRENT));
+        "web",
+        TestSite.SOUTH,
+        "pve1",
+        "web-proxmox",
+        true,
+        Optional.of(1),
+        error,
+        Optional.of(ProgramRelease.CURRENT));
   }
 
   private static LastPass failed(Optional<LastPass> last, String error, boolean byTimer) {

@@ -233,11 +233,11 @@ final class SeenDecisionsTest {
     assertThat(Mark.in(mark.text("uuid") + "\nmore", "uuid")).contains(mark);
   }
 
+  @Test
+  void theFileOfANewerReleaseDoesNotCountAsNone() throws Exception {
+    pass(false, FIRST);
+    Files.writeString(site.decisionsFile(), "{\"needsRelease\":\"99.0.0\"}");
 
-@Test void theFileOfANewerReleaseDoesNotCountAsNone() throws Exception {
-pass(false, FIRST);
-Files.writeString(site.decisionsFile(), "{\"needsRelease\":\"99.0.0\"}");
-
-assertThatThrownBy(() -> pass(false, SECOND)).hasMessageContaining("needs Sealift 99.0.0");
-}
+    assertThatThrownBy(() -> pass(false, SECOND)).hasMessageContaining("needs Sealift 99.0.0");
+  }
 }

@@ -142,23 +142,27 @@ class SiteCatalogTest {
     assertThat(SiteCatalog.found(id(7), entry).notice()).isEmpty();
   }
 
+  private static SignedImage later(String field) {
+    String text = "{" + field.replace('\'', '"') + "," + OLD.text().substring(1);
+    return new SignedImage(text, COORDINATOR.sign("sealift/1/site-image", text));
+  }
 
-private static SignedImage later(String field) {
-String text = "{" + field.replace('\'', '"') + "," + OLD.text().substring(1);
-return new SignedImage(text, COORDINATOR.sign("sealift/1/site-image", text)); }
+  @Test
+  void anUnknownReasonRefusesOnlyItsImage() throws IOException {
+    SiteCatalog site =
+        catalog(LATEST, later("'refusal':{'reason':'LATER','field':'','details':[]}"));
 
-@Test void anUnknownReasonRefusesOnlyItsImage() throws IOException {
-SiteCatalog site = catalog(LATEST, later("'refusal':{'reason':'LATER','field':'','details':[]}"));
+    assertThat(site.find("web").refusal()).isEmpty();
+    assertThat(site.find("web:6").refusal().orElseThrow().text()).contains("a newer Sealift");
+    assertThatThrownBy(() -> site.find("web@sl2-ab")).hasMessageContaining("a newer Sealift");
+  }
 
-assertThat(site.find("web").refusal()).isEmpty();
-assertThat(site.find("web:6").refusal().orElseThrow().text()).contains("a newer Sealift");
-assertThatThrownBy(() -> site.find("web@sl2-ab")).hasMessageContaining("a newer Sealift");
-}
+  @Test
+  void onlyASignedEntryCanAskForANewerRelease() {
+    SignedImage newer = later("'needsRelease':'99.0.0'");
 
-@Test void onlyASignedEntryCanAskForANewerRelease() {
-SignedImage newer = later("'needsRelease':'99.0.0'");
-
-assertThatThrownBy(() -> catalog(newer)).hasMessageContaining("needs Sealift 99.0.0");
-assertThatThrownBy(() -> catalog(new SignedImage(newer.text(), OLD.signature()))).isInstanceOf(ForgedImageException.class);
-}
+    assertThatThrownBy(() -> catalog(newer)).hasMessageContaining("needs Sealift 99.0.0");
+    assertThatThrownBy(() -> catalog(new SignedImage(newer.text(), OLD.signature())))
+        .isInstanceOf(ForgedImageException.class);
+  }
 }

@@ -1,11 +1,11 @@
 package io.sealift.client.transfer;
 
-import io.sealift.client.HttpCall;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.client.ApiJson;
+import io.sealift.client.HttpCall;
 import io.sealift.http.BlockConnection;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
@@ -109,6 +109,7 @@ class AgentClientTest {
         .hasMessage("the agent's answer is malformed");
   }
 
-
-private static HttpCall.Answer received(Object body) throws IOException { return new HttpCall.Answer(200, ApiJson.encode(body), ""); }
+  private static HttpCall.Answer received(Object body) throws IOException {
+    return new HttpCall.Answer(200, ApiJson.encode(body), "");
+  }
 }

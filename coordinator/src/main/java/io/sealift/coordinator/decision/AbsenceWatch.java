@@ -1,11 +1,11 @@
 package io.sealift.coordinator.decision;
 
-import io.sealift.release.ProgramRelease;
 import io.sealift.coordinator.decision.batch.AgentRoster;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.model.RegionId;
+import io.sealift.release.ProgramRelease;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -22,7 +22,8 @@ final class AbsenceWatch {
   /** A new owner of the engine has heard every running agent after this time. */
   private static final Duration WARM_UP = Duration.ofMinutes(3);
 
-  private final Map<RegionId, Instant> lastHeard = new HashMap<>(); private final Map<RegionId, ProgramRelease> programs = new HashMap<>();
+  private final Map<RegionId, Instant> lastHeard = new HashMap<>();
+  private final Map<RegionId, ProgramRelease> programs = new HashMap<>();
 
   /** The regions that may have no record, so that long absences cost nothing. */
   private final Set<RegionId> watched = new TreeSet<>();
@@ -30,7 +31,8 @@ final class AbsenceWatch {
   private Set<RegionId> regions = Set.of();
   private @Nullable Instant firstLook;
 
-  void heard(RegionId region, ProgramRelease program, Instant engineTime) { programs.put(region, program);
+  void heard(RegionId region, ProgramRelease program, Instant engineTime) {
+    programs.put(region, program);
     lastHeard.put(region, engineTime);
     watched.add(region);
   }
@@ -47,11 +49,14 @@ final class AbsenceWatch {
       if (state.regions().contains(region) && RegionAbsence.of(state, region).isEmpty()) {
         Optional<Instant> last = Optional.ofNullable(lastHeard.get(region));
         Optional<Instant> contact = last.map(at -> now.minus(Duration.between(at, time)));
-        changes.put(new RegionAbsence(region, last.orElse(time), contact, 0,Optional.ofNullable(programs.get(region))));
+        changes.put(
+            new RegionAbsence(
+                region, last.orElse(time), contact, 0, Optional.ofNullable(programs.get(region))));
       } else {
         // Only at the next look, because the batch with the record may still be undone.
         watched.remove(region);
-        lastHeard.remove(region); programs.remove(region);
+        lastHeard.remove(region);
+        programs.remove(region);
       }
     }
   }

@@ -149,7 +149,8 @@ final class AddressPublisher implements RecordHandler {
     return new AgentRegistered(
         agent.agentId(),
         agent.region(),
-        agent.store(),agent.program(),
+        agent.store(),
+        agent.program(),
         agent.blockEndpoint(),
         agent.controlEndpoint(),
         Optional.empty(),

@@ -45,8 +45,9 @@ record RegionGauges(ClusterView view, LiveAgents agents, GaugeRows rows) {
     view.visit(
         state -> {
           RegionViews.program(state, agents, region, now)
-.map(it -> tags.and("version", it.version(), "age", word(it.age().text())))
-.ifPresent(named -> rows.count(MetricNames.REGION_PROGRAM, named, 1)); addKeys(state, region, tags, now);
+              .map(it -> tags.and("version", it.version(), "age", word(it.age().text())))
+              .ifPresent(named -> rows.count(MetricNames.REGION_PROGRAM, named, 1));
+          addKeys(state, region, tags, now);
           addKeyRing(state, region, tags, alive);
           addSnapshots(state, region, tags, now);
         });

@@ -95,7 +95,8 @@ public final class ProblemList implements AutoCloseable {
           rules
               .next(state, new RuleChecks(state, regions.agents(), policy, now)::check)
               .forEach(found::addAll);
-          hosts.check(state, found); ProgramChecks.check(state, all, regions.agents(now), found);
+          hosts.check(state, found);
+          ProgramChecks.check(state, all, regions.agents(now), found);
           ClusterChecks.clocks(state, regions.agents(), now, found);
           ClusterChecks.restore(state, found);
 

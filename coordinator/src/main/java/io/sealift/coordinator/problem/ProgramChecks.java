@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
 /**
  * Sites and hosts whose release of Sealift does not fit the head office. They share their problems,
  * because one upgrade can affect thirty machines at once.
@@ -26,55 +27,92 @@ final class ProgramChecks {
 
   private ProgramChecks() {}
 
-  static void check(ClusterState state, List<RegionJson> regions, List<AgentJson> agents, List<Finding> found) {
-    List<String> old = regions.stream()
-        .flatMap(site -> named("region " + site.region(), site.program(), ProgramAge.TOO_OLD))
-        .toList();
+  static void check(
+      ClusterState state, List<RegionJson> regions, List<AgentJson> agents, List<Finding> found) {
+    List<String> old =
+        regions.stream()
+            .flatMap(site -> named("region " + site.region(), site.program(), ProgramAge.TOO_OLD))
+            .toList();
     if (!old.isEmpty()) {
-      found.add(tooOld("cluster", "site", old).remedy(Remedy.of("to see all sites", "region list")));
+      found.add(
+          tooOld("cluster", "site", old).remedy(Remedy.of("to see all sites", "region list")));
     }
-    List<Follower> hosts = state.all(Follower.class, Follower.KIND).stream()
-        .filter(host -> new NamedVersions(state, host.nameId(), host.account()).newestFirst().findAny().isPresent())
-        .toList();
+    List<Follower> hosts =
+        state.all(Follower.class, Follower.KIND).stream()
+            .filter(
+                host ->
+                    new NamedVersions(state, host.nameId(), host.account())
+                        .newestFirst()
+                        .findAny()
+                        .isPresent())
+            .toList();
     hosts.stream()
         .filter(host -> named(host, ProgramAge.TOO_OLD).findAny().isPresent())
         .collect(Collectors.groupingBy(Follower::account, LinkedHashMap::new, Collectors.toList()))
         .forEach((account, own) -> found.add(oldHosts(account, own)));
-    List<String> newer = Stream.concat(
-            agents.stream().filter(AgentJson::alive)
-                .flatMap(agent -> named("region " + agent.region(), Optional.of(agent.program()), ProgramAge.NEWER)),
-            hosts.stream().flatMap(host -> named(host, ProgramAge.NEWER)))
-        .distinct().toList();
+    List<String> newer =
+        Stream.concat(
+                agents.stream()
+                    .filter(AgentJson::alive)
+                    .flatMap(
+                        agent ->
+                            named(
+                                "region " + agent.region(),
+                                Optional.of(agent.program()),
+                                ProgramAge.NEWER)),
+                hosts.stream().flatMap(host -> named(host, ProgramAge.NEWER)))
+            .distinct()
+            .toList();
     if (!newer.isEmpty()) {
-      found.add(new Finding(ProblemCode.PROGRAM_TOO_NEW, "cluster", "The head office needs an upgrade")
-          .warning()
-          .detail("It has Sealift %s, but %s. New features wait until you upgrade the head office."
-              .formatted(ProgramRelease.CURRENT.version(), some(newer))));
+      found.add(
+          new Finding(ProblemCode.PROGRAM_TOO_NEW, "cluster", "The head office needs an upgrade")
+              .warning()
+              .detail(
+                  "It has Sealift %s, but %s. New features wait until you upgrade the head office."
+                      .formatted(ProgramRelease.CURRENT.version(), some(newer))));
     }
   }
 
   private static Finding oldHosts(AccountId account, List<Follower> hosts) {
-    List<String> names = hosts.stream().flatMap(host -> named(host, ProgramAge.TOO_OLD)).distinct().toList();
+    List<String> names =
+        hosts.stream().flatMap(host -> named(host, ProgramAge.TOO_OLD)).distinct().toList();
     return tooOld(account + "/hosts", "host", names)
         .remedy(Remedy.of("to see the hosts", "image list", HostChecks.imageOf(hosts.get(0))))
         .ownedBy(account, Optional.empty())
-        .shownTo(caller -> caller.account().equals(account)
-            && hosts.stream().allMatch(host -> caller.covers(host.nameId()) && caller.covers(host.report().region())));
+        .shownTo(
+            caller ->
+                caller.account().equals(account)
+                    && hosts.stream()
+                        .allMatch(
+                            host ->
+                                caller.covers(host.nameId())
+                                    && caller.covers(host.report().region())));
   }
 
   private static Finding tooOld(String subject, String kind, List<String> machines) {
-    return new Finding(ProblemCode.PROGRAM_TOO_OLD, subject, "Sealift is too old on " + Counted.of(machines.size(), kind))
-        .detail("The head office has %s, and supports releases of the twelve months before it, but %s. Upgrade Sealift there."
-            .formatted(ProgramRelease.CURRENT.version(), some(machines)));
+    return new Finding(
+            ProblemCode.PROGRAM_TOO_OLD,
+            subject,
+            "Sealift is too old on " + Counted.of(machines.size(), kind))
+        .detail(
+            "The head office has %s, and supports releases of the twelve months before it, but %s. Upgrade Sealift there."
+                .formatted(ProgramRelease.CURRENT.version(), some(machines)));
   }
 
   private static Stream<String> named(Follower host, ProgramAge age) {
     FollowApi.HostReport report = host.report();
-    return named("host " + report.host() + " in " + report.region(), report.program().map(ProgramJson::of), age);
+    return named(
+        "host " + report.host() + " in " + report.region(),
+        report.program().map(ProgramJson::of),
+        age);
   }
 
-  private static Stream<String> named(String machine, Optional<ProgramJson> program, ProgramAge age) {
-    return program.filter(it -> it.age().is(age)).map(it -> machine + " has " + it.version()).stream();
+  private static Stream<String> named(
+      String machine, Optional<ProgramJson> program, ProgramAge age) {
+    return program
+        .filter(it -> it.age().is(age))
+        .map(it -> machine + " has " + it.version())
+        .stream();
   }
 
   private static String some(List<String> machines) {

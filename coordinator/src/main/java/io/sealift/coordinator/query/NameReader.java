@@ -1,11 +1,11 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.api.ProgramJson;
 import io.sealift.api.FollowApi;
 import io.sealift.api.ImageJson;
 import io.sealift.api.ImageStatus;
 import io.sealift.api.NameJson;
 import io.sealift.api.Open;
+import io.sealift.api.ProgramJson;
 import io.sealift.api.Remedy;
 import io.sealift.api.VersionJson;
 import io.sealift.api.VersionJson.VersionCopy;
@@ -131,7 +131,8 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
                     Open.of(host.state(state)),
                     host.report().version(),
                     host.report().quotedError(),
-                    ClockReading.timeOfDay(state, host.heardAt()), host.report().program().map(ProgramJson::of)))
+                    ClockReading.timeOfDay(state, host.heardAt()),
+                    host.report().program().map(ProgramJson::of)))
         .toList();
   }
 

@@ -75,7 +75,8 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
         agents
             .lastHeard(region)
             .or(() -> RegionAbsence.of(state, region).flatMap(RegionAbsence::lastContact)),
-        RegionViews.program(state, agents, region, now), RegionViews.store(alive, isAdministrator),
+        RegionViews.program(state, agents, region, now),
+        RegionViews.store(alive, isAdministrator),
         RegionViews.keyProtection(state, alive, counted),
         latest.map(AgentRegistered::storeFreeBytes).orElse(0L),
         latest.map(AgentRegistered::storeTotalBytes).orElse(0L),

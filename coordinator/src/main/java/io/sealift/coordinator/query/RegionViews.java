@@ -1,24 +1,24 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.api.ProgramJson;
-import io.sealift.coordinator.state.RegionAbsence;
-import io.sealift.protocol.AgentRegistry;
 import io.sealift.api.AgentJson;
 import io.sealift.api.KeyProtectionJson;
 import io.sealift.api.KeyProtectionJson.UnprotectedImage;
 import io.sealift.api.LinkJson;
 import io.sealift.api.LinkJson.LinkState;
 import io.sealift.api.Open;
+import io.sealift.api.ProgramJson;
 import io.sealift.api.ScrubJson;
 import io.sealift.api.StoreJson;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.Hubs;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.index.ProtectionIndex;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.AgentRegistry;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.LinkProbe;
 import io.sealift.protocol.Quotation;
@@ -55,12 +55,17 @@ public final class RegionViews {
   }
 
   /** Returns the oldest release of a region's running agents, or else the last known one. */
-  public static Optional<ProgramJson> program(ClusterState state, LiveAgents agents, RegionId region, Instant now) {
+  public static Optional<ProgramJson> program(
+      ClusterState state, LiveAgents agents, RegionId region, Instant now) {
     return agents.aliveIn(region, now).stream()
         .map(AgentRegistered::program)
         .reduce((one, other) -> one.version().isNewerThan(other.version()) ? other : one)
         .or(() -> RegionAbsence.of(state, region).flatMap(RegionAbsence::program))
-        .or(() -> agents.of(region).stream().max(Comparator.comparing(AgentRegistry.Heard::at)).map(heard -> heard.agent().program()))
+        .or(
+            () ->
+                agents.of(region).stream()
+                    .max(Comparator.comparing(AgentRegistry.Heard::at))
+                    .map(heard -> heard.agent().program()))
         .map(ProgramJson::of);
   }
 

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.release.ProgramRelease;
 import io.sealift.model.RegionId;
+import io.sealift.release.ProgramRelease;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -16,7 +16,11 @@ import java.util.stream.Stream;
  * @param program that of the agent that was heard last; empty like the last contact
  */
 public record RegionAbsence(
-    RegionId region, Instant since, Optional<Instant> lastContact, long notedSeconds, Optional<ProgramRelease> program)
+    RegionId region,
+    Instant since,
+    Optional<Instant> lastContact,
+    long notedSeconds,
+    Optional<ProgramRelease> program)
     implements Entity {
   public static final String KIND = "region-absence/";
 
@@ -44,6 +48,6 @@ public record RegionAbsence(
 
   public RegionAbsence notedAt(Instant engineTime) {
     return new RegionAbsence(
-        region, since, lastContact, Duration.between(since, engineTime).toSeconds(),program);
+        region, since, lastContact, Duration.between(since, engineTime).toSeconds(), program);
   }
 }

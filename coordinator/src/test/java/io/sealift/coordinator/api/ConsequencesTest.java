@@ -1,6 +1,5 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.release.ProgramRelease;
 import static io.sealift.coordinator.api.ApiFixture.ALICE_KEY;
 import static io.sealift.coordinator.api.ApiFixture.BOB_KEY;
 import static io.sealift.coordinator.api.FakeJournal.ALICE;
@@ -32,6 +31,7 @@ import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.StoreId;
 import io.sealift.protocol.StrictJson;
+import io.sealift.release.ProgramRelease;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,7 +64,7 @@ final class ConsequencesTest extends ProblemsFixture {
 
   private void offline(RegionId region, RegionId... others) {
     pass(300, others);
-    api.cluster.put(new RegionAbsence(region, NOW, Optional.of(NOW), 0,Optional.empty()));
+    api.cluster.put(new RegionAbsence(region, NOW, Optional.of(NOW), 0, Optional.empty()));
   }
 
   private void join(RegionId region) {
@@ -83,7 +83,16 @@ final class ConsequencesTest extends ProblemsFixture {
 
   @Test
   void anOfflineSiteIsOneProblem() throws Exception {
-    var report = new FollowApi.HostReport("m-web", WEST, "pve1", "e", true, empty(), empty(),Optional.of(ProgramRelease.CURRENT));
+    var report =
+        new FollowApi.HostReport(
+            "m-web",
+            WEST,
+            "pve1",
+            "e",
+            true,
+            empty(),
+            empty(),
+            Optional.of(ProgramRelease.CURRENT));
     api.cluster.put(new Follower(new NameId(ALICE, "m-web"), ALICE, report, NOW));
     api.agents.views().wants(WEST, "view-2", NOW);
     offline(WEST, EAST);

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.release.ProgramRelease;
 import static io.sealift.coordinator.api.ApiFixture.ADMIN_KEY;
 import static io.sealift.coordinator.api.ApiFixture.ALICE_KEY;
 import static io.sealift.coordinator.api.ApiFixture.BOB_KEY;
@@ -28,6 +27,7 @@ import io.sealift.coordinator.state.VersionBuilder;
 import io.sealift.digest.ImageDigest;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
+import io.sealift.release.ProgramRelease;
 import io.sealift.signature.AccessKey;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +56,15 @@ final class HostProblemsTest extends ProblemsFixture {
   private void report(String host, RegionId region, int version, boolean hasTimer, String error) {
     Optional<String> failure = Optional.of(error).filter(text -> !text.isEmpty());
     var report =
-        new HostReport("web", region, host, "web-incus", hasTimer, Optional.of(version), failure,Optional.of(ProgramRelease.CURRENT));
+        new HostReport(
+            "web",
+            region,
+            host,
+            "web-incus",
+            hasTimer,
+            Optional.of(version),
+            failure,
+            Optional.of(ProgramRelease.CURRENT));
     api.cluster.put(new Follower(WEB, ALICE, report, NOW));
   }
 
@@ -96,7 +104,7 @@ final class HostProblemsTest extends ProblemsFixture {
             .signatures(List.of())
             .build();
     api.cluster.put(first);
-    api.cluster.put(new RegionAbsence(EAST, NOW, Optional.empty(), 0,Optional.empty()));
+    api.cluster.put(new RegionAbsence(EAST, NOW, Optional.empty(), 0, Optional.empty()));
 
     JsonNode problem = problem(ALICE_KEY, ProblemCode.HOST_WITHDRAWN);
     assertThat(problem.path("severity").asText()).isEqualTo("NEEDS_PERSON");
@@ -166,7 +174,7 @@ final class HostProblemsTest extends ProblemsFixture {
     assertThat(hosts(ALICE_KEY)).containsExactly("laptop CURRENT", "pve1 SILENT");
     assertThat(problem(ADMIN_KEY, ProblemCode.HOST_SILENT).at("/remedy/arguments").toString())
         .contains("\"--stop\",\"--host\",\"pve1\",\"--account\"");
-    api.cluster.put(new RegionAbsence(EAST, NOW, Optional.empty(), 0,Optional.empty()));
+    api.cluster.put(new RegionAbsence(EAST, NOW, Optional.empty(), 0, Optional.empty()));
     assertThat(listed(ALICE_KEY)).noneMatch(problem -> problem.startsWith("HOST"));
     assertThat(hosts(ALICE_KEY)).containsExactly("laptop UNKNOWN", "pve1 UNKNOWN");
   }
@@ -175,7 +183,7 @@ final class HostProblemsTest extends ProblemsFixture {
   void aFailedPassStaysAProblemWhenItsSiteGoesOffline() throws Exception {
     report("pve1", EAST, 1, true, "no space");
     pass(300, WEST);
-    api.cluster.put(new RegionAbsence(EAST, NOW, Optional.empty(), 0,Optional.empty()));
+    api.cluster.put(new RegionAbsence(EAST, NOW, Optional.empty(), 0, Optional.empty()));
 
     assertThat(listed(ALICE_KEY)).containsExactly("NO_AGENT east", "HOST_LATE alice/web");
   }

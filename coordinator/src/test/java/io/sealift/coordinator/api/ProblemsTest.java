@@ -169,7 +169,7 @@ final class ProblemsTest extends ProblemsFixture {
     api.cluster.put(new RegionSettings(WEST, empty(), off, empty()));
     assertThat(problem(ALICE_KEY, ProblemCode.RELEASE_BLOCKED).path("detail").asText())
         .contains("until its bandwidth limit is changed");
-    api.cluster.put(new RegionAbsence(WEST, NOW, empty(), 0,Optional.empty()));
+    api.cluster.put(new RegionAbsence(WEST, NOW, empty(), 0, Optional.empty()));
 
     JsonNode own = problem(ALICE_KEY, ProblemCode.RELEASE_BLOCKED);
 
@@ -178,7 +178,7 @@ final class ProblemsTest extends ProblemsFixture {
     assertThat(own.path("until").asText()).isEqualTo("2026-03-02T12:00:00Z");
     assertThat(remedy(ProblemCode.RELEASE_BLOCKED))
         .isEqualTo("image release m-web:1 --force --account alice");
-    api.cluster.put(new RegionAbsence(WEST, NOW, empty(), 86_400,Optional.empty()));
+    api.cluster.put(new RegionAbsence(WEST, NOW, empty(), 86_400, Optional.empty()));
     assertThat(listed(ALICE_KEY)).isEmpty();
   }
 

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.decision;
 
-import io.sealift.release.ProgramRelease;
 import static io.sealift.coordinator.decision.FakeRegions.ACME;
 import static io.sealift.coordinator.decision.FakeRegions.NORTH;
 import static io.sealift.coordinator.decision.FakeRegions.SOUTH;
@@ -12,6 +11,7 @@ import io.sealift.coordinator.command.NameCommand;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.state.Follower;
 import io.sealift.model.RegionId;
+import io.sealift.release.ProgramRelease;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,7 +29,14 @@ class FollowersTest {
   private static Command report(RegionId region, String host, String error) {
     return new NameCommand.ReportHost(
         new FollowApi.HostReport(
-            "web", region, host, "web-incus", true, Optional.of(1), Optional.of(error),Optional.of(ProgramRelease.CURRENT)));
+            "web",
+            region,
+            host,
+            "web-incus",
+            true,
+            Optional.of(1),
+            Optional.of(error),
+            Optional.of(ProgramRelease.CURRENT)));
   }
 
   private List<String> hosts() {
@@ -65,7 +72,15 @@ class FollowersTest {
   @Test
   void aVersionThatCannotExistIsRefusedAndNotFound() {
     var report =
-        new FollowApi.HostReport("web", NORTH, "a", "b", true, Optional.of(0), Optional.empty(),Optional.of(ProgramRelease.CURRENT));
+        new FollowApi.HostReport(
+            "web",
+            NORTH,
+            "a",
+            "b",
+            true,
+            Optional.of(0),
+            Optional.empty(),
+            Optional.of(ProgramRelease.CURRENT));
 
     assertThat(web.refusal(new NameCommand.ReportHost(report))).contains("must be 1 to");
     assertThat(web.versions.find(0)).isEmpty();

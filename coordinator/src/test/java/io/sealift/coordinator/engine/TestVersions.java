@@ -1,8 +1,5 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.release.ProgramRelease;
-import io.sealift.release.ReleaseNumber;
-import java.time.LocalDate;
 import io.sealift.api.Build;
 import io.sealift.api.FollowApi;
 import io.sealift.api.ImportedFrom;
@@ -27,6 +24,9 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.Transfer;
 import io.sealift.publisher.PublisherKey;
 import io.sealift.publisher.PublisherSignature;
+import io.sealift.release.ProgramRelease;
+import io.sealift.release.ReleaseNumber;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +49,8 @@ final class TestVersions {
             "web-proxmox",
             true,
             Optional.of(7),
-            Optional.of("no space"),Optional.of(new ProgramRelease(new ReleaseNumber("0.1.0"), LocalDate.of(2027, 1, 1)))),
+            Optional.of("no space"),
+            Optional.of(new ProgramRelease(new ReleaseNumber("0.1.0"), LocalDate.of(2027, 1, 1)))),
         TestEntities.AT);
   }
 
@@ -87,7 +88,12 @@ final class TestVersions {
         "follower",
         follower(),
         "region-absence",
-        new RegionAbsence(TestEntities.SOUTH, TestEntities.AT, Optional.of(TestEntities.AT), 3_600,Optional.of(new ProgramRelease(new ReleaseNumber("0.1.0"), LocalDate.of(2027, 1, 1)))),
+        new RegionAbsence(
+            TestEntities.SOUTH,
+            TestEntities.AT,
+            Optional.of(TestEntities.AT),
+            3_600,
+            Optional.of(new ProgramRelease(new ReleaseNumber("0.1.0"), LocalDate.of(2027, 1, 1)))),
         "share",
         share,
         "suspended-share",

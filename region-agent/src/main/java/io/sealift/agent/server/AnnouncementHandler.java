@@ -1,7 +1,5 @@
 package io.sealift.agent.server;
 
-import io.sealift.protocol.PeerJson;
-import io.sealift.release.NewerReleaseException;
 import io.sealift.agent.server.AnnouncedTransfers.Announced;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.TicketGate;
@@ -11,8 +9,10 @@ import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
 import io.sealift.model.TraceParent;
 import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.PeerJson;
 import io.sealift.protocol.SegmentTransfer;
 import io.sealift.protocol.Transfer;
+import io.sealift.release.NewerReleaseException;
 import io.sealift.ticket.TransferTicket;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -125,7 +125,10 @@ public final class AnnouncementHandler {
 
   private static SegmentTransfer.Start read(byte[] body) throws HttpRefusalException {
     try {
-      return PeerJson.read(body, SegmentTransfer.Start.class); } catch (NewerReleaseException e) { throw new HttpRefusalException(400, "for this transfer, the site " + e.getMessage()); } catch (IOException e) {
+      return PeerJson.read(body, SegmentTransfer.Start.class);
+    } catch (NewerReleaseException e) {
+      throw new HttpRefusalException(400, "for this transfer, the site " + e.getMessage());
+    } catch (IOException e) {
       throw new HttpRefusalException(400, "the body is malformed");
     }
   }

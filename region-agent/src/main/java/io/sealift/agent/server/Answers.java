@@ -1,6 +1,5 @@
 package io.sealift.agent.server;
 
-import io.sealift.release.ReleaseHeader;
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.kms.KmsException;
@@ -14,6 +13,7 @@ import io.sealift.model.FailureException;
 import io.sealift.model.TraceParent;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.StrictJson;
+import io.sealift.release.ReleaseHeader;
 import io.sealift.telemetry.TraceScope;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -72,13 +72,14 @@ final class Answers {
   }
 
   /** A newer client must not take a path that this release lacks for a missing image. */
-void refuseUnknownPath() {
-ReleaseHeader.advice("this site", request.getHeader(ReleaseHeader.NAME)).ifPresentOrElse(
-advice -> fail(RefusedException.invalid("", "the path is unknown" + advice)),
-() -> refuse(new HttpRefusalException(404, "no such resource")));
-}
+  void refuseUnknownPath() {
+    ReleaseHeader.advice("this site", request.getHeader(ReleaseHeader.NAME))
+        .ifPresentOrElse(
+            advice -> fail(RefusedException.invalid("", "the path is unknown" + advice)),
+            () -> refuse(new HttpRefusalException(404, "no such resource")));
+  }
 
-private void log(HttpRefusalException refusal) {
+  private void log(HttpRefusalException refusal) {
     LOGGER
         .atInfo()
         .addKeyValue("path", request.path())

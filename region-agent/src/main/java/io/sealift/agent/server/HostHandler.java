@@ -1,7 +1,5 @@
 package io.sealift.agent.server;
 
-import io.sealift.protocol.PeerJson;
-import io.sealift.release.NewerReleaseException;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.micrometer.core.instrument.Gauge;
@@ -29,6 +27,8 @@ import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
 import io.sealift.model.TraceParent;
 import io.sealift.protocol.JsonProblem;
+import io.sealift.protocol.PeerJson;
+import io.sealift.release.NewerReleaseException;
 import io.sealift.telemetry.MetricNames;
 import io.sealift.ticket.TransferTicket;
 import io.sealift.view.HostApi;
@@ -163,7 +163,10 @@ public final class HostHandler {
 
   private static <T> T parse(byte[] body, Class<T> type) {
     try {
-      return PeerJson.read(body, type); } catch (NewerReleaseException e) { throw RefusedException.invalid("", "for this request, the site " + e.getMessage()); } catch (IOException e) {
+      return PeerJson.read(body, type);
+    } catch (NewerReleaseException e) {
+      throw RefusedException.invalid("", "for this request, the site " + e.getMessage());
+    } catch (IOException e) {
       throw RefusedException.invalid("", JsonProblem.explain(e));
     }
   }

@@ -1,9 +1,9 @@
 package io.sealift.agent.server;
 
-import io.sealift.release.ReleaseHeader;
 import io.sealift.connection.ConnectionGuard;
 import io.sealift.connection.OwnSockets;
 import io.sealift.connection.WatchedTransport;
+import io.sealift.release.ReleaseHeader;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -84,9 +84,14 @@ public abstract class HttpPort {
           place.arrived();
           request.response().endHandler(ended -> place.answered());
           if (request.headers().contains(ReleaseHeader.NAME)) {
-// At the last moment, because a refusal clears the headers.
-request.response().headersEndHandler(last -> request.response().headers().set(ReleaseHeader.NAME, ReleaseHeader.OWN));
-} requests.handle(request);
+            // At the last moment, because a refusal clears the headers.
+            request
+                .response()
+                .headersEndHandler(
+                    last ->
+                        request.response().headers().set(ReleaseHeader.NAME, ReleaseHeader.OWN));
+          }
+          requests.handle(request);
         });
   }
 

@@ -1,6 +1,5 @@
 package io.sealift.agent.intake;
 
-import io.sealift.release.ProgramRelease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.transfer.SourceAgents;
@@ -16,6 +15,7 @@ import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.StoreStatus;
+import io.sealift.release.ProgramRelease;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -34,7 +34,8 @@ class AddressListenerTest {
       new AgentRegistered(
           new AgentId("north-1"),
           NORTH,
-          new StoreIdentity(new StoreId("st-1"), Optional.empty()),ProgramRelease.CURRENT,
+          new StoreIdentity(new StoreId("st-1"), Optional.empty()),
+          ProgramRelease.CURRENT,
           new Endpoint("north", 1),
           new Endpoint("north", 2),
           Optional.empty(),

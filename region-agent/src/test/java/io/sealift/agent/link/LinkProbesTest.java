@@ -1,6 +1,5 @@
 package io.sealift.agent.link;
 
-import io.sealift.release.ProgramRelease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.transfer.SourceAgents;
@@ -16,6 +15,7 @@ import io.sealift.protocol.LinkProbe;
 import io.sealift.protocol.Quotation;
 import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.StoreStatus;
+import io.sealift.release.ProgramRelease;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,8 @@ class LinkProbesTest {
         new AgentRegistered(
             new AgentId("agent-" + number),
             region,
-            new StoreIdentity(new StoreId("st-1"), Optional.empty()),ProgramRelease.CURRENT,
+            new StoreIdentity(new StoreId("st-1"), Optional.empty()),
+            ProgramRelease.CURRENT,
             endpoint,
             endpoint,
             Optional.empty(),

@@ -1,6 +1,5 @@
 package io.sealift.agent.transfer;
 
-import io.sealift.release.ProgramRelease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.model.AgentId;
@@ -15,6 +14,7 @@ import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.StoreStatus;
+import io.sealift.release.ProgramRelease;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,7 +34,8 @@ class SourceAgentsTest {
         new AgentRegistered(
             new AgentId(id),
             REGION,
-            new StoreIdentity(new StoreId("st-1"), Optional.empty()),ProgramRelease.CURRENT,
+            new StoreIdentity(new StoreId("st-1"), Optional.empty()),
+            ProgramRelease.CURRENT,
             new Endpoint("127.0.0.1", 1),
             new Endpoint("127.0.0.1", 2),
             Optional.empty(),

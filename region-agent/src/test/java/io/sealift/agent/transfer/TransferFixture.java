@@ -1,6 +1,5 @@
 package io.sealift.agent.transfer;
 
-import io.sealift.release.ProgramRelease;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.server.BlockServer;
 import io.sealift.agent.server.HttpPort;
@@ -23,6 +22,7 @@ import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.StoreStatus;
+import io.sealift.release.ProgramRelease;
 import io.sealift.schedule.SteadyClock;
 import io.sealift.telemetry.MetricNames;
 import io.sealift.ticket.TicketSigner;
@@ -119,7 +119,8 @@ final class TransferFixture implements AutoCloseable {
     return new AgentRegistered(
         new AgentId(agentId),
         region,
-        new StoreIdentity(new StoreId("st-1"), Optional.empty()),ProgramRelease.CURRENT,
+        new StoreIdentity(new StoreId("st-1"), Optional.empty()),
+        ProgramRelease.CURRENT,
         at,
         at,
         Optional.empty(),

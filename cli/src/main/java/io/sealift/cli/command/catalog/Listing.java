@@ -1,6 +1,5 @@
 package io.sealift.cli.command.catalog;
 
-import io.sealift.api.ProgramJson;
 import io.sealift.api.AccountApi;
 import io.sealift.api.AccountApi.ResourceGroupJson;
 import io.sealift.api.AccountApi.ResourceGroupsJson;
@@ -23,6 +22,7 @@ import io.sealift.api.KeyApi.KeysJson;
 import io.sealift.api.KeyJson;
 import io.sealift.api.ListFilter;
 import io.sealift.api.OperationJson;
+import io.sealift.api.ProgramJson;
 import io.sealift.api.RegionApi;
 import io.sealift.api.RegionApi.AgentsJson;
 import io.sealift.api.RegionApi.RegionsJson;
@@ -191,7 +191,9 @@ public record Listing<A, T>(
             new Column<>("VIA", region -> region.via().map(RegionId::value).orElse("-")),
             new Column<>("LIMIT", region -> RegionSet.limit(region.limitBytesPerSecond())),
             new Column<>("SCRUB", region -> scrub(region.scrub())),
-            new Column<>("MAX OFFLINE", RegionSet::offlineLimit), new Column<>("SEALIFT", region -> region.program().map(ProgramJson::words).orElse("unknown"))));
+            new Column<>("MAX OFFLINE", RegionSet::offlineLimit),
+            new Column<>(
+                "SEALIFT", region -> region.program().map(ProgramJson::words).orElse("unknown"))));
   }
 
   public static Listing<AgentsJson, AgentJson> agents() {

@@ -1,6 +1,5 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.release.ProgramRelease;
 import io.sealift.api.FollowApi.HostReport;
 import io.sealift.api.Remedy;
 import io.sealift.cli.command.CommandFailures;
@@ -19,6 +18,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.Notes;
 import io.sealift.client.trust.UntrustedImageException;
 import io.sealift.protocol.ForeignText;
+import io.sealift.release.ProgramRelease;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -124,7 +124,8 @@ record ReportedPass(
             entry.id(),
             FollowTimers.has(entry),
             pass.version(),
-            error,Optional.of(ProgramRelease.CURRENT));
+            error,
+            Optional.of(ProgramRelease.CURRENT));
     LastPass.after(
             last, report, Instant.now(), wanted, error.isPresent() || pass.wasRefused(), byTimer)
         .saveAndReport(cache.directory(), region.sites(), notes);

@@ -1,6 +1,5 @@
 package io.sealift.cli.command.version;
 
-import io.sealift.cli.terminal.ProgramLines;
 import io.sealift.api.FollowApi.FollowerJson;
 import io.sealift.api.FollowApi.FollowerState;
 import io.sealift.api.ImageStatus;
@@ -12,6 +11,7 @@ import io.sealift.api.VersionJson;
 import io.sealift.api.VersionJson.VersionCopy;
 import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.ProgramLines;
 import io.sealift.cli.terminal.ProgramName;
 import io.sealift.cli.terminal.TerminalTable;
 import io.sealift.cli.terminal.TerminalWidth;
@@ -233,9 +233,9 @@ final class NameTable {
                 .formatted(host.host(), host.region(), host.entry(), has, why(host, now)));
       }
     }
-ProgramLines programs = new ProgramLines();
-hosts.forEach(host -> programs.add(host.host() + " in " + host.region(), host.program()));
-notes.addAll(programs.ofHosts(columns));
+    ProgramLines programs = new ProgramLines();
+    hosts.forEach(host -> programs.add(host.host() + " in " + host.region(), host.program()));
+    notes.addAll(programs.ofHosts(columns));
   }
 
   private static String why(FollowerJson host, Instant now) {

@@ -1,16 +1,11 @@
 package io.sealift.cli.command.vm;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.client.ApiJson;
-import io.sealift.client.UpgradeNeededException;
-import io.sealift.protocol.PeerJson;
-import io.sealift.protocol.StrictJson;
-import io.sealift.release.NewerReleaseException;
-import java.util.Map;
 import io.sealift.api.ImageJson;
+import io.sealift.client.ApiJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
+import io.sealift.client.UpgradeNeededException;
 import io.sealift.client.layout.Qcow2Layout;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.site.Sites;
@@ -21,6 +16,9 @@ import io.sealift.file.Directories;
 import io.sealift.model.ImageId;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.PeerJson;
+import io.sealift.protocol.StrictJson;
+import io.sealift.release.NewerReleaseException;
 import io.sealift.view.HostApi;
 import io.sealift.view.HostApi.DiskKey;
 import java.io.IOException;
@@ -30,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -71,14 +70,17 @@ record VmDiskFile(Path path, KeyFile content) {
   static VmDiskFile read(Path disk) throws IOException, CommandFailure {
     Path file = keyFileOf(disk);
     try (InputStream input = Files.newInputStream(file)) {
-      return new VmDiskFile(disk, CODEC.decode(input.readNBytes(MAX_KEY_FILE_BYTES))); } catch (NoSuchFileException e) {
+      return new VmDiskFile(disk, CODEC.decode(input.readNBytes(MAX_KEY_FILE_BYTES)));
+    } catch (NoSuchFileException e) {
       throw CommandFailure.notFound(
           "no such file: %s; 'disk create' writes it, and it must stay next to the disk"
               .formatted(file),
           e);
-    } catch (MessageFormatException  e) {
-Optional<NewerReleaseException> newer = NewerReleaseException.in(e);
-if (newer.isPresent()) { throw UpgradeNeededException.toRead(file, newer.get()); }
+    } catch (MessageFormatException e) {
+      Optional<NewerReleaseException> newer = NewerReleaseException.in(e);
+      if (newer.isPresent()) {
+        throw UpgradeNeededException.toRead(file, newer.get());
+      }
       throw CommandFailure.refused(
           "%s is not the key file of a disk: %s".formatted(file, e.getMessage()), e);
     }
@@ -94,12 +96,19 @@ if (newer.isPresent()) { throw UpgradeNeededException.toRead(file, newer.get());
 
   /** Replaces the key file in one step, so that it names another copy of the image. */
   VmDiskFile moveTo(ImageJson image) throws IOException {
-    Map<String, Object> changed = Map.of("imageId", image.imageId(), "image", ImageNames.version(image), "region", image.region());
-// Keeps the fields of a newer release, which may be needed to open the disk.
-JsonNode old = StrictJson.mapper().readTree(Files.readAllBytes(keyFileOf(path)));
-byte[] moved = ApiJson.encode(ApiJson.merged(old, changed));
-AtomicFile.writePrivate(keyFileOf(path), moved);
-return new VmDiskFile(path, PeerJson.read(moved, KeyFile.class));
+    Map<String, Object> changed =
+        Map.of(
+            "imageId",
+            image.imageId(),
+            "image",
+            ImageNames.version(image),
+            "region",
+            image.region());
+    // Keeps the fields of a newer release, which may be needed to open the disk.
+    JsonNode old = StrictJson.mapper().readTree(Files.readAllBytes(keyFileOf(path)));
+    byte[] moved = ApiJson.encode(ApiJson.merged(old, changed));
+    AtomicFile.writePrivate(keyFileOf(path), moved);
+    return new VmDiskFile(path, PeerJson.read(moved, KeyFile.class));
   }
 
   /** The same path for all ways to name the disk's directory. */

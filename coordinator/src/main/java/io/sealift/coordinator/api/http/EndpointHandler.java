@@ -1,11 +1,9 @@
 package io.sealift.coordinator.api.http;
 
-import io.sealift.api.Reason;
-import io.sealift.release.ReleaseHeader;
-import java.util.List;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sealift.api.ErrorJson;
+import io.sealift.api.Reason;
 import io.sealift.api.Refusal;
 import io.sealift.api.RefusedException;
 import io.sealift.api.Remedy;
@@ -19,11 +17,13 @@ import io.sealift.coordinator.audit.RequestAudit;
 import io.sealift.model.IdSource;
 import io.sealift.model.Right;
 import io.sealift.protocol.StrictJson;
+import io.sealift.release.ReleaseHeader;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -204,17 +204,27 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
     pipeline.write(exchange, response(exchange, refusal));
   }
 
-  /** A newer client must not take an unknown path for a missing object, or a new field for a typo. */
-private static Refusal forNewerClient(Refusal refusal, String advice) {
-boolean mayBeNew = switch (refusal.code()) {
-case INVALID, METHOD_NOT_ALLOWED -> refusal.reason().publishedName().isEmpty();
-case NOT_FOUND -> refusal.field().equals("path");
-default -> false; };
-return mayBeNew ? new Refusal(Reason.INVALID, refusal.field(), List.of(refusal.text() + advice), refusal.remedy()) : refusal;
-}
+  /**
+   * A newer client must not take an unknown path for a missing object, or a new field for a typo.
+   */
+  private static Refusal forNewerClient(Refusal refusal, String advice) {
+    boolean mayBeNew =
+        switch (refusal.code()) {
+          case INVALID, METHOD_NOT_ALLOWED -> refusal.reason().publishedName().isEmpty();
+          case NOT_FOUND -> refusal.field().equals("path");
+          default -> false;
+        };
+    return mayBeNew
+        ? new Refusal(
+            Reason.INVALID, refusal.field(), List.of(refusal.text() + advice), refusal.remedy())
+        : refusal;
+  }
 
-private static Response response(HttpExchange exchange, Refusal plain) {
-Refusal refusal = ReleaseHeader.advice("the head office", exchange.request().getHeader(ReleaseHeader.NAME)).map(advice -> forNewerClient(plain, advice)).orElse(plain);
+  private static Response response(HttpExchange exchange, Refusal plain) {
+    Refusal refusal =
+        ReleaseHeader.advice("the head office", exchange.request().getHeader(ReleaseHeader.NAME))
+            .map(advice -> forNewerClient(plain, advice))
+            .orElse(plain);
     int status = refusal.code().status();
     return new Response.Json(
         status,

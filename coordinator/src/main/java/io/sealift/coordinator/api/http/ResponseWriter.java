@@ -1,9 +1,9 @@
 package io.sealift.coordinator.api.http;
 
-import io.sealift.release.ReleaseHeader;
 import io.sealift.connection.ConnectionGuard;
 import io.sealift.connection.FairPlaces;
 import io.sealift.model.AccountId;
+import io.sealift.release.ReleaseHeader;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.Map;
@@ -71,8 +71,10 @@ final class ResponseWriter {
     new EventStream(exchange.context(), head(exchange), events, workers, whenOver).start();
   }
 
-  private static HttpServerResponse head(HttpExchange exchange) { if (exchange.request().headers().contains(ReleaseHeader.NAME)) {
-exchange.request().response().putHeader(ReleaseHeader.NAME, ReleaseHeader.OWN); }
+  private static HttpServerResponse head(HttpExchange exchange) {
+    if (exchange.request().headers().contains(ReleaseHeader.NAME)) {
+      exchange.request().response().putHeader(ReleaseHeader.NAME, ReleaseHeader.OWN);
+    }
     return exchange
         .request()
         .response()

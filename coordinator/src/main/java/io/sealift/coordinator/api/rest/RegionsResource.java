@@ -1,8 +1,7 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.api.ProgramJson;
-import io.sealift.release.ProgramRelease;
 import io.sealift.api.AccountRole;
+import io.sealift.api.ProgramJson;
 import io.sealift.api.RegionApi;
 import io.sealift.api.RegionApi.AgentsJson;
 import io.sealift.api.RegionApi.LinksJson;
@@ -19,6 +18,7 @@ import io.sealift.coordinator.query.RegionViews;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
+import io.sealift.release.ProgramRelease;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +52,8 @@ public record RegionsResource(
     return Response.ok(
         new RegionsJson(
             call.read(state -> regions.regions(state, counted, call.isAdministrator(), now)),
-            maxTargets, ProgramJson.of(ProgramRelease.CURRENT)));
+            maxTargets,
+            ProgramJson.of(ProgramRelease.CURRENT)));
   }
 
   // Only administrators count the copies of other accounts. A key with a scope counts none, because

@@ -90,7 +90,7 @@ final class Schemas {
       case "String", "ReleaseNumber" -> schema.put("type", "string");
       case "Instant" -> schema.put("type", "string").put("format", "date-time");
       case "LocalDate" -> schema.put("type", "string").put("format", "date");
-case "Boolean" -> schema.put("type", "boolean");
+      case "Boolean" -> schema.put("type", "boolean");
       case "Integer" -> number(schema, false);
       case "Long" -> number(schema, true);
       case "JsonNode" -> schema.put("$ref", reference(sources.type(UNPARSED)));

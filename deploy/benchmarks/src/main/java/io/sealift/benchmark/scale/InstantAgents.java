@@ -1,6 +1,5 @@
 package io.sealift.benchmark.scale;
 
-import io.sealift.release.ProgramRelease;
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.KeyId;
@@ -19,6 +18,7 @@ import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.StoreStatus;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.WrappedKey;
+import io.sealift.release.ProgramRelease;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -33,7 +33,8 @@ final class InstantAgents {
     return new AgentRegistered(
         agent,
         region,
-        new StoreIdentity(new StoreId(StoreId.PREFIX + "bench"), Optional.empty()),ProgramRelease.CURRENT,
+        new StoreIdentity(new StoreId(StoreId.PREFIX + "bench"), Optional.empty()),
+        ProgramRelease.CURRENT,
         new Endpoint("127.0.0.1", 7001),
         new Endpoint("127.0.0.1", 7002),
         Optional.empty(),

@@ -1,8 +1,5 @@
 package io.sealift.site.setup;
 
-import io.sealift.client.UpgradeNeededException;
-import io.sealift.release.LaterPrefix;
-import io.sealift.release.NewerReleaseException;
 import io.sealift.api.LinkJson;
 import io.sealift.api.SiteApi;
 import io.sealift.api.SiteApi.JoinStatusJson;
@@ -13,12 +10,15 @@ import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.command.region.LinkTable;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.SavedContexts;
+import io.sealift.client.UpgradeNeededException;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.kafka.KafkaRoute;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.network.Proxies;
+import io.sealift.release.LaterPrefix;
+import io.sealift.release.NewerReleaseException;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.signature.AccessKey;
@@ -187,7 +187,10 @@ public final class JoinCommand extends Subcommand {
             ? new String(readInput(MAX_TOKEN_BYTES), StandardCharsets.UTF_8)
             : tokenText;
     Optional<NewerReleaseException> newer = LaterPrefix.of(text.strip(), "sl1.");
-if (newer.isPresent()) { throw UpgradeNeededException.toRead("the token", newer.get()); } lineKey = RecoveryKey.inToken(text);
+    if (newer.isPresent()) {
+      throw UpgradeNeededException.toRead("the token", newer.get());
+    }
+    lineKey = RecoveryKey.inToken(text);
     return JoinToken.parse(lineKey.map(key -> text.replace(key.tokenSuffix(), "")).orElse(text))
         .orElseThrow(
             () ->

@@ -1,6 +1,5 @@
 package io.sealift.system.attack;
 
-import io.sealift.release.ProgramRelease;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.certificate.ClientCertificates;
 import io.sealift.agent.grant.GrantKeyPair;
@@ -26,6 +25,7 @@ import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.StoreStatus;
 import io.sealift.protocol.TaskMessage;
+import io.sealift.release.ProgramRelease;
 import io.sealift.telemetry.Traces;
 import io.sealift.ticket.TicketVerifier;
 import io.sealift.tls.TlsCertificate;
@@ -75,7 +75,8 @@ final class HostileSite implements AutoCloseable {
           new AgentRegistered(
               ID,
               region,
-              source.store(),ProgramRelease.CURRENT,
+              source.store(),
+              ProgramRelease.CURRENT,
               source.blockEndpoint(),
               source.controlEndpoint(),
               Optional.empty(),

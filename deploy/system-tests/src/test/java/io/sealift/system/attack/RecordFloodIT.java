@@ -1,6 +1,5 @@
 package io.sealift.system.attack;
 
-import io.sealift.release.ProgramRelease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.api.AccountApi;
@@ -18,6 +17,7 @@ import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.StoreStatus;
+import io.sealift.release.ProgramRelease;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.process.JoinedSites;
 import java.nio.file.Path;
@@ -101,7 +101,8 @@ class RecordFloodIT {
             new AgentRegistered(
                 new AgentId("thief"),
                 SHOP,
-                new StoreIdentity(new StoreId("st-1"), Optional.empty()),ProgramRelease.CURRENT,
+                new StoreIdentity(new StoreId("st-1"), Optional.empty()),
+                ProgramRelease.CURRENT,
                 nowhere,
                 nowhere,
                 Optional.empty(),

@@ -51,7 +51,8 @@ final class HostTargets {
             "host-report",
             Seeds.json(
                 "{'image':'web','region':'north-1','host':'pve1','entry':'web-incus',"
-                    + "'hasTimer':true,'version':1,'error':'no room'," + "'program':{'version':'0.1.0','date':'2027-01-01'}}"),
+                    + "'hasTimer':true,'version':1,'error':'no room',"
+                    + "'program':{'version':'0.1.0','date':'2027-01-01'}}"),
             input -> FuzzedEngine.host(request(input, FollowApi.HostReport.class)),
             IOException.class),
         FuzzTarget.of(
