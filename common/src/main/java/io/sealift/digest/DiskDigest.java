@@ -3,6 +3,7 @@ package io.sealift.digest;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.sealift.model.Hex;
+import io.sealift.release.LaterPrefix;
 import java.util.HexFormat;
 
 /**
@@ -17,6 +18,7 @@ public record DiskDigest(@JsonValue String value) {
   @JsonCreator
   public DiskDigest {
     if (!value.startsWith(PREFIX) || !Hex.hasDigits(value.substring(PREFIX.length()), 64)) {
+      LaterPrefix.refuse(value, PREFIX);
       throw new IllegalArgumentException(
           "must be %s and 64 lower-case hexadecimal digits".formatted(PREFIX));
     }

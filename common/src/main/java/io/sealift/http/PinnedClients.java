@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.network.AgentPorts;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.release.ReleaseHeader;
 import io.sealift.tls.CertificateTrust;
 import java.net.URI;
 import java.time.Duration;
@@ -47,7 +48,7 @@ public final class PinnedClients {
         new WebRequest.Server(AgentPorts.of(agent).control(), trust),
         method,
         URI.create("https://" + agent.controlEndpoint() + path),
-        headers,
+        ReleaseHeader.addedTo(headers),
         timeout);
   }
 }

@@ -145,6 +145,12 @@ public final class MetricNames {
 
   @Metric(
       kind = GAUGE,
+      tags = "region; version; age: same, older, too-old, newer",
+      meaning = "1 for the release of Sealift at the site; the last known one while it is offline.")
+  public static final String REGION_PROGRAM = "sealift.region.program";
+
+  @Metric(
+      kind = GAUGE,
       tags = "region; state: free, busy",
       meaning = "Attempts that the region's live agents can run at the same time.")
   public static final String SLOTS = "sealift.slots";

@@ -12,6 +12,7 @@ import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
 import io.sealift.protocol.ReportMessage.AttemptFailed;
 import io.sealift.protocol.ReportMessage.SnapshotsVerified;
+import io.sealift.release.ProgramRelease;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Collections;
@@ -115,7 +116,7 @@ class ForeignTextTest {
                     AGENT,
                     NORTH,
                     TestMessages.STORE,
-                    "1",
+                    ProgramRelease.CURRENT,
                     endpoint,
                     endpoint,
                     Optional.empty(),

@@ -26,7 +26,6 @@ class QuotationTest {
       Set.of(
 
           // Through Quotation.value.
-          "AgentRegistered.softwareVersion",
           "AgentRegistered.sealEngine",
           "AgentRegistered.certificateSha256",
           "StoreStatus.location",

@@ -24,6 +24,7 @@ import io.sealift.protocol.TaskHead;
 import io.sealift.protocol.WrappedKey;
 import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
+import io.sealift.release.ProgramRelease;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -159,7 +160,12 @@ class TicketTest {
     String key = signer.announcement().publicKey();
     var absurd =
         new DirectiveMessage.TicketKey(
-            "c1", key, Instant.parse(at), Optional.empty(), Optional.empty());
+            "c1",
+            key,
+            Instant.parse(at),
+            Optional.empty(),
+            Optional.empty(),
+            ProgramRelease.CURRENT.version());
 
     assertThatIllegalArgumentException()
         .isThrownBy(() -> verifier.trust(absurd, Duration.ZERO))

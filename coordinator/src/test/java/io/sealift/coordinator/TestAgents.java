@@ -12,6 +12,7 @@ import io.sealift.protocol.Quotation;
 import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.StoreStatus;
 import io.sealift.protocol.StrictJson;
+import io.sealift.release.ProgramRelease;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -71,7 +72,7 @@ public final class TestAgents {
         name.agentId(),
         name.region(),
         store.identity(),
-        "0.1.0",
+        ProgramRelease.CURRENT,
         new Endpoint("127.0.0.1", 7001),
         port.endpoint(),
         Optional.empty(),
@@ -109,7 +110,7 @@ public final class TestAgents {
         plain.agentId(),
         region,
         plain.store(),
-        plain.softwareVersion(),
+        ProgramRelease.CURRENT,
         plain.blockEndpoint(),
         plain.controlEndpoint(),
         Optional.empty(),

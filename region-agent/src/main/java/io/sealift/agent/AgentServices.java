@@ -64,6 +64,7 @@ import io.sealift.protocol.ReportMessage.DamageSuspected;
 import io.sealift.protocol.ReportMessage.StoreInventory;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.StoreStatus;
+import io.sealift.release.ProgramRelease;
 import io.sealift.schedule.SteadyClock;
 import io.sealift.telemetry.Telemetry;
 import io.sealift.ticket.TicketVerifier;
@@ -73,7 +74,6 @@ import io.vertx.core.Vertx;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -342,8 +342,7 @@ final class AgentServices implements AutoCloseable {
         settings.agentId(),
         settings.region(),
         admission.identity(),
-        Objects.requireNonNullElse(
-            getClass().getPackage().getImplementationVersion(), "development"),
+        ProgramRelease.CURRENT,
         endpoints.block(),
         endpoints.control(),
         Optional.of(endpoints.own()).filter(own -> !own.equals(endpoints.control())),

@@ -35,6 +35,7 @@ import io.sealift.protocol.StoreStatus;
 import io.sealift.protocol.TaskHead;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.Transfer;
+import io.sealift.release.ProgramRelease;
 import io.sealift.signature.Hashes;
 import io.sealift.ticket.TicketSigner;
 import io.sealift.ticket.TransferTicket;
@@ -393,7 +394,7 @@ final class FakeCoordinator implements AutoCloseable {
         id,
         real.region(),
         real.store(),
-        real.softwareVersion(),
+        ProgramRelease.CURRENT,
         blocks,
         real.controlEndpoint(),
         Optional.empty(),

@@ -16,6 +16,7 @@ import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.StoreStatus;
+import io.sealift.release.ProgramRelease;
 import io.sealift.schedule.SteadyClock;
 import io.sealift.ticket.TicketVerifier;
 import io.sealift.tls.CertificateTrust;
@@ -76,7 +77,7 @@ class GrantCertificateTest {
         CALLER,
         south.region(),
         south.store(),
-        south.softwareVersion(),
+        ProgramRelease.CURRENT,
         south.blockEndpoint(),
         south.controlEndpoint(),
         Optional.empty(),

@@ -18,6 +18,7 @@ import io.sealift.cli.command.backup.BackupTable;
 import io.sealift.cli.command.region.LinkTable;
 import io.sealift.cli.command.region.StoreAndKeys;
 import io.sealift.cli.terminal.ProblemLines;
+import io.sealift.cli.terminal.ProgramLines;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.Amounts;
@@ -47,14 +48,17 @@ public final class StatusCommand extends ClientCommand {
     printout.line("Address   %s  (%s)".formatted(client.endpoint(), clusterSource()));
     ApiClient hurried = client.withTimeout(TIMEOUT);
     SessionJson session = hurried.call(AccountApi.GET_SESSION);
-    List<RegionJson> regions = hurried.call(RegionApi.LIST_REGIONS).regions();
+    RegionApi.RegionsJson cluster = hurried.call(RegionApi.LIST_REGIONS);
+    List<RegionJson> regions = cluster.regions();
     List<Problem> problems = hurried.call(RegionApi.LIST_PROBLEMS).problems();
     Map<String, Object> result = new LinkedHashMap<>();
     result.put("endpoint", client.endpoint());
     result.put("source", clusterSource());
     result.put("problems", problems);
     result.put("regions", regions);
+    result.put("program", cluster.program());
     printout.line("Console   " + consoleAddress());
+    printPrograms(cluster);
     printAccount(session);
     List<LinkJson> links = List.of();
     if (session.scope().isEmpty()) {
@@ -89,6 +93,12 @@ public final class StatusCommand extends ClientCommand {
     }
     problems.forEach(problem -> print(problem));
     exitWith(problems.stream().anyMatch(Problem::needsPerson) ? ExitCode.FAILED : ExitCode.DONE);
+  }
+
+  private void printPrograms(RegionApi.RegionsJson cluster) {
+    ProgramLines programs = new ProgramLines();
+    cluster.regions().forEach(site -> programs.add(site.region().value(), site.program()));
+    programs.ofSites(cluster.program(), printout.columns()).forEach(printout::line);
   }
 
   private void printAccount(SessionJson session) {

@@ -7,9 +7,10 @@ import io.sealift.api.SitesJson.SiteAgentJson;
 import io.sealift.api.SitesJson.SiteJson;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
+import io.sealift.client.ClientFile;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.SavedContexts;
-import io.sealift.file.AtomicFile;
+import io.sealift.client.UpgradeNeededException;
 import io.sealift.file.Directories;
 import io.sealift.model.RegionId;
 import java.io.IOException;
@@ -113,6 +114,13 @@ public final class SavedSites {
     return known.isPresent();
   }
 
+  /** Fails if this host knows nothing only because its file needs a newer release. */
+  void requireUsable() throws UpgradeNeededException {
+    if (file.isPresent()) {
+      var unused = new ClientFile<>(file.get(), Known.class).find();
+    }
+  }
+
   private static String fileName(String text) {
     return text.replaceAll("[^A-Za-z0-9.-]+", "_");
   }
@@ -138,7 +146,7 @@ public final class SavedSites {
     try {
       if (file.isPresent()) {
         Directories.createPrivate(Directories.of(file.get()));
-        AtomicFile.writePrivate(file.get(), ApiJson.pretty(merged));
+        new ClientFile<>(file.get(), Known.class).write(merged);
         isWritten = true;
       }
     } catch (IOException e) {

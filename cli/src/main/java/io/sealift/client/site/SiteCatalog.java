@@ -9,11 +9,14 @@ import io.sealift.api.VersionJson;
 import io.sealift.client.ApiJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
+import io.sealift.client.UpgradeNeededException;
 import io.sealift.client.site.SavedSites.SavedSite;
 import io.sealift.digest.ImageDigest;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
+import io.sealift.release.LaterPrefix;
+import io.sealift.release.NewerReleaseException;
 import io.sealift.ticket.TextVerifier;
 import io.sealift.view.HostApi;
 import io.sealift.view.SignedImage;
@@ -47,8 +50,7 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
       if (!signed.isSignedBy(coordinators)) {
         throw new ForgedImageException(site.region());
       }
-      SiteImage entry =
-          ApiJson.decode(signed.text().getBytes(StandardCharsets.UTF_8), SiteImage.class);
+      SiteImage entry = decode(signed, site.region());
       if (!entry.image().region().equals(site.region())) {
         throw new ForgedImageException(site.region());
       }
@@ -56,6 +58,15 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
     }
     images.sort(Comparator.comparing((SiteImage entry) -> entry.image().createdAt()).reversed());
     return new SiteCatalog(site.region(), account, images);
+  }
+
+  /** An entry is never left out, because an older version could then pass as the latest. */
+  private static SiteImage decode(SignedImage signed, RegionId region) throws IOException {
+    try {
+      return ApiJson.decode(signed.text().getBytes(StandardCharsets.UTF_8), SiteImage.class);
+    } catch (NewerReleaseException e) {
+      throw UpgradeNeededException.toRead("an image in region " + region, e);
+    }
   }
 
   /** Returns the images that {@link #find} needs for this text. */
@@ -136,6 +147,14 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
   }
 
   private RestFailure missing(String text) {
+    Optional<NewerReleaseException> newer =
+        ImageName.parse(text)
+            .flatMap(ImageName::digest)
+            .flatMap(digest -> LaterPrefix.of(digest, ImageDigest.PREFIX));
+    if (newer.isPresent()) {
+      return RestFailure.of(
+          Refusal.of(Reason.INVALID, "", "this digest " + newer.get().getMessage()));
+    }
     return RestFailure.of(
         Refusal.of(
             Reason.NOT_FOUND,

@@ -92,6 +92,7 @@ public final class Sites {
       try {
         var unused = atOffice(saved::refresh);
       } catch (NoCoordinatorException e) {
+        saved.requireUsable();
         if (!saved.borrow()) {
           throw e;
         }

@@ -9,6 +9,8 @@ import io.sealift.file.Directories;
 import io.sealift.publisher.ImageStatement;
 import io.sealift.publisher.PublisherKey;
 import io.sealift.publisher.PublisherSignature;
+import io.sealift.release.LaterPrefix;
+import io.sealift.release.NewerReleaseException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -93,6 +95,13 @@ public record TrustFile(Path path, List<PublisherKey> keys) {
         keys.stream().filter(key -> signers.contains(key.fingerprint())).findFirst();
     if (trusted.isPresent()) {
       return trusted.get().name().orElse(trusted.get().fingerprint());
+    }
+    List<NewerReleaseException> later =
+        given.stream().flatMap(each -> LaterPrefix.of(each.text(), "sealift/1/").stream()).toList();
+    if (!later.isEmpty() && signers.size() + later.size() == given.size()) {
+      throw new UntrustedImageException(
+          "--trust: cannot check %s, because its signature %s"
+              .formatted(version, later.get(0).getMessage()));
     }
     String found =
         signers.size() < given.size()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.client.ApiJson;
+import io.sealift.client.HttpCall;
 import io.sealift.http.BlockConnection;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
@@ -100,11 +101,15 @@ class AgentClientTest {
             .put("transferId", "t1");
 
     Way proved = Dialer.of(new Endpoint("127.0.0.1", 1)).ways().get(0);
-    assertThat(client.ready(ApiJson.encode(answer), proved).endpoint())
+    assertThat(client.ready(received(answer), proved).endpoint())
         .isEqualTo(new Endpoint("127.0.0.1", 2375));
     assertThatThrownBy(
-            () -> client.ready(ApiJson.encode(answer.put("transferId", "x\r\n\r\nPOST /")), proved))
+            () -> client.ready(received(answer.put("transferId", "x\r\n\r\nPOST /")), proved))
         .isInstanceOf(IOException.class)
         .hasMessage("the agent's answer is malformed");
+  }
+
+  private static HttpCall.Answer received(Object body) throws IOException {
+    return new HttpCall.Answer(200, ApiJson.encode(body), "");
   }
 }

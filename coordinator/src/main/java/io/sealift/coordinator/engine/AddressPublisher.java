@@ -150,7 +150,7 @@ final class AddressPublisher implements RecordHandler {
         agent.agentId(),
         agent.region(),
         agent.store(),
-        "",
+        agent.program(),
         agent.blockEndpoint(),
         agent.controlEndpoint(),
         Optional.empty(),

@@ -6,16 +6,19 @@ import io.sealift.api.KeyProtectionJson.UnprotectedImage;
 import io.sealift.api.LinkJson;
 import io.sealift.api.LinkJson.LinkState;
 import io.sealift.api.Open;
+import io.sealift.api.ProgramJson;
 import io.sealift.api.ScrubJson;
 import io.sealift.api.StoreJson;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.Hubs;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.index.ProtectionIndex;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.AgentRegistry;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.LinkProbe;
 import io.sealift.protocol.Quotation;
@@ -37,7 +40,7 @@ public final class RegionViews {
     return new AgentJson(
         agent.agentId(),
         agent.region(),
-        Quotation.value(agent.softwareVersion()),
+        ProgramJson.of(agent.program()),
         Open.of(agent.blockEndpoint()),
         Open.of(agent.controlEndpoint()),
         Quotation.value(agent.certificateSha256()),
@@ -49,6 +52,21 @@ public final class RegionViews {
         agent.sealBytesPerSecond(),
         agent.at(),
         alive);
+  }
+
+  /** Returns the oldest release of a region's running agents, or else the last known one. */
+  public static Optional<ProgramJson> program(
+      ClusterState state, LiveAgents agents, RegionId region, Instant now) {
+    return agents.aliveIn(region, now).stream()
+        .map(AgentRegistered::program)
+        .reduce((one, other) -> one.version().isNewerThan(other.version()) ? other : one)
+        .or(() -> RegionAbsence.of(state, region).flatMap(RegionAbsence::program))
+        .or(
+            () ->
+                agents.of(region).stream()
+                    .max(Comparator.comparing(AgentRegistry.Heard::at))
+                    .map(heard -> heard.agent().program()))
+        .map(ProgramJson::of);
   }
 
   /** Combines the reports of a region's running agents. Empty without agents. */

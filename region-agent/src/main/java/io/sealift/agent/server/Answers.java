@@ -14,6 +14,7 @@ import io.sealift.model.TraceParent;
 import io.sealift.protocol.CodedRefusal;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.StrictJson;
+import io.sealift.release.ReleaseHeader;
 import io.sealift.telemetry.TraceScope;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -68,6 +69,14 @@ final class Answers {
   void refuse(HttpRefusalException refusal) {
     TraceScope.run(trace, () -> log(refusal));
     end(refusal.status(), "text/plain; charset=utf-8", refusal.line());
+  }
+
+  /** A newer client must not take a path that this release lacks for a missing image. */
+  void refuseUnknownPath() {
+    ReleaseHeader.advice("this site", request.getHeader(ReleaseHeader.NAME))
+        .ifPresentOrElse(
+            advice -> fail(RefusedException.invalid("", "the path is unknown" + advice)),
+            () -> refuse(new HttpRefusalException(404, "no such resource")));
   }
 
   private void log(HttpRefusalException refusal) {

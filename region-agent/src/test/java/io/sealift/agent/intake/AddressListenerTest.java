@@ -15,6 +15,7 @@ import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.StoreStatus;
+import io.sealift.release.ProgramRelease;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -34,7 +35,7 @@ class AddressListenerTest {
           new AgentId("north-1"),
           NORTH,
           new StoreIdentity(new StoreId("st-1"), Optional.empty()),
-          "",
+          ProgramRelease.CURRENT,
           new Endpoint("north", 1),
           new Endpoint("north", 2),
           Optional.empty(),

@@ -15,6 +15,7 @@ import io.sealift.protocol.LinkProbe;
 import io.sealift.protocol.Quotation;
 import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.StoreStatus;
+import io.sealift.release.ProgramRelease;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +41,7 @@ class LinkProbesTest {
             new AgentId("agent-" + number),
             region,
             new StoreIdentity(new StoreId("st-1"), Optional.empty()),
-            "1",
+            ProgramRelease.CURRENT,
             endpoint,
             endpoint,
             Optional.empty(),

@@ -22,6 +22,7 @@ import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.SegmentFileName;
 import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.StoreStatus;
+import io.sealift.release.ProgramRelease;
 import io.sealift.schedule.SteadyClock;
 import io.sealift.telemetry.MetricNames;
 import io.sealift.ticket.TicketSigner;
@@ -119,7 +120,7 @@ final class TransferFixture implements AutoCloseable {
         new AgentId(agentId),
         region,
         new StoreIdentity(new StoreId("st-1"), Optional.empty()),
-        "test",
+        ProgramRelease.CURRENT,
         at,
         at,
         Optional.empty(),

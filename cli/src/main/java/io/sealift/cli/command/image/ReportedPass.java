@@ -18,6 +18,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.Notes;
 import io.sealift.client.trust.UntrustedImageException;
 import io.sealift.protocol.ForeignText;
+import io.sealift.release.ProgramRelease;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -123,7 +124,8 @@ record ReportedPass(
             entry.id(),
             FollowTimers.has(entry),
             pass.version(),
-            error);
+            error,
+            Optional.of(ProgramRelease.CURRENT));
     LastPass.after(
             last, report, Instant.now(), wanted, error.isPresent() || pass.wasRefused(), byTimer)
         .saveAndReport(cache.directory(), region.sites(), notes);

@@ -11,6 +11,7 @@ import io.sealift.api.VersionJson;
 import io.sealift.api.VersionJson.VersionCopy;
 import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.terminal.ProgramLines;
 import io.sealift.cli.terminal.ProgramName;
 import io.sealift.cli.terminal.TerminalTable;
 import io.sealift.cli.terminal.TerminalWidth;
@@ -87,7 +88,7 @@ final class NameTable {
     List<String> notes = new ArrayList<>();
     names.forEach(named -> rule(named).ifPresent(notes::add));
     names.forEach(named -> addBehind(named, notes));
-    names.forEach(named -> addHosts(named, notes, now));
+    names.forEach(named -> addHosts(named, notes, now, columns));
     names.forEach(named -> addShares(named, notes));
     rows.forEach(row -> addReasons(row, notes, printout.program(), now));
     if (!notes.isEmpty()) {
@@ -197,7 +198,7 @@ final class NameTable {
   }
 
   /** Counts the hosts with the latest version, and names each other one. */
-  private void addHosts(NameJson named, List<String> notes, Instant now) {
+  private void addHosts(NameJson named, List<String> notes, Instant now, int columns) {
     List<FollowerJson> hosts =
         named.hosts().orElse(List.of()).stream()
             .filter(host -> region.map(host.region().value()::equals).orElse(true))
@@ -232,6 +233,9 @@ final class NameTable {
                 .formatted(host.host(), host.region(), host.entry(), has, why(host, now)));
       }
     }
+    ProgramLines programs = new ProgramLines();
+    hosts.forEach(host -> programs.add(host.host() + " in " + host.region(), host.program()));
+    notes.addAll(programs.ofHosts(columns));
   }
 
   private static String why(FollowerJson host, Instant now) {

@@ -1,8 +1,11 @@
 package io.sealift.cli.command.vm;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.ImageJson;
+import io.sealift.client.ApiJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
+import io.sealift.client.UpgradeNeededException;
 import io.sealift.client.layout.Qcow2Layout;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.site.Sites;
@@ -13,6 +16,9 @@ import io.sealift.file.Directories;
 import io.sealift.model.ImageId;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.PeerJson;
+import io.sealift.protocol.StrictJson;
+import io.sealift.release.NewerReleaseException;
 import io.sealift.view.HostApi;
 import io.sealift.view.HostApi.DiskKey;
 import java.io.IOException;
@@ -22,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -70,6 +77,10 @@ record VmDiskFile(Path path, KeyFile content) {
               .formatted(file),
           e);
     } catch (MessageFormatException e) {
+      Optional<NewerReleaseException> newer = NewerReleaseException.in(e);
+      if (newer.isPresent()) {
+        throw UpgradeNeededException.toRead(file, newer.get());
+      }
       throw CommandFailure.refused(
           "%s is not the key file of a disk: %s".formatted(file, e.getMessage()), e);
     }
@@ -85,16 +96,19 @@ record VmDiskFile(Path path, KeyFile content) {
 
   /** Replaces the key file in one step, so that it names another copy of the image. */
   VmDiskFile moveTo(ImageJson image) throws IOException {
-    KeyFile moved =
-        new KeyFile(
-            content.diskId(),
+    Map<String, Object> changed =
+        Map.of(
+            "imageId",
             image.imageId(),
+            "image",
             ImageNames.version(image),
-            image.region().value(),
-            content.digest(),
-            content.wrapped());
-    AtomicFile.writePrivate(keyFileOf(path), CODEC.encode(moved));
-    return new VmDiskFile(path, moved);
+            "region",
+            image.region());
+    // Keeps the fields of a newer release, which may be needed to open the disk.
+    JsonNode old = StrictJson.mapper().readTree(Files.readAllBytes(keyFileOf(path)));
+    byte[] moved = ApiJson.encode(ApiJson.merged(old, changed));
+    AtomicFile.writePrivate(keyFileOf(path), moved);
+    return new VmDiskFile(path, PeerJson.read(moved, KeyFile.class));
   }
 
   /** The same path for all ways to name the disk's directory. */

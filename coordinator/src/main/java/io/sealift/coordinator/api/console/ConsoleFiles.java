@@ -75,6 +75,7 @@ final class ConsoleFiles {
           "parts/menu.js",
           "parts/polled.js",
           "parts/problems.js",
+          "parts/program.js",
           "parts/table.js",
           "parts/watched.js",
           "regions/add.js",

@@ -18,6 +18,7 @@ import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.StoreStatus;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.WrappedKey;
+import io.sealift.release.ProgramRelease;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -33,7 +34,7 @@ final class InstantAgents {
         agent,
         region,
         new StoreIdentity(new StoreId(StoreId.PREFIX + "bench"), Optional.empty()),
-        "0.1.0",
+        ProgramRelease.CURRENT,
         new Endpoint("127.0.0.1", 7001),
         new Endpoint("127.0.0.1", 7002),
         Optional.empty(),

@@ -25,6 +25,7 @@ import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.SourceSnapshot;
 import io.sealift.protocol.StoreStatus;
 import io.sealift.protocol.TaskMessage;
+import io.sealift.release.ProgramRelease;
 import io.sealift.telemetry.Traces;
 import io.sealift.ticket.TicketVerifier;
 import io.sealift.tls.TlsCertificate;
@@ -75,7 +76,7 @@ final class HostileSite implements AutoCloseable {
               ID,
               region,
               source.store(),
-              "1",
+              ProgramRelease.CURRENT,
               source.blockEndpoint(),
               source.controlEndpoint(),
               Optional.empty(),

@@ -17,6 +17,7 @@ import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.KeyProtection;
 import io.sealift.protocol.StoreIdentity;
 import io.sealift.protocol.StoreStatus;
+import io.sealift.release.ProgramRelease;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.process.JoinedSites;
 import java.nio.file.Path;
@@ -101,7 +102,7 @@ class RecordFloodIT {
                 new AgentId("thief"),
                 SHOP,
                 new StoreIdentity(new StoreId("st-1"), Optional.empty()),
-                "1",
+                ProgramRelease.CURRENT,
                 nowhere,
                 nowhere,
                 Optional.empty(),
