@@ -262,7 +262,7 @@ record ReportDecider(DecisionContext context) implements Decider {
       changes().put(task.parked(engineTime()));
       return;
     }
-    if (code == FailureCode.NO_TICKET) {
+    if (code == FailureCode.NO_TICKET || code == FailureCode.NO_AGENT) {
       waits().handedBack(task, code, report.reason().by(report.region()));
       return;
     }
