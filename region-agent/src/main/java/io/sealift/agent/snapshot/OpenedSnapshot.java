@@ -1,12 +1,12 @@
 package io.sealift.agent.snapshot;
 
+import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.EnvelopeException;
+import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.UnverifiedManifest;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.KeyWrapper;
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.envelope.DataKey;
-import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.store.StoreException;
 import io.sealift.digest.DiskDigest;
 import io.sealift.disk.DiskHashes;
@@ -39,7 +39,7 @@ public record OpenedSnapshot(Manifest manifest, DiskHashes hashes, DataKey dataK
     }
   }
 
-/** Refuses a snapshot with other bytes than the journal names, and closes it then. */
+  /** Refuses a snapshot with other bytes than the journal names, and closes it then. */
   OpenedSnapshot require(DiskDigest digest) throws StoreException {
     if (!hashes.digest().equals(digest)) {
       close();

@@ -110,7 +110,6 @@ class ArchitectureTest {
   void onlyRareDecisionsVisitAllEntitiesOfAKind() {
     Set<String> scans =
         Set.of("ClusterState.all", "ClusterState.entities", "WorkIndex.openTargets");
-
     assertThat(
             ALL.stream()
                 .filter(
@@ -148,7 +147,14 @@ class ArchitectureTest {
                 .filter(type -> !type.getPackageName().startsWith("io.sealift.benchmark"))
                 .map(JavaClass::getSimpleName))
         .containsOnly(
-            "StrictJson PeerJson JsonBody JsonMessageCodec ManifestCodec KeyFilter RpcParameters SealedBackup".split(" ", -1)); // Reads only what the agent has encrypted.
+            "StrictJson",
+            "JsonBody", // This one and the next two require an object first.
+            "JsonMessageCodec",
+            "ManifestCodec",
+            "KeyFilter", // This one and the next ones check for null.
+            "RpcParameters",
+            "PeerJson",
+            "SealedBackup");
   }
 
   @Test
