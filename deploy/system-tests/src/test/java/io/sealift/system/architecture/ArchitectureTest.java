@@ -446,8 +446,7 @@ class ArchitectureTest {
             .matching("io.sealift.(**)")
             .should()
             .beFreeOfCycles()
-            // The indexes are a part of the state. They have a folder of their own only for
-            // readers.
+            // The indexes are a part of the state. Their own folder is only for readers.
             .ignoreDependency(
                 resideInAPackage("io.sealift.coordinator.state"),
                 resideInAPackage("io.sealift.coordinator.state.index")));
