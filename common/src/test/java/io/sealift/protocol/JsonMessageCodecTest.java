@@ -1,10 +1,10 @@
 package io.sealift.protocol;
 
-import io.sealift.release.ProgramRelease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.sealift.release.ProgramRelease;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,8 @@ class JsonMessageCodecTest {
     byte[] unknown = "{\"version\":1,\"tags\":{},\"x\":1}".getBytes(StandardCharsets.UTF_8);
 
     assertThat(own.decode(twice).tags()).containsEntry("a", 2);
-    assertThatThrownBy(() -> own.decode(unknown)).hasMessage("needs a newer Sealift than " + ProgramRelease.CURRENT.version());
+    assertThatThrownBy(() -> own.decode(unknown))
+        .hasMessage("needs a newer Sealift than " + ProgramRelease.CURRENT.version());
     assertThatThrownBy(() -> JsonMessageCodec.of(Tagged.class).decode(twice))
         .isInstanceOf(MessageFormatException.class);
   }

@@ -1,7 +1,5 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.protocol.AgentMessage;
-import io.sealift.protocol.StrictJson;
 import io.sealift.api.Reason;
 import io.sealift.api.Refusal;
 import io.sealift.coordinator.decision.batch.Changes;
@@ -11,10 +9,12 @@ import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
+import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.Quotation;
 import io.sealift.protocol.ReportMessage;
+import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.TaskHead;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -26,7 +26,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 final class NewerMessages {
   private record AnyCommand(String commandId, AccountId account) {}
 
-  private record AnyReport(String type, AgentId agentId, Optional<TaskHead> head, Optional<AttemptId> attempt) {}
+  private record AnyReport(
+      String type, AgentId agentId, Optional<TaskHead> head, Optional<AttemptId> attempt) {}
 
   private NewerMessages() {}
 
@@ -50,10 +51,12 @@ final class NewerMessages {
       throws MessageFormatException {
     Quotation reason = new Quotation("for this report, the head office " + needs(problem));
     AnyReport report = JsonMessageCodec.outline(record.value(), AnyReport.class);
-    Class<?> otherFamily = record.topic().startsWith(Topics.ALL_AGENTS) ? ReportMessage.class : AgentMessage.class;
-if (StrictJson.typesOf(otherFamily).map(StrictJson::nameOf).anyMatch(report.type()::equals)) {
-throw new MessageFormatException("type: belongs to another topic"); }
-if (report.head().isEmpty() || report.attempt().isEmpty()) {
+    Class<?> otherFamily =
+        record.topic().startsWith(Topics.ALL_AGENTS) ? ReportMessage.class : AgentMessage.class;
+    if (StrictJson.typesOf(otherFamily).map(StrictJson::nameOf).anyMatch(report.type()::equals)) {
+      throw new MessageFormatException("type: belongs to another topic");
+    }
+    if (report.head().isEmpty() || report.attempt().isEmpty()) {
       return Optional.empty();
     }
     if (!report.head().get().region().equals(Topics.regionOf(record.topic()))) {
