@@ -270,7 +270,12 @@ class TicketTest {
     KeyPair keys = Ed25519.newKeyPair();
     verifier.trust(
         new DirectiveMessage.TicketKey(
-            "c2", Ed25519.encode(keys.getPublic()), NOW, Optional.empty(), Optional.empty()),
+            "c2",
+            Ed25519.encode(keys.getPublic()),
+            NOW,
+            Optional.empty(),
+            Optional.empty(),
+            ProgramRelease.CURRENT.version()),
         Duration.ZERO);
     Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
     ObjectNode ticket = StrictJson.mapper().valueToTree(PULL);

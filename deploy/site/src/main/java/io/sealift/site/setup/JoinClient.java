@@ -13,7 +13,7 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ApiPath;
 import io.sealift.client.PinnedCluster;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.PeerJson;
 import io.sealift.tls.ClusterSockets;
 import io.sealift.tls.Pem;
 import io.sealift.tls.TlsCertificate;
@@ -146,7 +146,7 @@ record JoinClient(
                                 joined.region(),
                                 "--recovery-key",
                                 "KEYFILE")));
-    return StrictJson.read(
+    return PeerJson.read(
         SealedBackup.decode("the region's key ring", file)
             .content(lineKey, lineKey.publicHalf().headOffice()),
         BackupContents.class);

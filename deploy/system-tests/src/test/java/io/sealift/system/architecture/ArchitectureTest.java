@@ -54,34 +54,10 @@ class ArchitectureTest {
     "io.sealift.client.layout.."
   };
 
-  private static final String[] COMMON = {
-    "io.sealift.api..",
-    "io.sealift.audit..",
-    "io.sealift.authority..",
-    "io.sealift.backup..",
-    "io.sealift.cipher..",
-    "io.sealift.config..",
-    "io.sealift.connection..",
-    "io.sealift.model..",
-    "io.sealift.delta..",
-    "io.sealift.digest..",
-    "io.sealift.disk..",
-    "io.sealift.doctor..",
-    "io.sealift.file..",
-    "io.sealift.http..",
-    "io.sealift.kafka..",
-    "io.sealift.network..",
-    "io.sealift.patch..",
-    "io.sealift.protocol..",
-    "io.sealift.publisher..",
-    "io.sealift.release..",
-    "io.sealift.schedule..",
-    "io.sealift.signature..",
-    "io.sealift.telemetry..",
-    "io.sealift.ticket..",
-    "io.sealift.tls..",
-    "io.sealift.view.."
-  };
+  private static final String[] COMMON =
+      Stream.of(Path.of("../../common/src/main/java/io/sealift").toFile().list())
+          .map("io.sealift.%s.."::formatted)
+          .toArray(String[]::new);
 
   private static final String[] TALK_TO_KAFKA = {
     "io.sealift.kafka..",
