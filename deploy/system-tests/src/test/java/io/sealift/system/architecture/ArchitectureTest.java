@@ -467,7 +467,7 @@ class ArchitectureTest {
             .doNotHaveSimpleName("BillOfMaterials")
             .and()
             // The last two write the options of qemu-img, and read nothing.
-            .haveNameNotMatching(".*\\.(ApiJson|Originals|QemuImg|VmDiskWriter)")
+            .haveNameNotMatching(".*\\.(ApiJson|ClientFile|Originals|QemuImg|VmDiskWriter)")
             .should()
             .dependOnClassesThat()
             .areAssignableTo(JsonNode.class));
