@@ -29,6 +29,7 @@ jobs:
           - WrongClockIT
           - LastingHarmIT
           - CloneIT
+          - KeptClusterIT
           - MachineChangesIT
           - LargeBaseIT
           - LongLinkIT
