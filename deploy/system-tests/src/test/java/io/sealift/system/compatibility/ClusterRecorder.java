@@ -1,5 +1,10 @@
 package io.sealift.system.compatibility;
 
+import static io.sealift.system.compatibility.KeptCluster.ADMINISTRATOR;
+import static io.sealift.system.compatibility.KeptCluster.HOST;
+import static io.sealift.system.compatibility.KeptCluster.RECORDED_AT;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.site.broker.FreePort;
 import io.sealift.system.fault.WallClocks;
@@ -9,14 +14,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import static io.sealift.system.compatibility.KeptCluster.ADMINISTRATOR;
-import static io.sealift.system.compatibility.KeptCluster.HOST;
-import static io.sealift.system.compatibility.KeptCluster.RECORDED_AT;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Sets a cluster up, uses it and stops it. It is a program, so that it can have a wrong clock. */
 public final class ClusterRecorder {
-  /** No site joins before 2026. The certificates last 30 days, so they have expired in each test. */
+  /**
+   * No site joins before 2026. The certificates last 30 days, so they have expired in each test.
+   */
   private static final Instant PAST = Instant.parse("2026-01-02T00:00:00Z");
 
   private ClusterRecorder() {}
@@ -30,10 +33,23 @@ public final class ClusterRecorder {
       Shell.run(
           clocks.environment("all"),
           Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-          "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
+          "-XX:TieredStopAtLevel=1",
+          "-cp",
+          System.getProperty("java.class.path"),
           ClusterRecorder.class.getName());
       // The kernel has dated the files with the true clock.
-Shell.run("tar", "--mtime=" + PAST.plus(Duration.ofHours(1)), "--owner=0", "--group=0", "--numeric-owner", "--sort=name", "-czf", archive.toString(), "-C", root, ".");
+      Shell.run(
+          "tar",
+          "--mtime=" + PAST.plus(Duration.ofHours(1)),
+          "--owner=0",
+          "--group=0",
+          "--numeric-owner",
+          "--sort=name",
+          "-czf",
+          archive.toString(),
+          "-C",
+          root,
+          ".");
     } finally {
       Shell.run("rm", "-rf", root);
     }
@@ -44,11 +60,14 @@ Shell.run("tar", "--mtime=" + PAST.plus(Duration.ofHours(1)), "--owner=0", "--gr
       setUp(cluster);
       publish(cluster);
       cluster.run(HOST, "disk create web:2 --region south --output ./vm.qcow2");
-      Files.writeString(cluster.file("vm.passphrase"), cluster.run(HOST, "disk key ./vm.qcow2").required("passphrase").asText());
+      Files.writeString(
+          cluster.file("vm.passphrase"),
+          cluster.run(HOST, "disk key ./vm.qcow2").required("passphrase").asText());
       // The rest is large, and only QEMU reads it.
       Shell.run("truncate", "--size=4096", cluster.file("vm.qcow2").toString());
       JsonNode backup = cluster.await(ADMINISTRATOR, "backup create");
-      Files.copy(Path.of(backup.requiredAt("/machines/0/file").asText()), cluster.file("north.backup"));
+      Files.copy(
+          Path.of(backup.requiredAt("/machines/0/file").asText()), cluster.file("north.backup"));
       cluster.stop();
     }
   }
@@ -57,8 +76,11 @@ Shell.run("tar", "--mtime=" + PAST.plus(Duration.ofHours(1)), "--owner=0", "--gr
     String init =
         "server init --host 127.0.0.1 --region north --dir ./north"
             + " --set authority.certificate-lifetime=30d --set coordinator.metrics-port=0"
-            + " --set coordinator.port=%d --set broker.port=%d".formatted(FreePort.any(), FreePort.any());
-    Files.writeString(cluster.file("recovery.key"), cluster.run(ADMINISTRATOR, init + agentOptions()).required("recoveryKey").asText());
+            + " --set coordinator.port=%d --set broker.port=%d"
+                .formatted(FreePort.any(), FreePort.any());
+    Files.writeString(
+        cluster.file("recovery.key"),
+        cluster.run(ADMINISTRATOR, init + agentOptions()).required("recoveryKey").asText());
     cluster.startHeadOffice();
     cluster.joinBranch(agentOptions());
     cluster.launchBranch();
@@ -67,7 +89,8 @@ Shell.run("tar", "--mtime=" + PAST.plus(Duration.ofHours(1)), "--owner=0", "--gr
   /** An agent on the loopback address announces no other address of this machine. */
   private static String agentOptions() throws IOException {
     return " --set agent.bind-host=127.0.0.1 --set agent.management-port=0"
-        + " --set agent.block-port=%d --set agent.control-port=%d".formatted(FreePort.any(), FreePort.any());
+        + " --set agent.block-port=%d --set agent.control-port=%d"
+            .formatted(FreePort.any(), FreePort.any());
   }
 
   private static void publish(KeptCluster cluster) throws IOException {
@@ -76,8 +99,11 @@ Shell.run("tar", "--mtime=" + PAST.plus(Duration.ofHours(1)), "--owner=0", "--gr
     for (int version = 1; version <= 2; version++) {
       cluster.writeDisk(version);
       String disk = "./web-%d.raw".formatted(version);
-      cluster.run(ADMINISTRATOR, "image import " + disk + " --name web --region north --sign ./publisher");
-      Files.writeString(cluster.file("web-%d.digest".formatted(version)), cluster.run(HOST, "image digest " + disk).required("digest").asText());
+      cluster.run(
+          ADMINISTRATOR, "image import " + disk + " --name web --region north --sign ./publisher");
+      Files.writeString(
+          cluster.file("web-%d.digest".formatted(version)),
+          cluster.run(HOST, "image digest " + disk).required("digest").asText());
       if (version == 1) {
         cluster.await(ADMINISTRATOR, "key create prod --region south");
         cluster.await(ADMINISTRATOR, "image replicate web --to south=prod --keep 5");

@@ -1,10 +1,10 @@
 package io.sealift.system.compatibility;
 
-import io.sealift.protocol.StrictJson;
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import io.sealift.protocol.StrictJson;
+import java.util.stream.Stream;
 
 /** Describes the JSON of Java types by the paths of its fields, so that classes may be renamed. */
 enum JsonShapes {
@@ -28,7 +28,8 @@ enum JsonShapes {
       return describe(surface, part, type.getContentType()) + (type.isMapLikeType() ? "{}" : "[]");
     }
     if (raw.isEnum()) {
-      Stream.of(raw.getEnumConstants()).forEach(constant -> surface.add(part, StrictJson.text(constant).replace(' ', '_')));
+      Stream.of(raw.getEnumConstants())
+          .forEach(constant -> surface.add(part, StrictJson.text(constant).replace(' ', '_')));
       return "text";
     }
     if (raw.isPrimitive() || raw == Boolean.class || Number.class.isAssignableFrom(raw)) {
@@ -42,7 +43,8 @@ enum JsonShapes {
       return describe(surface, part, bean.findJsonValueAccessor().getType());
     }
     if (raw.isSealed()) {
-      StrictJson.typesOf(raw).forEach(each -> describe(surface, part + "/" + StrictJson.nameOf(each), each));
+      StrictJson.typesOf(raw)
+          .forEach(each -> describe(surface, part + "/" + StrictJson.nameOf(each), each));
     }
     surface.add(part);
     for (BeanPropertyDefinition field : bean.findProperties()) {

@@ -1,6 +1,7 @@
 package io.sealift.system.compatibility;
 
-import java.util.function.UnaryOperator;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.site.broker.FreePort;
 import io.sealift.system.cluster.FileTree;
@@ -18,11 +19,11 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.regex.Pattern;
 
 /** A head office, a branch and their users in one directory. Confined to the test's thread. */
 final class KeptCluster implements AutoCloseable {
@@ -30,6 +31,7 @@ final class KeptCluster implements AutoCloseable {
   static final Path RECORDED_AT = Path.of("/tmp/sealift-recording");
 
   static final String ADMINISTRATOR = "administrator";
+
   /** The user at the branch, with the login that {@code join} has saved. */
   static final String HOST = "host";
 
@@ -50,7 +52,9 @@ final class KeptCluster implements AutoCloseable {
     Shell.run("tar", "-xpzf", recording.cluster().toString(), "-C", root.toString());
     List<Path> files =
         FileTree.files(root)
-            .filter(file -> root.relativize(file).toString().matches("\\w+/[\\w-]+\\.properties|logins/.*"))
+            .filter(
+                file ->
+                    root.relativize(file).toString().matches("\\w+/[\\w-]+\\.properties|logins/.*"))
             .toList();
     Map<String, String> ports = new HashMap<>();
     for (Path file : files) {
@@ -58,12 +62,17 @@ final class KeptCluster implements AutoCloseable {
         ports.put(port.group(1), Integer.toString(FreePort.any()));
       }
     }
-    UnaryOperator<String> moved = text -> NUMBER.matcher(text).replaceAll(number -> ports.getOrDefault(number.group(), number.group())).replace(RECORDED_AT.toString(), root.toString());
-for (Path file : files) {
-Files.writeString(file, moved.apply(Files.readString(file)));
-// A host names its file of sites after the head office's address.
-Files.move(file, file.resolveSibling(moved.apply(String.valueOf(file.getFileName()))));
-}
+    UnaryOperator<String> moved =
+        text ->
+            NUMBER
+                .matcher(text)
+                .replaceAll(number -> ports.getOrDefault(number.group(), number.group()))
+                .replace(RECORDED_AT.toString(), root.toString());
+    for (Path file : files) {
+      Files.writeString(file, moved.apply(Files.readString(file)));
+      // A host names its file of sites after the head office's address.
+      Files.move(file, file.resolveSibling(moved.apply(String.valueOf(file.getFileName()))));
+    }
     return new KeptCluster(root);
   }
 
@@ -107,21 +116,24 @@ Files.move(file, file.resolveSibling(moved.apply(String.valueOf(file.getFileName
         .forEach(process -> process.awaitLine(SealiftProcess.READY));
   }
 
-  /** Returns at once, because an agent without its head office never says that it is ready. */
+  /** Returns at once. The next command waits for the agent. */
   void launchBranch() {
     launch("south", "region-agent");
   }
 
   private SealiftProcess launch(String machine, String role) {
     String settings = file(machine + "/" + role + ".properties").toString();
-    running.push(SealiftProcess.start(logs, Map.of(), List.of(role, "--json", "--config", settings)));
+    running.push(
+        SealiftProcess.start(logs, Map.of(), List.of(role, "--json", "--config", settings)));
     return running.getFirst();
   }
 
   /** Writes a disk of which a few sectors differ in each version. */
   void writeDisk(int version) throws IOException {
     String text = "Every version has this line.\n".repeat(300) + ("version " + version).repeat(100);
-    Files.write(file("web-%d.raw".formatted(version)), Arrays.copyOf(text.getBytes(StandardCharsets.UTF_8), 16 << 10));
+    Files.write(
+        file("web-%d.raw".formatted(version)),
+        Arrays.copyOf(text.getBytes(StandardCharsets.UTF_8), 16 << 10));
   }
 
   /** Waits until the user can export the version, and compares it with its disk. */

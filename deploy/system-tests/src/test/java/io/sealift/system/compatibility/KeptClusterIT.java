@@ -1,5 +1,9 @@
 package io.sealift.system.compatibility;
 
+import static io.sealift.system.compatibility.KeptCluster.ADMINISTRATOR;
+import static io.sealift.system.compatibility.KeptCluster.HOST;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.sealift.authority.RoleCertificate;
 import io.sealift.tls.Expiry;
 import java.io.IOException;
@@ -10,9 +14,6 @@ import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import static io.sealift.system.compatibility.KeptCluster.ADMINISTRATOR;
-import static io.sealift.system.compatibility.KeptCluster.HOST;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** This build takes over a cluster of a release, with the commands that the guides name. */
 class KeptClusterIT {
@@ -25,10 +26,12 @@ class KeptClusterIT {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void aClusterWithExpiredCertificatesGoesOnWorking(Recording release, @TempDir Path work) throws IOException {
+  void aClusterWithExpiredCertificatesGoesOnWorking(Recording release, @TempDir Path work)
+      throws IOException {
     try (KeptCluster cluster = KeptCluster.unpack(release, work)) {
       for (String holder : List.of("north/tls/broker-1", "south/tls/agent")) {
-        assertThat(Expiry.of(new RoleCertificate(cluster.file(holder)).read())).isBefore(Instant.now());
+        assertThat(Expiry.of(new RoleCertificate(cluster.file(holder)).read()))
+            .isBefore(Instant.now());
       }
       // Without the head office, only the stored view and the saved login can make this work.
       cluster.launchBranch();
@@ -39,7 +42,12 @@ class KeptClusterIT {
       cluster.startHeadOffice();
       assertHeadOfficeServes(cluster);
       assertNextVersionReachesTheBranch(cluster);
-      assertThat(cluster.run(ADMINISTRATOR, "image verify web:1 --region south").required("verified").asBoolean()).isTrue();
+      assertThat(
+              cluster
+                  .run(ADMINISTRATOR, "image verify web:1 --region south")
+                  .required("verified")
+                  .asBoolean())
+          .isTrue();
       cluster.await(ADMINISTRATOR, "backup create");
       cluster.run(ADMINISTRATOR, "backup check --recovery-key ./recovery.key");
     }
@@ -53,15 +61,24 @@ class KeptClusterIT {
       Files.createDirectories(cluster.file("north/tls"));
       // The settings in the backup have the recording's directory and ports, so ours must survive.
       // The authority shows that they belong to the same machine.
-      for (String name : List.of("store", "tls/ca", "kafka.properties", "coordinator.properties", "region-agent.properties")) {
+      for (String name :
+          List.of(
+              "store",
+              "tls/ca",
+              "kafka.properties",
+              "coordinator.properties",
+              "region-agent.properties")) {
         Files.move(dead.resolve(name), cluster.file("north/" + name));
       }
 
-      cluster.run(ADMINISTRATOR, "restore ./north.backup --recovery-key ./recovery.key --dir ./north");
+      cluster.run(
+          ADMINISTRATOR, "restore ./north.backup --recovery-key ./recovery.key --dir ./north");
       cluster.startHeadOffice();
       String url = cluster.run(ADMINISTRATOR, "context list").findValue("endpoint").asText();
       String key = Files.readString(cluster.file("north/coordinator/administrator.env"));
-      cluster.attempt(ADMINISTRATOR, "login " + url + " --ca ./north/tls/coordinator/ca.pem", key).succeeded();
+      cluster
+          .attempt(ADMINISTRATOR, "login " + url + " --ca ./north/tls/coordinator/ca.pem", key)
+          .succeeded();
       cluster.await(ADMINISTRATOR, "confirm-restore --yes");
 
       assertHeadOfficeServes(cluster);
@@ -75,7 +92,8 @@ class KeptClusterIT {
     for (int version = 1; version <= 2; version++) {
       cluster.assertExports(ADMINISTRATOR, version, "--region north" + SIGNED);
       String digest = Files.readString(cluster.file("web-%d.digest".formatted(version)));
-      for (String line : List.of("image digest ./web-" + version + ".raw", "image show -r north web:" + version)) {
+      for (String line :
+          List.of("image digest ./web-" + version + ".raw", "image show -r north web:" + version)) {
         assertThat(cluster.run(ADMINISTRATOR, line).required("digest").asText()).isEqualTo(digest);
       }
     }
@@ -84,7 +102,8 @@ class KeptClusterIT {
   private static void assertBranchServes(KeptCluster cluster) {
     cluster.assertExports(HOST, 1, "--region south" + SIGNED);
     cluster.assertExports(HOST, 2, "--region south" + SIGNED);
-    assertThat(cluster.file("vm.passphrase")).hasContent(cluster.run(HOST, "disk key ./vm.qcow2").required("passphrase").asText());
+    assertThat(cluster.file("vm.passphrase"))
+        .hasContent(cluster.run(HOST, "disk key ./vm.qcow2").required("passphrase").asText());
   }
 
   private static void assertNextVersionReachesTheBranch(KeptCluster cluster) throws IOException {
@@ -93,7 +112,12 @@ class KeptClusterIT {
     cluster.writeDisk(3);
     cluster.await(ADMINISTRATOR, "image import ./web-3.raw --name web --region north");
     cluster.assertExports(HOST, 3, "--region south");
-    assertThat(cluster.run(ADMINISTRATOR, "image show web:3 --region south").required("keyName").asText()).isEqualTo("prod");
+    assertThat(
+            cluster
+                .run(ADMINISTRATOR, "image show web:3 --region south")
+                .required("keyName")
+                .asText())
+        .isEqualTo("prod");
     assertBranchServes(cluster);
   }
 }

@@ -1,5 +1,8 @@
 package io.sealift.system.compatibility;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.sealift.coordinator.state.Entity;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.CopyRequest;
@@ -21,8 +24,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import static org.assertj.core.api.Assertions.assertThat;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Messages of all families, one on each line: the family, and then JSON or base64. */
 final class KeptMessages {
@@ -38,7 +39,8 @@ final class KeptMessages {
           "journal", Entity.class);
 
   private static final Path KAFKA = Path.of("../../common/src/test/resources/golden");
-  private static final Path JOURNAL = Path.of("../../coordinator/src/test/resources/golden/journal");
+  private static final Path JOURNAL =
+      Path.of("../../coordinator/src/test/resources/golden/journal");
 
   private KeptMessages() {}
 
@@ -51,7 +53,8 @@ final class KeptMessages {
       }
     }
     for (String family : PeerSamples.FAMILIES) {
-      PeerSamples.of(family).forEach(sample -> lines.add(family + " " + Base64.getEncoder().encodeToString(sample)));
+      PeerSamples.of(family)
+          .forEach(sample -> lines.add(family + " " + Base64.getEncoder().encodeToString(sample)));
     }
     return List.copyOf(lines);
   }
@@ -60,7 +63,8 @@ final class KeptMessages {
     if (family == Entity.class) {
       return FileTree.files(JOURNAL).toList();
     }
-    Stream<String> types = family.isSealed() ? StrictJson.typesOf(family).map(StrictJson::nameOf) : Stream.of(name);
+    Stream<String> types =
+        family.isSealed() ? StrictJson.typesOf(family).map(StrictJson::nameOf) : Stream.of(name);
     return types.map(type -> KAFKA.resolve(type + ".v1.json")).toList();
   }
 
@@ -71,7 +75,8 @@ final class KeptMessages {
     if (family == null) {
       assertThat(PeerSamples.isAccepted(words[0], Base64.getDecoder().decode(words[1]))).isTrue();
     } else {
-      assertThat(StrictJson.mapper().readTree(passOn(family, words[1]))).isEqualTo(StrictJson.mapper().readTree(words[1]));
+      assertThat(StrictJson.mapper().readTree(passOn(family, words[1])))
+          .isEqualTo(StrictJson.mapper().readTree(words[1]));
     }
   }
 

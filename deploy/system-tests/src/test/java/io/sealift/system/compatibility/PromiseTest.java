@@ -1,5 +1,8 @@
 package io.sealift.system.compatibility;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.sealift.protocol.MessageFormatException;
 import io.sealift.release.ProgramRelease;
 import io.sealift.system.process.Shell;
@@ -11,9 +14,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** If one of these tests fails, change the code, and never the recording. */
 class PromiseTest {
@@ -33,12 +33,9 @@ class PromiseTest {
   @ParameterizedTest
   @MethodSource("releases")
   void everyMessageIsStillRead(Recording release) throws IOException {
-    List<String> lines = Files.readAllLines(release.messages());
-
-    assertThat(lines).isNotEmpty();
-    for (String line : lines) {
-      assertThatCode(() -> KeptMessages.assertReadable(line)).as(line).doesNotThrowAnyException();
-    }
+    assertThat(Files.readAllLines(release.messages()))
+        .isNotEmpty()
+        .allSatisfy(KeptMessages::assertReadable);
   }
 
   @ParameterizedTest
@@ -46,7 +43,14 @@ class PromiseTest {
   void aRecordingIsNeverEdited(Recording release) throws IOException {
     assertThat(release.presentChecksums()).isEqualTo(Files.readAllLines(release.checksums()));
     if (release.isTagged()) {
-      Shell.run("git", "diff", "--exit-code", "--stat", release.tag(), "--", release.directory().toString());
+      Shell.run(
+          "git",
+          "diff",
+          "--exit-code",
+          "--stat",
+          release.tag(),
+          "--",
+          release.directory().toString());
     }
   }
 
@@ -54,7 +58,8 @@ class PromiseTest {
   void aReleaseHasItsRecording() throws IOException {
     String version = ProgramRelease.CURRENT.version().text();
 
-    assertThat(releases()).map(Recording::toString)
+    assertThat(releases())
+        .map(Recording::toString)
         .as("see 'Record a release' in the guide for contributors")
         .contains("0.1.0", version.contains("-") ? "0.1.0" : version);
   }
@@ -76,7 +81,8 @@ class PromiseTest {
           message copy-request =                | now requires requestToken
           """)
   void eachKindOfBreakIsFound(String oldLine, String found) throws Exception {
-    assertThat(ProgramSurface.read().breaksOf(Surface.parse(List.of(oldLine)))).anyMatch(text -> text.endsWith(found));
+    assertThat(ProgramSurface.read().breaksOf(Surface.parse(List.of(oldLine))))
+        .anyMatch(text -> text.endsWith(found));
   }
 
   @Test
@@ -87,8 +93,13 @@ class PromiseTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"view {\"version\":1,\"type\":\"diagnosis-wanted\",\"request\":7,\"lost\":1}", "disk-key e30="})
+  @ValueSource(
+      strings = {
+        "view {\"version\":1,\"type\":\"diagnosis-wanted\",\"request\":7,\"lost\":1}",
+        "disk-key e30="
+      })
   void anUnreadableMessageIsFound(String line) {
-    assertThatThrownBy(() -> KeptMessages.assertReadable(line)).isInstanceOfAny(MessageFormatException.class, AssertionError.class);
+    assertThatThrownBy(() -> KeptMessages.assertReadable(line))
+        .isInstanceOfAny(MessageFormatException.class, AssertionError.class);
   }
 }

@@ -1,5 +1,7 @@
 package io.sealift.system.compatibility;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.sealift.release.ProgramRelease;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,17 +13,19 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Writes the recording of this release, on request. */
 @EnabledIfSystemProperty(named = "sealift.record", matches = "true")
 class RecordReleaseIT {
   private final Recording recording =
-      new Recording(Recording.ALL.resolve(ProgramRelease.CURRENT.version().text().replaceFirst("-.*", "")));
+      new Recording(
+          Recording.ALL.resolve(ProgramRelease.CURRENT.version().text().replaceFirst("-.*", "")));
 
   @BeforeEach
   void refuseAPublishedRelease() throws IOException {
-    assertThat(recording.isTagged()).as("%s is released: raise the version first", recording).isFalse();
+    assertThat(recording.isTagged())
+        .as("%s is released: raise the version first", recording)
+        .isFalse();
     Files.createDirectories(recording.directory());
     for (Path file : List.of(recording.cluster(), recording.interfaces(), recording.messages())) {
       Files.write(file, new byte[0], StandardOpenOption.CREATE);
@@ -34,10 +38,10 @@ class RecordReleaseIT {
   }
 
   @Test
-void messagesAndInterfacesAreRecorded() throws Exception {
-Files.write(recording.messages(), KeptMessages.ofThisBuild());
-Files.write(recording.interfaces(), ProgramSurface.read().lines());
-}
+  void messagesAndInterfacesAreRecorded() throws Exception {
+    Files.write(recording.messages(), KeptMessages.ofThisBuild());
+    Files.write(recording.interfaces(), ProgramSurface.read().lines());
+  }
 
   @AfterEach
   void writeChecksums() throws IOException {

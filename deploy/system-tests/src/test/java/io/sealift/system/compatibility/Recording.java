@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+
 /** The directory with the files that one release has written. */
 record Recording(Path directory) {
   static final Path ALL = Path.of("src/test/resources/releases").toAbsolutePath();

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+
 /** Describes the OpenAPI document. Its names count too, because generated clients contain them. */
 record RestSurface(JsonNode document, Surface surface) {
   void describe() {
@@ -18,11 +19,17 @@ record RestSurface(JsonNode document, Surface surface) {
   private void operation(String part, JsonNode operation) {
     surface.add(part, operation.path("operationId").asText());
     for (JsonNode parameter : operation.path("parameters")) {
-      field(JsonShapes.READ, part, parameter.path("name").asText(), parameter.path("schema"), parameter.path("required").asBoolean());
+      field(
+          JsonShapes.READ,
+          part,
+          parameter.path("name").asText(),
+          parameter.path("schema"),
+          parameter.path("required").asBoolean());
     }
     JsonNode body = operation.path("requestBody");
     for (JsonNode content : body.path("content")) {
-      field(JsonShapes.READ, part, "body", content.path("schema"), body.path("required").asBoolean());
+      field(
+          JsonShapes.READ, part, "body", content.path("schema"), body.path("required").asBoolean());
     }
     for (Map.Entry<String, JsonNode> answer : operation.path("responses").properties()) {
       // An operation may stop failing in some way.
@@ -34,7 +41,8 @@ record RestSurface(JsonNode document, Surface surface) {
     }
   }
 
-  private void field(JsonShapes use, String part, String name, JsonNode schema, boolean isRequired) {
+  private void field(
+      JsonShapes use, String part, String name, JsonNode schema, boolean isRequired) {
     use.addField(surface, part, name, schema(use, part + "." + name, schema), isRequired);
   }
 

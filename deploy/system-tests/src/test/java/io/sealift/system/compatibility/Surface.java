@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+
 /**
  * The parts of Sealift that other programs rely on, each with its features. A feature that begins
  * with {@code !} is a demand on the other program, such as a required option.
@@ -26,7 +27,8 @@ record Surface(Map<String, Set<String>> parts) {
   }
 
   void add(String part, String... features) {
-    parts.computeIfAbsent(part, any -> new TreeSet<>())
+    parts
+        .computeIfAbsent(part, any -> new TreeSet<>())
         .addAll(Stream.of(features).filter(feature -> !feature.isEmpty()).toList());
   }
 
