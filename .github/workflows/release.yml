@@ -1,4 +1,4 @@
-# A tag vVERSION tests, builds and publishes the archives and the container images of that version.
+# A tag vVERSION tests, builds and publishes the archives, the apt repository and the container images of that version.
 # REGISTRY is a variable of the repository: host and path of the registry for the images. Without it, no image is published.
 name: release
 on:
@@ -6,6 +6,8 @@ on:
     tags: ["v*"]
 permissions:
   contents: read
+# The repository of a release must list the packages of the one before it.
+concurrency: release
 env:
   TAG: ${{ github.ref_name }}
   REGISTRY: ${{ vars.REGISTRY }}
@@ -28,6 +30,11 @@ jobs:
       - name: Compare the tag with the version in pom.xml
         # Without --non-recursive, each module would print its version.
         run: test "$TAG" = "v$(mvn -q -ntp --non-recursive help:evaluate -Dexpression=project.version -DforceStdout)"
+      - name: Check the program's own number and the public key, and take the notes from the changelog
+        run: |
+          grep -Fx "version=${TAG#v}" common/src/main/resources/io/sealift/release/release.properties
+          test -s deploy/dist/apt-keys.asc || { echo 'see "The signing key" in CONTRIBUTING.md' && exit 1; }
+          deploy/dist/release-notes "${TAG#v}" "$GITHUB_SERVER_URL/$GH_REPO/blob/$TAG" <CHANGELOG.md >"notes-$(uname -m).md"
       - run: mvn -B -ntp -Pdist -DskipTests package
       - name: Try the Debian package
         run: |
@@ -36,10 +43,8 @@ jobs:
           sealift demo --size 64MiB
       - name: Collect the files, with their bill of materials and checksums
         run: |
-          mkdir release && cd release
-          cp ../deploy/dist/target/sealift[-_]*.{tar.gz,deb} .
-          cp ../deploy/site/target/bom.json "sealift-$(uname -m).cdx.json"
-          sha256sum sealift* >"SHA256SUMS-$(uname -m)"
+          mkdir release
+          cp deploy/dist/target/{sealift[-_]*.{tar.gz,deb,cdx.json},SHA256SUMS-*} release
       - name: Build the images of this processor
         run: |
           mkdir images
@@ -54,10 +59,57 @@ jobs:
           path: |
             release
             images
+            notes-*.md
+          if-no-files-found: error
+          retention-days: 7
+  # Only this job gets the signing key. It runs nothing that was built.
+  repository:
+    needs: build
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: read
+      attestations: read
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+        with:
+          pattern: release-ubuntu-*
+          merge-multiple: true
+          path: built
+      - name: Fetch the packages of all earlier releases, and check that this workflow has made them
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          shopt -s nullglob
+          tags=$(gh release list --exclude-drafts --limit 1000 --json tagName --jq '.[].tagName')
+          for tag in $tags; do gh release download "$tag" --pattern 'sealift_*.deb' --dir earlier; done
+          for file in earlier/*.deb; do
+            gh attestation verify "$file" --repo "$GH_REPO" --signer-workflow "$GH_REPO/.github/workflows/release.yml"
+          done
+      - name: Sign the list of all packages
+        env:
+          APT_SIGNING_KEY: ${{ secrets.APT_SIGNING_KEY }}
+        run: |
+          shopt -s nullglob
+          deploy/dist/repository apt earlier/*.deb built/release/*.deb
+      # A file of a release can have only 2 GiB. So the archive has only the new packages, and is unpacked over the last one.
+      - name: Pack the repository
+        run: |
+          mkdir -p signed/release && cd apt
+          version=${TAG#v}
+          tar --owner=0 --group=0 -cf ../signed/release/apt-repository.tar \
+            pool/sealift_"${version/-/\~}"_*.deb sealift.asc dists/*/main dists/*/InRelease
+          cd ../signed/release && sha256sum apt-repository.tar >SHA256SUMS-apt
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        with:
+          name: release-repository
+          path: signed
           if-no-files-found: error
           retention-days: 7
   publish:
-    needs: build
+    needs: repository
     runs-on: ubuntu-24.04
     permissions:
       contents: write
@@ -86,6 +138,9 @@ jobs:
         uses: actions/attest-build-provenance@e8998f949152b193b063cb0ec769d69d929409be # v2.4.0
         with:
           subject-path: release/*
-      - run: gh release create "$TAG" --verify-tag --generate-notes release/*
+      - name: Publish the files, and a candidate such as v0.2.0-rc1 as a prerelease
+        run: |
+          case $TAG in *-*) candidate=true ;; *) candidate=false ;; esac
+          gh release create "$TAG" --verify-tag --notes-file notes-x86_64.md --prerelease=$candidate release/*
         env:
           GH_TOKEN: ${{ github.token }}

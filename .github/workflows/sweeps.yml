@@ -52,6 +52,7 @@ jobs:
           - TutorialIT -Pdist
           - LostStateIT -Pdist
           - InstallIT -Pdist
+          - UpgradeIT -Pdist
           - TemplateBootIT
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2

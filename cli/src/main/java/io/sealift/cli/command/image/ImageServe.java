@@ -8,6 +8,7 @@ import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.command.UsageAdvice;
+import io.sealift.cli.terminal.PackageUpgrade;
 import io.sealift.cli.terminal.Systemd;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
@@ -22,15 +23,16 @@ import io.sealift.client.site.Sites;
 import io.sealift.client.trust.DigestCheck;
 import io.sealift.delta.NativeCode;
 import io.sealift.model.ReadableTime;
+import io.sealift.release.ProgramRelease;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -44,6 +46,8 @@ import picocli.CommandLine.Parameters;
       "No file is written. While a copy runs, its source is read."
     })
 public final class ImageServe extends ClientCommand implements UsageAdvice {
+  private static final Duration UPGRADE_CHECK = Duration.ofSeconds(5);
+
   @Parameters(
       arity = "0..1",
       paramLabel = "NAME",
@@ -118,7 +122,7 @@ public final class ImageServe extends ClientCommand implements UsageAdvice {
       printout.result(Map.of("addresses", addresses));
       addresses.forEach(printout::line);
       Systemd.ready("serving " + served);
-      awaitStop();
+      awaitStop("serving " + served);
     }
   }
 
@@ -193,11 +197,33 @@ public final class ImageServe extends ClientCommand implements UsageAdvice {
   }
 
   /** A signal interrupts this thread, which is the usual end of a server. */
-  private void awaitStop() {
+  private void awaitStop(String serving) {
     try {
-      new CountDownLatch(1).await();
+      String said = serving;
+      while (true) {
+        Thread.sleep(UPGRADE_CHECK.toMillis());
+        String line =
+            PackageUpgrade.hasReplacedThisProgram()
+                ? "%s to run the installed program; still %s with release %s"
+                    .formatted(PackageUpgrade.NEEDS_RESTART, serving, ProgramRelease.CURRENT.version())
+                : serving;
+        if (!line.equals(said)) {
+          announce(line);
+        }
+        said = line;
+      }
     } catch (InterruptedException e) {
       note("stopped");
+    }
+  }
+
+  private void announce(String line) {
+    note(line);
+    try {
+      Systemd.status(line);
+    } catch (IllegalStateException e) {
+      // VMs must not lose their disks because of a status line.
+      warn(String.valueOf(e.getMessage()));
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.sealift.site.doctor;
 
+import io.sealift.cli.terminal.PackageUpgrade;
 import io.sealift.client.ClusterFinder;
 import io.sealift.file.Owners;
 import io.sealift.model.ReadableTime;
@@ -59,6 +60,14 @@ final class SystemTools {
                     name)
                 : "");
     String state = unit.getOrDefault("ActiveState", "inactive");
+    String status = unit.getOrDefault("StatusText", "");
+    if (state.equals("active") && status.startsWith(PackageUpgrade.NEEDS_RESTART)) {
+      return Optional.of(
+          CheckResult.failed(
+              "service",
+              name + " " + status,
+              "when VMs on linked disks may pause, run 'systemctl restart %s', and resume them".formatted(name)));
+    }
     if (state.equals("active")) {
       return Optional.of(CheckResult.ok("service", name + " runs"));
     }

@@ -80,6 +80,12 @@ class InstallIT {
               "echo '# changed' >>$settings",
               "touch /var/lib/sealift/store/image",
               "systemctl enable sealift-serve",
+              "test $(stat -c %a /etc/sealift/serve.env) = 600",
+              // An upgrade does not start a service that is stopped.
+              "dpkg --install sealift_*.deb",
+              "test $(systemctl show -P ActiveState sealift-serve) = inactive",
+              "perl -e 'do q(/etc/needrestart/conf.d/sealift.conf);"
+                  + " exit !grep { q(sealift-serve.service) =~ $_ } keys %{$nrconf{override_rc}}'",
               "apt remove sealift",
               "test ! -e /usr/lib/sealift -a ! -e /usr/bin/sealift",
               "apt install ./sealift_*.deb",
