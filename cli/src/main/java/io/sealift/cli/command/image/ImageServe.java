@@ -205,7 +205,8 @@ public final class ImageServe extends ClientCommand implements UsageAdvice {
         String line =
             PackageUpgrade.hasReplacedThisProgram()
                 ? "%s to run the installed program; still %s with release %s"
-                    .formatted(PackageUpgrade.NEEDS_RESTART, serving, ProgramRelease.CURRENT.version())
+                    .formatted(
+                        PackageUpgrade.NEEDS_RESTART, serving, ProgramRelease.CURRENT.version())
                 : serving;
         if (!line.equals(said)) {
           announce(line);

@@ -66,7 +66,8 @@ final class SystemTools {
           CheckResult.failed(
               "service",
               name + " " + status,
-              "when VMs on linked disks may pause, run 'systemctl restart %s', and resume them".formatted(name)));
+              "when VMs on linked disks may pause, run 'systemctl restart %s', and resume them"
+                  .formatted(name)));
     }
     if (state.equals("active")) {
       return Optional.of(CheckResult.ok("service", name + " runs"));

@@ -134,7 +134,7 @@ class UpgradeIT {
         "cp /usr/share/unattended-upgrades/50unattended-upgrades /etc/apt/apt.conf.d",
         "rm -f /etc/apt/sources.list /etc/apt/sources.list.d/*",
         "systemctl mask --now apt-daily.timer apt-daily-upgrade.timer",
-        "if grep -r force-conf /etc/dpkg /etc/apt; then exit 1; fi",
+        "if apt-config dump | grep -r force-conf - /etc/dpkg; then exit 1; fi",
         "cp /mnt/www/%s/sealift.asc .".formatted(repository),
         PageCommands.find(PAGE, "signed-by", "ADDRESS", "http://north.example/" + repository),
         PageCommands.find(PAGE, "Origins-Pattern"));
@@ -182,9 +182,10 @@ class UpgradeIT {
 
   private static void assertThatTheOldServerWorks(Machine host) {
     await().untilAsserted(() -> assertThat(status(host)).contains(NEEDS_RESTART));
-    host.run("export SEALIFT_LOGIN=$(cat /mnt/host.login)",
- "id=$(sealift image show web --json | grep -oE '\"m-[a-z0-9]+' | head -1 | cut -c2-)",
- "qemu-img compare /mnt/web.raw nbd+unix:///$id/0?socket=/run/sealift/images.sock");
+    host.run(
+        "export SEALIFT_LOGIN=$(cat /mnt/host.login)",
+        "id=$(sealift image show web --json | grep -oE '\"m-[a-z0-9]+' | head -1 | cut -c2-)",
+        "qemu-img compare /mnt/web.raw nbd+unix:///$id/0?socket=/run/sealift/images.sock");
     assertThat(program(host, SERVE)).doesNotContain(NEXT_PROGRAM);
     for (String command :
         List.of(
