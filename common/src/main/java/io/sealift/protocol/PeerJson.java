@@ -59,7 +59,7 @@ public final class PeerJson {
     return type.cast(read(json, StrictJson.mapper().readerFor(type)));
   }
 
-  /** Refuses an object whose {@link #NEEDS_RELEASE} is newer than this program. */
+  /** Refuses an object if its {@link #NEEDS_RELEASE} is newer than this program. */
   public static void requireRelease(byte[] json) throws IOException {
     // Nearly no text has the field, and this search costs much less than a second parse.
     if (!new String(json, StandardCharsets.ISO_8859_1).contains(NEEDS_RELEASE)) {

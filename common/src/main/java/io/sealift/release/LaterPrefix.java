@@ -3,7 +3,7 @@ package io.sealift.release;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Recognizes a token, digest or statement whose prefix has a higher number, as {@code sl2-}. */
+/** Recognizes a token, digest or statement with a higher number in its prefix, as {@code sl2-}. */
 public final class LaterPrefix {
   private LaterPrefix() {}
 

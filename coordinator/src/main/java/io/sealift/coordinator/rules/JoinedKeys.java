@@ -10,6 +10,8 @@ import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.JoinTokens;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
@@ -33,7 +35,27 @@ public record JoinedKeys(ClusterState state, RegionId region) {
         .flatMap(all -> all.tokens().stream())
         .reduce((earlier, later) -> later)
         .map(JoinTokens.Token::imagesOf)
-        .orElse(Optional.of(caller));
+        .orElseGet(() -> hasJoinedBefore() ? accountOfKeys() : Optional.of(caller));
+  }
+
+  private boolean hasJoinedBefore() {
+    return Region.of(state, region)
+        .filter(found -> found.status() == Region.Status.ADDED)
+        .filter(
+            found -> found.replacedAt().isPresent() || RegionStore.of(state, region).isPresent())
+        .isPresent();
+  }
+
+  /** A restore drops the tokens, so only the machines' keys still show the choice. */
+  private Optional<AccountId> accountOfKeys() {
+    List<AccountId> owners =
+        state.all(Account.class, Account.KIND).stream()
+            .filter(
+                account ->
+                    account.accessKeys().stream().anyMatch(key -> isOwn(key) && key.enabled()))
+            .map(Account::accountId)
+            .toList();
+    return owners.stream().findFirst().filter(any -> owners.size() == 1);
   }
 
   /** Refuses an account without an enabled key, because a join must not enable it again. */

@@ -10,6 +10,7 @@ import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.rules.JoinedKeys;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.AccountId;
 import java.time.Duration;
@@ -119,6 +120,19 @@ class JoinedKeysTest {
           .isNotEqualTo(certified);
       assertThat(enabled()).isEmpty();
     }
+  }
+
+  @Test
+  void afterARestoreTheDefaultGivesNoMoreThanTheSiteHas() {
+    JoinedKeys keys = new JoinedKeys(web.cluster.state, SOUTH);
+    AccountId caller = new AccountId("another");
+    replace();
+    assertThat(keys.defaultAccount(caller)).isEmpty();
+
+    join("first", "");
+    web.cluster.state.apply(JoinTokens.KIND + SOUTH, null);
+
+    assertThat(keys.defaultAccount(caller)).contains(Account.FIRST_ADMINISTRATOR);
   }
 
   @Test

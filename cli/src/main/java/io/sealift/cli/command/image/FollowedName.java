@@ -45,7 +45,7 @@ record FollowedName(ApiClient client, String image) {
 
   /**
    * Waits if a new site has no version yet, and the latest is on its way. In all other cases, the
-   * pass says what is wrong.
+   * pass names the problem.
    */
   void awaitFirstCopy(Sites sites, RegionId region, Platform platform, Notes notes)
       throws IOException, InterruptedException, CommandFailure {

@@ -38,7 +38,7 @@ import java.util.regex.Pattern;
  * The login that {@code join} saves for its user. Nothing of it is in the site's directories,
  * because the agent can read and change those.
  *
- * @param authorities the user's own copy of the cluster's certificates. Its name stands for the
+ * @param authorities the user's own copy of the cluster's certificates. Its name identifies the
  *     site, so it also shows which saved login came from a join
  */
 record JoinedLogin(
