@@ -38,6 +38,7 @@ import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.TaskMessage.CopySegment;
 import io.sealift.protocol.TaskMessage.PrepareTarget;
 import io.sealift.protocol.TaskMessage.VerifySnapshots;
+import io.sealift.schedule.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -370,7 +371,8 @@ class FaultySourceTest {
         world.agents();
         cluster.fail(task, FailureCode.NEEDS_UPGRADE);
         for (int waits = 0;
-            waits < 200 && cluster.all(CopySegment.class).findAny().isEmpty();
+            waits <= Backoff.UPGRADE.longest().toSeconds() / 5
+                && cluster.all(CopySegment.class).findAny().isEmpty();
             waits++) {
           cluster.pass(Duration.ofSeconds(5));
           world.agents();
