@@ -45,6 +45,8 @@ jobs:
           - TransferResumeIT
           - StallIT
           - LargeSimulationTest
+          - ComposeDashboardsIT
+          - RolesIT
           - BadRoutersIT
           - BootIT
           - KillEverythingIT
