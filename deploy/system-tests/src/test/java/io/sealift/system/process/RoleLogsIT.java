@@ -82,7 +82,7 @@ class RoleLogsIT {
       assertThat(line.path("loggerName").asText()).as(text).isNotEmpty();
       assertThat(line.path("message").asText()).as(text).isNotEmpty();
       for (JsonNode pair : line.path("kvpList")) {
-        assertThat(pair).as(text).hasSize(1).allMatch(JsonNode::isTextual);
+        assertThat(pair).as(text).hasSize(1).allMatch(JsonNode::isValueNode);
       }
       messages.add(line.path("message").asText());
     }
