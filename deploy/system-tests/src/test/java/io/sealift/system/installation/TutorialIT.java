@@ -80,7 +80,10 @@ class TutorialIT {
     }
     run(
         CLOSED,
-        List.of("qemu-img compare $(ls -S /var/lib/imitated-pve/*/base-* | head -1) /mnt/web.raw"));
+        // The template of version 1 is there too.
+        List.of(
+            "find /var/lib/imitated-pve/*/base-* -exec qemu-img compare {} /mnt/web.raw ';'"
+                + " | grep 'Images are identical'"));
     Machine.await()
         .untilAsserted(
             () ->
