@@ -47,6 +47,14 @@ jobs:
           - LargeSimulationTest
           - ComposeDashboardsIT
           - RolesIT
+          - JoinConsoleIT
+          - RegionsIT
+          - PublicCertificateIT
+          - VaultRegionIT
+          - SlowCopiesIT
+          - RoleStartIT
+          - RepeatedCommandsIT
+          - RestingAgentsIT
           - BadRoutersIT
           - BootIT
           - KillEverythingIT
@@ -72,7 +80,7 @@ jobs:
       - run: sudo apt-get update && sudo apt-get install -y qemu-utils acl socat vde2 mmdebstrap debian-archive-keyring systemd-container nftables
       - if: endsWith(matrix.test, 'BootIT') || startsWith(matrix.test, 'TutorialIT')
         run: sudo apt-get install -y qemu-system-x86 ovmf genisoimage libvirt-daemon libvirt-clients virtinst
-      - if: matrix.test == 'FaultSweepIT' || matrix.test == 'CloneIT' || matrix.test == 'StoreSetupIT' || startsWith(matrix.test, 'BucketSpeedIT')
+      - if: matrix.test == 'FaultSweepIT' || matrix.test == 'CloneIT' || matrix.test == 'StoreSetupIT' || matrix.test == 'VaultRegionIT' || startsWith(matrix.test, 'BucketSpeedIT')
         run: |
           "$CONDA/bin/conda" create -y -p "$RUNNER_TEMP/servers" --override-channels -c conda-forge seaweedfs=4.18 vault=2.0.1
           echo "$RUNNER_TEMP/servers/bin" >>"$GITHUB_PATH"

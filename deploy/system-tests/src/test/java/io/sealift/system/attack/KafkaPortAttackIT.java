@@ -143,6 +143,7 @@ class KafkaPortAttackIT {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void halfOpenConnectionsKeepNobodyOutAndAreCutThoughTheyStaySilent() throws Exception {
     KafkaWire.Dialer shop = KafkaWire.Dialer.of(as("shop"));
     KafkaWire open = hold(shop.from(SHOP_ADDRESS)).greet();

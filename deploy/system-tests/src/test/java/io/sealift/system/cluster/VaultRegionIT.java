@@ -19,10 +19,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /** A region in a bucket switches Vault on, gets a second agent, and loses its key ring. */
+@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class VaultRegionIT {
   @TempDir private Path work;
   private VaultServer vault;

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,6 +92,7 @@ class ComposeGuideIT {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aUserWithoutANameImportsEveryFormatAndAUrl(ComposeCluster cluster) throws IOException {
     for (String program : List.of("xz", "zstd", "bzip2")) {
       assumeTrue(InstalledProgram.find(program).isPresent(), program + " is not installed");

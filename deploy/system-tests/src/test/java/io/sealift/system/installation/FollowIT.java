@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The contract of all platforms of {@code image follow}, under a real systemd and without a
  * terminal. Incus, the registry and Glance are real; {@code qm} is an imitation. One machine is the
- * head office and the host, and the tests are the weeks of its life. Glance needs {@code
- * -Dsealift.long=true}.
+ * head office and the host, and the tests are the weeks of its life. Glance and the weeks with
+ * faults need {@code -Dsealift.long=true}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -185,6 +185,7 @@ class FollowIT {
 
   @Test
   @Order(3)
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aKillDuringAnImportLeavesTheOldTemplateAndTheNextPassFinishes() {
     release(3);
     for (HostPlatform platform : platforms) {
@@ -224,6 +225,7 @@ class FollowIT {
 
   @Test
   @Order(4)
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aCloneSurvivesThoughItGetsTheNumberOfItsTemplate() {
     String pass = "systemctl start " + HostPlatform.PROXMOX.unit();
     on(
@@ -241,6 +243,7 @@ class FollowIT {
 
   @Test
   @Order(5)
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aRollbackArrivesWhileTheHeadOfficeIsDown() {
     machine.run("sealift image rollback web", "systemctl stop sealift-coordinator");
 
@@ -260,6 +263,7 @@ class FollowIT {
 
   @Test
   @Order(6)
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void anOutdatedOfferIsRefusedAndReportedAlsoWithoutTheCache() {
     String other = "sealift image follow web --region north --run true --as wary";
     assertThat(host(other + " --once 2>&1")).contains("cannot know whether web:2 is outdated");
@@ -356,6 +360,7 @@ class FollowIT {
 
   @Test
   @Order(6)
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aForeignObjectKeepsItsName() {
     for (HostPlatform platform : platforms) {
       String other = follow(platform).replace("vm/web", "vm/mine") + " --as mine";
@@ -382,6 +387,7 @@ class FollowIT {
 
   @Test
   @Order(7)
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aProgramRunsOnceForEachChangeUntilItSucceeds() {
     String pass = "systemctl start sealift-follow@web-run";
     host(
@@ -414,6 +420,7 @@ class FollowIT {
 
   @Test
   @Order(8)
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void stopEndsOneEntryAndKeepsItsTemplates() {
     assertThat(host("! sealift image follow web --stop 2>&1")).contains("entries for web");
 

@@ -61,6 +61,7 @@ class InstallIT {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void theDebianPackageKeepsDataWhenItIsRemoved() throws IOException {
     try (Lab lab = new Lab(directory)) {
       lab.start("new", Debian.minimal())

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of docs/guides/backup.md for {@code sealift up}, in a shell. */
+@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class BackupPageIT {
   private static final Path PAGE = Path.of("../../docs/guides/backup.md");
   private static final String READY = "Sealift is running";
@@ -62,7 +63,6 @@ class BackupPageIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aJournalWithACutFileIsRestored() throws IOException {
     SealiftProcess.install(Files.createDirectory(directory.resolve("bin")));
     Terminal terminal = new Terminal(directory, directory.resolve(".sealift"));

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Full disks, on small file systems of their own: needs the right to mount. */
+@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class FullDiskIT {
   private static final int IMAGE_MEBIBYTES = 100;
   private static final int STORE_MEBIBYTES = 80;
@@ -77,7 +78,6 @@ class FullDiskIT {
 
   /** Another program takes the last byte: idle, after a restart, and until there is room again. */
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aClusterOnAFullDiskRestsGoesOnAndLosesNothing() throws Exception {
     Path disk = Files.createDirectories(work.resolve("disk"));
     Assumptions.assumeTrue(

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code sealift.kill.rounds} says how many copies.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class KillEverythingIT {
   private static final int MEBIBYTES = 200;
   private static final int SLOTS = 2;
@@ -94,7 +95,6 @@ class KillEverythingIT {
 
   @ParameterizedTest(name = "round {0}")
   @MethodSource("rounds")
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aCopyGoesOnThroughKillsAtEachMomentAndNothingIsMadeTwice(int round) {
     int imagesBefore = cluster.get("/v1/images").path("images").size();
     // The rate leaves time to meet the moments; --wait must live through it all.

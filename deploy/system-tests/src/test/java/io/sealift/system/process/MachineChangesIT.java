@@ -18,6 +18,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A site's disk dies, and the server gets another address. */
+@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class MachineChangesIT {
   private static final String NORTH = JoinedSites.SERVER;
   private static final String SOUTH = "south";
@@ -79,7 +80,6 @@ class MachineChangesIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void theServerIsRestoredAtAnIpv6AddressAndTheSiteFollowsWithOneCommand() throws IOException {
     Path north = sites.directory(NORTH);
     SavedBackup backup = sites.backUp();

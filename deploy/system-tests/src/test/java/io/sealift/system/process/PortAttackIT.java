@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * shows what {@code status} and readiness say when Kafka or a store hangs.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class PortAttackIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String NORTH = JoinedSites.SERVER;
@@ -128,10 +129,6 @@ class PortAttackIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(
-      named = "sealift.long",
-      matches = "true",
-      disabledReason = "runs with -Dsealift.long=true")
   void responsesThatNobodyReadsAndUnfinishedBodiesFillNoMemory() throws Exception {
     becomeKnown();
     String body =
@@ -146,10 +143,6 @@ class PortAttackIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(
-      named = "sealift.long",
-      matches = "true",
-      disabledReason = "runs with -Dsealift.long=true")
   void clientsThatAskAndLeaveFillNoQueue() throws Exception {
     becomeKnown();
     survive(

@@ -24,6 +24,7 @@ class UpIT {
   @TempDir Path parent;
 
   @Test
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aClusterStopsAtASignalAndComesBackWithAllItHad() throws Exception {
     Path directory = parent.resolve("cluster");
     Path disk = DiskImages.write(parent.resolve("disk.raw"), 3, 1);

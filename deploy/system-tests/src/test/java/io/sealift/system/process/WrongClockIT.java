@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The clocks of a server and of a site are wrong for a while. No person intervenes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class WrongClockIT {
   private static final String AGENT = "region-agent";
   private static final String COORDINATOR = "coordinator";
@@ -143,7 +144,6 @@ class WrongClockIT {
   @ParameterizedTest
   @ValueSource(ints = {-20_000, 4_000})
   @Order(4)
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aServerThatStartsWithAWrongClockRecovers(int days) throws Exception {
     List.of(AGENT, COORDINATOR, KAFKA).forEach(role -> sites.stop(SERVER, role));
     clocks.set(SERVER, Duration.ofDays(days));

@@ -106,6 +106,7 @@ class BadRoutersIT {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aSiteOnAVpnServesItsLan() {
     routers.net("site", "vpn", 4);
     routers.net("host", "pve", "vpn", 4);
@@ -157,6 +158,7 @@ class BadRoutersIT {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aLoginPageIsNamed() {
     String join = routers.joinLine("lobby") + "-2";
     routers.net("rule", RUNNER, "pre iifname lan tcp dport 8080 redirect to :8000");
