@@ -39,7 +39,8 @@ public record ClientFile<T extends Record>(Path path, Class<T> type) {
   }
 
   /**
-   * Keeps unknown fields of the top level, and never replaces a file that needs a newer release.
+   * Keeps unknown fields of the top level, and never replaces a file that needs a newer release. It
+   * does not use {@code UnknownFields}, because Jackson's binding would slow down the command.
    */
   public void write(T content) throws IOException {
     ObjectNode unknown = JsonNodeFactory.instance.objectNode();

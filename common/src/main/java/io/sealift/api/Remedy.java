@@ -17,11 +17,21 @@ public record Remedy(String purpose, String command, List<String> arguments) {
   /** The option with which an administrator acts for another account. */
   public static final String ACCOUNT = "--account";
 
+  /**
+   * A regular expression for the commands that only an image's owner runs. It lacks {@code copy}
+   * and {@code follow}, because other accounts run them on a shared image.
+   */
+  public static final String OWNERS_COMMANDS =
+      "image (replicate|rollback|withdraw|release|pin|unpin|verify|repair|delete)";
+
   private static final Pattern TAKES_ACCOUNT =
       Pattern.compile(
-          "image"
-              + " (list|show|copy|replicate|rollback|withdraw|release|pin|unpin|verify|repair|delete|follow)|key"
-              + " (list|show|enable|cancel-deletion)|(job|operation) [a-z]+");
+          String.join(
+              "|",
+              OWNERS_COMMANDS,
+              "image (list|show|copy|follow)",
+              "key (list|show|enable|cancel-deletion)",
+              "(job|operation) [a-z]+"));
 
   public Remedy {
     arguments = arguments.stream().map(ForeignText::of).toList();

@@ -1,5 +1,6 @@
 package io.sealift.authority;
 
+import io.sealift.release.LaterPrefix;
 import io.sealift.signature.AccessKey;
 import io.sealift.tls.Pem;
 import java.io.ByteArrayOutputStream;
@@ -40,7 +41,7 @@ public record LoginString(String endpoint, AccessKey accessKey, List<X509Certifi
     String word = text.replaceAll("\\s", "");
     if (!word.startsWith(PREFIX)) {
       throw new IOException(
-          ANY_VERSION.matcher(word).lookingAt()
+          LaterPrefix.of(word, PREFIX).isPresent()
               ? "is from a newer release; update this program"
               : "%s; it must be the line from 'sealift account key-create', which begins with %s"
                   .formatted(word.isEmpty() ? "is empty" : "is not a login", PREFIX));

@@ -11,6 +11,9 @@ import java.util.stream.Stream;
  * not 0.1.0".
  */
 public final class NewerReleaseException extends IOException {
+  /** An agent's HTTP status if one of the two sides needs a newer release. */
+  public static final int HTTP_STATUS = 426;
+
   private final transient Optional<ReleaseNumber> needed;
 
   /** Takes the oldest release that can use the data, if the data names it. */

@@ -25,10 +25,6 @@ import picocli.CommandLine.Mixin;
 public abstract class ClientCommand extends TerminalCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
-  /** Not {@code copy} or {@code follow}: with OWNER/NAME, they take a shared image for oneself. */
-  private static final String OWNERS_COMMANDS =
-      ".* image (replicate|rollback|withdraw|release|pin|unpin|verify|repair|delete)";
-
   private ClusterSource clusterSource = new ClusterSource.Environment(ClientSettings.ENDPOINT);
   private URI console = URI.create("");
   private Optional<ApiClient> api = Optional.empty();
@@ -47,7 +43,7 @@ public abstract class ClientCommand extends TerminalCommand {
     found = Optional.of(cluster);
     ApiClient client = newClient(cluster);
     run(
-        spec().qualifiedName().matches(OWNERS_COMMANDS)
+        spec().qualifiedName().matches(".* " + Remedy.OWNERS_COMMANDS)
             ? forNamedOwner(client).orElse(client)
             : client);
   }

@@ -62,8 +62,6 @@ public final class AgentClient {
   private static final int UNAUTHORIZED = 401;
   private static final int REQUEST_TIMEOUT = 408;
   private static final int CONFLICT = 409;
-  private static final int NEEDS_UPGRADE = 426;
-
   private static final int TOO_MANY = 429;
   private static final int FIRST_SERVER_ERROR = 500;
   private static final int NO_SPACE = 507;
@@ -320,7 +318,7 @@ public final class AgentClient {
         status == UNAUTHORIZED
             || status == REQUEST_TIMEOUT
             || status == CONFLICT
-            || status == NEEDS_UPGRADE
+            || status == NewerReleaseException.HTTP_STATUS
             || status >= FIRST_SERVER_ERROR;
     return passing ? new IOException(words) : new TransferRefusedException(words);
   }

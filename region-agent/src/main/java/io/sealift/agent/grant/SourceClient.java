@@ -3,7 +3,6 @@ package io.sealift.agent.grant;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.agent.transfer.AgentSigner;
-import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.SignedCall;
 import io.sealift.agent.transfer.SurveyReply;
 import io.sealift.http.PinnedClients;
@@ -237,7 +236,7 @@ public final class SourceClient {
               "agent %s refuses the request: %s".formatted(agent, oneLine(body)));
       case 403, 422, 502 -> refusedWithCode(agent, body);
       case 404 -> new FailureException(FailureCode.SOURCE_GONE, oneLine(body));
-      case HttpRefusalException.NEEDS_UPGRADE ->
+      case NewerReleaseException.HTTP_STATUS ->
           new FailureException(
               FailureCode.NEEDS_UPGRADE,
               "agent %s refuses the request: %s".formatted(agent, oneLine(body)));

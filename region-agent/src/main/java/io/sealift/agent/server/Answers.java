@@ -14,6 +14,7 @@ import io.sealift.model.TraceParent;
 import io.sealift.protocol.CodedRefusal;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.StrictJson;
+import io.sealift.release.NewerReleaseException;
 import io.sealift.release.ReleaseHeader;
 import io.sealift.telemetry.TraceScope;
 import io.vertx.core.Context;
@@ -106,7 +107,7 @@ final class Answers {
         case STORE_UNAVAILABLE -> refuse(502, store.code(), store);
         case SOURCE_GONE -> refuse(new HttpRefusalException(404, message(store)));
         case NEEDS_UPGRADE ->
-            refuse(new HttpRefusalException(HttpRefusalException.NEEDS_UPGRADE, message(store)));
+            refuse(new HttpRefusalException(NewerReleaseException.HTTP_STATUS, message(store)));
         case NO_SPACE -> refuse(new HttpRefusalException(507, message(store)));
         default -> refuse(new HttpRefusalException(500, message(store)));
       }
@@ -127,7 +128,7 @@ final class Answers {
       case AGENT_STOPPING -> 503;
       case TICKET_REFUSED -> 401;
       case UNSUPPORTED -> 400;
-      case NEEDS_UPGRADE -> HttpRefusalException.NEEDS_UPGRADE;
+      case NEEDS_UPGRADE -> NewerReleaseException.HTTP_STATUS;
       case DIGEST_MISMATCH -> 422;
       default -> 409;
     };

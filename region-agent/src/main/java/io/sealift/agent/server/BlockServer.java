@@ -19,6 +19,7 @@ import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
 import io.sealift.network.PortKind;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.release.NewerReleaseException;
 import io.sealift.telemetry.MetricNames;
 import io.sealift.ticket.TransferTicket;
 import io.vertx.core.Future;
@@ -333,7 +334,7 @@ public final class BlockServer extends HttpPort {
     return new HttpRefusalException(
         switch (problem.code()) {
           case SOURCE_CORRUPT -> DAMAGED;
-          case NEEDS_UPGRADE -> HttpRefusalException.NEEDS_UPGRADE;
+          case NEEDS_UPGRADE -> NewerReleaseException.HTTP_STATUS;
           case STORE_UNAVAILABLE -> STORE_AWAY;
           default -> 500;
         },

@@ -2,8 +2,6 @@ package io.sealift.agent.transfer;
 
 /** A refused request: an HTTP status and one line of plain text. */
 public final class HttpRefusalException extends Exception {
-  /** One of the two sides needs a newer release. */
-  public static final int NEEDS_UPGRADE = 426;
 
   private final int status;
 

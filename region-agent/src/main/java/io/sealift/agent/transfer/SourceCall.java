@@ -7,6 +7,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
 import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.release.NewerReleaseException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -73,7 +74,7 @@ record SourceCall(AgentRegistered source, SignedCall call, String signature) {
           case 409 -> FailureCode.UNSUPPORTED;
           case 422 -> FailureCode.SOURCE_CORRUPT;
           case 424 -> FailureCode.KEY_SERVICE_UNAVAILABLE;
-          case HttpRefusalException.NEEDS_UPGRADE -> FailureCode.NEEDS_UPGRADE;
+          case NewerReleaseException.HTTP_STATUS -> FailureCode.NEEDS_UPGRADE;
           case 502 -> FailureCode.STORE_UNAVAILABLE;
           default -> FailureCode.SOURCE_UNREACHABLE;
         },

@@ -35,7 +35,7 @@ public record TicketGate(
       return kind.cast(ticket);
     } catch (TicketRefusedException e) {
       int status =
-          NewerReleaseException.in(e).isPresent() ? HttpRefusalException.NEEDS_UPGRADE : 401;
+          NewerReleaseException.in(e).isPresent() ? NewerReleaseException.HTTP_STATUS : 401;
       throw new HttpRefusalException(status, String.valueOf(e.getMessage()));
     }
   }
@@ -49,7 +49,7 @@ public record TicketGate(
       return PeerJson.read(body, type);
     } catch (NewerReleaseException e) {
       throw new HttpRefusalException(
-          HttpRefusalException.NEEDS_UPGRADE, "the request " + e.getMessage());
+          NewerReleaseException.HTTP_STATUS, "the request " + e.getMessage());
     } catch (IOException e) {
       throw new HttpRefusalException(400, "the body is malformed");
     }

@@ -1,8 +1,6 @@
 package io.sealift.cli.command.vm;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.ImageJson;
-import io.sealift.client.ApiJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
 import io.sealift.client.UpgradeNeededException;
@@ -16,8 +14,7 @@ import io.sealift.file.Directories;
 import io.sealift.model.ImageId;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.MessageFormatException;
-import io.sealift.protocol.PeerJson;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.UnknownFields;
 import io.sealift.release.NewerReleaseException;
 import io.sealift.view.HostApi;
 import io.sealift.view.HostApi.DiskKey;
@@ -28,7 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -96,19 +92,18 @@ record VmDiskFile(Path path, KeyFile content) {
 
   /** Replaces the key file in one step, so that it names another copy of the image. */
   VmDiskFile moveTo(ImageJson image) throws IOException {
-    Map<String, Object> changed =
-        Map.of(
-            "imageId",
+    KeyFile moved =
+        new KeyFile(
+            content.diskId(),
             image.imageId(),
-            "image",
             ImageNames.version(image),
-            "region",
-            image.region());
-    // Keeps the fields of a newer release, which may be needed to open the disk.
-    JsonNode old = StrictJson.mapper().readTree(Files.readAllBytes(keyFileOf(path)));
-    byte[] moved = ApiJson.encode(ApiJson.merged(old, changed));
-    AtomicFile.writePrivate(keyFileOf(path), moved);
-    return new VmDiskFile(path, PeerJson.read(moved, KeyFile.class));
+            image.region().value(),
+            content.digest(),
+            content.wrapped());
+    Path file = keyFileOf(path);
+    // The fields of a newer release may be needed to open the disk.
+    AtomicFile.writePrivate(file, UnknownFields.keep(Files.readAllBytes(file), moved));
+    return new VmDiskFile(path, moved);
   }
 
   /** The same path for all ways to name the disk's directory. */

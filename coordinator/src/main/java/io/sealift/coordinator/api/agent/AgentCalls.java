@@ -10,6 +10,7 @@ import io.sealift.protocol.AgentMessage.AgentRegistered;
 import io.sealift.protocol.CodedRefusal;
 import io.sealift.protocol.KeyTrial;
 import io.sealift.protocol.StrictJson;
+import io.sealift.release.NewerReleaseException;
 import io.sealift.signature.Hashes;
 import io.sealift.ticket.TicketSigner;
 import io.sealift.ticket.TransferTicket;
@@ -83,7 +84,7 @@ public final class AgentCalls {
       return Optional.of(
           switch (response.status()) {
             case 403 -> CodedRefusal.read(response.body()).code();
-            case 426 -> FailureCode.NEEDS_UPGRADE;
+            case NewerReleaseException.HTTP_STATUS -> FailureCode.NEEDS_UPGRADE;
             default -> FailureCode.NO_AGENT;
           });
     } catch (IOException e) {
