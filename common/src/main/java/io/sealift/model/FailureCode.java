@@ -64,12 +64,15 @@ public enum FailureCode {
   BANDWIDTH_OFF(Cure.TIME),
   /** The client of an import has stopped sending. */
   NO_DATA(Cure.USER),
-  /** A machine needs a newer release of Sealift. The work goes on after its upgrade. */
+  /**
+   * A machine needs a newer release of Sealift. The work goes on after its upgrade. Also used for
+   * codes that only a newer release knows, because a code decides what happens next.
+   */
+  @JsonEnumDefaultValue
   NEEDS_UPGRADE(Cure.TIME),
   /** The agent does not know this message or format version. */
   UNSUPPORTED(Cure.USER),
-  /** A defect: see the log of the agent. Also used for codes that only a newer release knows. */
-  @JsonEnumDefaultValue
+  /** A defect: see the log of the agent. */
   INTERNAL(Cure.ANOTHER_TRY);
 
   private enum Cure {

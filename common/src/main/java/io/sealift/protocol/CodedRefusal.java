@@ -4,7 +4,6 @@ import io.sealift.model.FailureCode;
 import io.sealift.release.NewerReleaseException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -13,7 +12,7 @@ import java.util.Optional;
  * @param message may have any characters
  */
 public record CodedRefusal(FailureCode code, String message) {
-  private record Fields(String code, Optional<String> message) {}
+  private record Fields(FailureCode code, Optional<String> message) {}
 
   /**
    * A code that only a newer release knows becomes {@code NEEDS_UPGRADE}, and keeps its message.
@@ -21,12 +20,7 @@ public record CodedRefusal(FailureCode code, String message) {
   public static CodedRefusal read(String body) throws IOException {
     try {
       Fields fields = PeerJson.read(body.getBytes(StandardCharsets.UTF_8), Fields.class);
-      return new CodedRefusal(
-          Arrays.stream(FailureCode.values())
-              .filter(known -> known.name().equals(fields.code()))
-              .findFirst()
-              .orElse(FailureCode.NEEDS_UPGRADE),
-          fields.message().orElse(""));
+      return new CodedRefusal(fields.code(), fields.message().orElse(""));
     } catch (NewerReleaseException e) {
       return new CodedRefusal(FailureCode.NEEDS_UPGRADE, "the agent's answer " + e.getMessage());
     }

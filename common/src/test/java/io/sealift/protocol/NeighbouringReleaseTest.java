@@ -87,7 +87,7 @@ class NeighbouringReleaseTest {
     assertThat(JsonMessageCodec.lenient(ReportMessage.class).decode(bytes(failed)))
         .isInstanceOfSatisfying(
             ReportMessage.AttemptFailed.class,
-            read -> assertThat(read.code()).isEqualTo(FailureCode.INTERNAL));
+            read -> assertThat(read.code()).isEqualTo(FailureCode.NEEDS_UPGRADE));
   }
 
   @Test

@@ -194,12 +194,13 @@ final class ClusterSession {
     // Before the waits below, which can last for months if one side needs an upgrade.
     renewal.ifPresent(CertificateRenewal::start);
     if (services.admission().verdict() == StoreAdmission.Verdict.UNKNOWN) {
-      status.waiting("no coordinator has accepted the store yet");
+      status.waiting(services.directives().whyNoStore());
     }
     site.entry().await(services.admission(), status::waiting);
     // A clone waits here. It follows the view, so that withdrawn rights also end for its hosts.
     read(Topics.views(region), site.hosts().listener(this::heard));
     membership.awaitId(services.endpoints()::own, reporter::claim, status::waiting);
+    awaitRingDirective();
     site.knownKeys().holdBack(false);
     site.keyRingWatch().start();
     site.hosts().joined();
@@ -287,6 +288,15 @@ final class ClusterSession {
       reportRemoval();
     }
     for (Retries retries = new Retries(Backoff.REQUEST); membership.isRemoved(); ) {
+      retries.pause();
+    }
+  }
+
+  /** Otherwise the agent would conclude that its region has no key ring, and might create one. */
+  private void awaitRingDirective() throws InterruptedException {
+    KnownKeys keys = site.knownKeys();
+    keys.ringNeedsUpgrade().ifPresent(status::waiting);
+    for (Retries retries = new Retries(Backoff.REQUEST); keys.ringNeedsUpgrade().isPresent(); ) {
       retries.pause();
     }
   }

@@ -193,6 +193,29 @@ class FaultySourceTest {
   }
 
   @Test
+  void aSiteThatNeedsAnUpgradeStaysWithItsHub() {
+    world.copy(image, SOUTH);
+    assertThat(web.administer(TestRegions.set(WEST, "'via':'%s'".formatted(SOUTH)))).isEmpty();
+    CopyJobId job =
+        cluster.accepted(ACME, new Command.SubmitCopy(FakeRegions.copy("t", image, to(WEST))));
+    world.agents();
+
+    for (int tries = 0; tries < 14; tries++) {
+      PrepareTarget task = cluster.take(PrepareTarget.class);
+      assertThat(source(task)).isEqualTo(SOUTH);
+      cluster.fail(task, FailureCode.NEEDS_UPGRADE);
+      for (int waits = 0;
+          waits <= Backoff.UPGRADE.longest().toSeconds() / 5
+              && cluster.all(PrepareTarget.class).findAny().isEmpty();
+          waits++) {
+        world.pass(Duration.ofSeconds(5));
+      }
+    }
+
+    assertCameFrom(cluster.target(job, WEST), SOUTH);
+  }
+
+  @Test
   void aFaultyHubIsBypassed() {
     world.copy(image, SOUTH);
     assertThat(web.administer(TestRegions.set(WEST, "'via':'%s'".formatted(SOUTH)))).isEmpty();

@@ -75,6 +75,14 @@ public final class TargetDirectives {
     unusable.remove(key);
   }
 
+  /** Explains why the agent has no directive about its store. */
+  public String whyNoStore() {
+    @Nullable String needs = unusable.get(DirectiveMessage.StoreAccepted.KIND + region);
+    return needs == null
+        ? "no coordinator has accepted the store yet"
+        : "for the directive about its store, region %s %s".formatted(region, needs);
+  }
+
   /** Stops a copy while the directive of its job or its region cannot be followed. */
   public void requireUnderstood(CopyJobId job) throws FailureException {
     @Nullable String needs = unusable.getOrDefault(job.value(), unusable.get(regionKey));

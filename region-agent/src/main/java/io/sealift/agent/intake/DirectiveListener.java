@@ -108,6 +108,7 @@ public final class DirectiveListener extends AgeAwareHandler {
         return new RightWithdrawn(new Right(key.substring(RightWithdrawn.KIND.length())));
       }
       e.newer().ifPresent(why -> directives.hold(key, why));
+      e.newer().ifPresent(why -> keys.heardNewer(key, why));
       throw e;
     }
   }

@@ -121,10 +121,12 @@ public final class StoreMarker {
       return Optional.empty();
     }
     try {
-      JsonNode fields = StrictJson.mapper().readTree(file.get());
-      if (fields.path("format").isInt()) {
-        DataFormat.require("the store " + location, fields.path("format").asInt(), file.get());
-      }
+      JsonNode format = StrictJson.mapper().readTree(file.get()).path("format");
+      // A marker without a number is damaged, unless it names a newer release.
+      DataFormat.require(
+          "the store " + location,
+          format.isInt() ? format.intValue() : DataFormat.CURRENT,
+          file.get());
       return Optional.of(
           new StoreMarker(location, PeerJson.read(file.get(), Content.class), file.get()));
     } catch (DataFormat.OtherFormatException e) {

@@ -19,6 +19,7 @@ import io.sealift.protocol.AgentRegistry;
 import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.StoreIdentity;
+import io.sealift.protocol.StrictJson;
 import io.sealift.schedule.SteadyClock;
 import io.sealift.ticket.CoordinatorTime;
 import io.sealift.ticket.TicketRefusedException;
@@ -52,12 +53,14 @@ class DirectiveListenerTest {
               DiskDigest.of(new byte[32]),
               Set.of(ACCESS_KEY),
               Instant.now().plusSeconds(600)));
+  private final TargetDirectives directives = new TargetDirectives(SOUTH);
+  private final KnownKeys keys = new KnownKeys(SOUTH);
   private final DirectiveListener listener =
       new DirectiveListener(
           tickets,
-          new TargetDirectives(SOUTH),
+          directives,
           new StoreAdmission(SOUTH, new StoreIdentity(new StoreId("st-1"), Optional.empty())),
-          new KnownKeys(new RegionId("south")),
+          keys,
           new CoordinatorTime(InstantSource.system(), InstantSource.system()),
           InstantSource.system());
 
@@ -70,6 +73,24 @@ class DirectiveListenerTest {
     assertThatExceptionOfType(TicketRefusedException.class)
         .isThrownBy(() -> tickets.verify(ticket))
         .withMessage(reason);
+  }
+
+  private void newer(String key) {
+    byte[] value = StrictJson.bytes(Map.of("version", 1, "needsRelease", "99.0.0"));
+    listener.handle(new ConsumerRecord<>(Topics.DIRECTIVES, 0, 7, key, value));
+  }
+
+  @Test
+  void aNewerDirectiveAboutTheOwnStoreOrRingIsNoAbsence() {
+    newer("store/north");
+    newer("key-ring/north");
+    assertThat(directives.whyNoStore()).startsWith("no coordinator");
+    assertThat(keys.ringNeedsUpgrade()).isEmpty();
+
+    newer("store/south");
+    newer("key-ring/south");
+    assertThat(directives.whyNoStore()).contains("needs Sealift 99.0.0");
+    assertThat(keys.ringNeedsUpgrade().orElseThrow()).contains("needs Sealift 99.0.0");
   }
 
   @Test

@@ -37,7 +37,8 @@ public record TargetSources(DecisionContext context) implements Decider {
 
   /**
    * Continues a target from the region whose name follows, or else from the first. So each region
-   * gets its turn, although none is reported as faulty.
+   * gets its turn, although none is reported as faulty. A hub is not bypassed, because the target
+   * itself may be too old, and would then keep the wrong route after its upgrade.
    */
   public boolean takeNext(TargetCopy target, RegionId present) {
     Comparator<String> inTurn =
@@ -48,6 +49,7 @@ public record TargetSources(DecisionContext context) implements Decider {
         regions ->
             regions
                 .filter(region -> !region.equals(present) && hasAgent(region))
+                .filter(region -> Hubs.isDirect(state(), region, target.region()))
                 .sorted(Comparator.comparing(RegionId::value, inTurn)));
   }
 

@@ -5,6 +5,7 @@ import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.DirectiveMessage.KeyKnown;
 import io.sealift.protocol.DirectiveMessage.KeyRingAccepted;
+import io.sealift.release.NewerReleaseException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class KnownKeys {
   private final RegionId region;
   private final Map<KeyId, KeyKnown> keys = new HashMap<>();
+  private final Map<String, String> newer = new HashMap<>();
   private KeyRingAccepted ring;
   private Optional<KeyRingId> assumed = Optional.empty();
   private @Nullable ExpectedRing expected;
@@ -33,6 +35,7 @@ public final class KnownKeys {
   public synchronized void heard(KeyRingAccepted accepted) {
     if (accepted.region().equals(region)) {
       ring = accepted;
+      newer.remove(accepted.key());
       expected = null;
       notifyAll();
     }
@@ -40,6 +43,7 @@ public final class KnownKeys {
 
   /** Takes a directive. Ignores those about other regions. */
   public synchronized void heard(KeyKnown key) {
+    newer.remove(key.key());
     if (key.description().region().equals(region)) {
       keys.put(key.description().keyId(), key);
       expected = null;
@@ -64,7 +68,38 @@ public final class KnownKeys {
   /** Must be called when the directive about a key is removed. */
   public synchronized void forget(KeyId keyId) {
     keys.remove(keyId);
+    newer.remove(KeyKnown.KIND + keyId);
     expected = null;
+  }
+
+  /** Takes the record key of a directive that needs a newer release. Ignores other subjects. */
+  public synchronized void heardNewer(String recordKey, NewerReleaseException why) {
+    if (recordKey.startsWith(KeyKnown.KIND) || recordKey.equals(ring.key())) {
+      newer.put(
+          recordKey,
+          "for the directive %s, region %s %s".formatted(recordKey, region, why.getMessage()));
+    }
+  }
+
+  /** Names the release that the directive about the ring needs, if it is a newer one. */
+  public synchronized Optional<String> ringNeedsUpgrade() {
+    return Optional.ofNullable(newer.get(ring.key()));
+  }
+
+  synchronized Optional<String> needsUpgrade(KeyId keyId) {
+    return Optional.ofNullable(newer.get(KeyKnown.KIND + keyId));
+  }
+
+  /** Looks at the directives about this ring and all its keys. */
+  synchronized Optional<String> needsUpgrade(KeyRing own) {
+    return newer.isEmpty()
+        ? Optional.empty()
+        : ringNeedsUpgrade()
+            .or(
+                () ->
+                    own.keys().stream()
+                        .flatMap(entry -> needsUpgrade(entry.key().keyId()).stream())
+                        .findFirst());
   }
 
   /** Returns the newest directive about the region's ring. */

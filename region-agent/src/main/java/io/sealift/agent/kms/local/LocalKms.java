@@ -189,6 +189,7 @@ public final class LocalKms implements Kms {
    */
   private void requireEnabled(LocalKey key) throws KmsException {
     key.requireEnabled();
+    keyRing.requireUnderstood(key.keyId());
     unsaved.keySet().removeIf(key::knows);
     for (LocalKey withdrawn : unsaved.values()) {
       if (withdrawn.keyId().equals(key.keyId())) {

@@ -199,6 +199,9 @@ public final class RegionKeyRing {
           }
           boolean rotated =
               versions(after) > versions(before) && after.keys().size() == before.keys().size();
+          if (rotated) {
+            refuseIf(known.needsUpgrade(before));
+          }
           if (rotated && !expected.accepted().mayRotate()) {
             // The task is tried again, because it may have overtaken the directive that allows it.
             throw new KmsException(
@@ -219,6 +222,19 @@ public final class RegionKeyRing {
     }
   }
 
+  /**
+   * Refuses a key if its directive needs a newer release, because that directive may disable it.
+   */
+  void requireUnderstood(KeyId keyId) throws KmsException {
+    refuseIf(known.needsUpgrade(keyId));
+  }
+
+  private static void refuseIf(Optional<String> reason) throws KmsException {
+    if (reason.isPresent()) {
+      throw new KmsException(FailureCode.KEY_SERVICE_UNAVAILABLE, reason.get());
+    }
+  }
+
   private KmsException outdated() {
     return new KmsException(
         FailureCode.KEY_NOT_FOUND,
@@ -234,6 +250,10 @@ public final class RegionKeyRing {
       throw new KmsException(
           FailureCode.KEY_SERVICE_UNAVAILABLE,
           "%s does not hold the key ring of region %s".formatted(place, region()));
+    }
+    if (known.needsUpgrade(found).isPresent()) {
+      // The unread directive may cancel a deletion, or name versions that this ring lacks.
+      return expected.withStates(found);
     }
     KeyRing ring = expected.withoutExpired(expected.withStates(found), certain.instant());
     if (!expected.missing(ring).isEmpty() || !expected.accepted().mayRotate()) {

@@ -27,6 +27,8 @@ import io.sealift.protocol.TaskHead;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.protocol.TaskMessage.KeyAction;
 import io.sealift.protocol.WrappedKey;
+import io.sealift.release.NewerReleaseException;
+import io.sealift.release.ReleaseNumber;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +43,8 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A key ring that differs from the journal, because one of them comes from a backup. */
 class RegionKeyRingTest {
@@ -74,6 +78,39 @@ class RegionKeyRingTest {
     ringId = ring.check().ringId();
     mayDestroy(true);
     journal(change(KeyAction.CREATE, KEY));
+  }
+
+  private void newer(String recordKey) {
+    known.heardNewer(recordKey, new NewerReleaseException(ReleaseNumber.parse("99.0.0")));
+  }
+
+  @Test
+  void aKeyIsRefusedWhileItsDirectiveNeedsANewerRelease() throws KmsException {
+    WrappedKey wrapped = wrap(new KeyReference(KEY.value()));
+    newer("key/" + KEY);
+
+    assertThatThrownBy(() -> kms.unwrap(wrapped, CONTEXT)).hasMessageContaining("99.0.0");
+    assertThatThrownBy(() -> change(KeyAction.ROTATE, KEY)).hasMessageContaining("99.0.0");
+    assertThat(kms.isUsable(KEY, 1)).isFalse();
+    kms.unwrap(wrap(KeyReference.DEFAULT), CONTEXT).close();
+
+    journal(change(KeyAction.DESCRIBE, KEY));
+    assertThat(kms.isUsable(KEY, 1)).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"key/key-a", "key-ring/region-a"})
+  void noKeyIsDestroyedWhileADirectiveNeedsANewerRelease(String recordKey) throws KmsException {
+    KeyDescription pending = change(KeyAction.SCHEDULE_DELETION, KEY);
+    journal(pending);
+    newer(recordKey);
+    newer("key/key-of-another-region");
+    clock.advance(Duration.ofDays(8));
+    assertThat(kms.list()).extracting(KeyDescription::keyId).contains(KEY);
+
+    journal(pending);
+    mayDestroy(true);
+    assertThat(kms.list()).extracting(KeyDescription::keyId).doesNotContain(KEY);
   }
 
   private void mayDestroy(boolean may) {

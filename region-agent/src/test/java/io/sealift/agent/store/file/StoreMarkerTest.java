@@ -59,6 +59,15 @@ class StoreMarkerTest {
   }
 
   @Test
+  void aMarkerWithoutANumberIsDamagedUnlessItNamesANewerRelease() throws Exception {
+    Path marker = Files.writeString(directory.resolve("store.json"), "{\"format\":\"3.1\"}");
+    assertThatThrownBy(() -> open(directory)).hasMessageContaining("is damaged");
+
+    Files.writeString(marker, "{\"format\":\"3.1\",\"needsRelease\":\"99.0.0\"}");
+    assertThatThrownBy(() -> open(directory)).hasMessageContaining("needs Sealift 99.0.0");
+  }
+
+  @Test
   void aDamagedMarkerIsNotReplaced() throws Exception {
     Files.writeString(directory.resolve("store.json"), "{");
     assertThatThrownBy(() -> open(directory))
