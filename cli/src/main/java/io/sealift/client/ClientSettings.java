@@ -33,7 +33,7 @@ public record ClientSettings(
     Optional<Path> authorities,
     List<X509Certificate> certificates,
     Optional<String> account) {
-  /** Begins a saved value of {@link #AUTHORITIES} that has the certificates themselves. */
+  /** The prefix of a saved {@link #AUTHORITIES} value that contains the certificates. */
   private static final String INLINE = "base64:";
 
   /** The other paths are the same for all accounts, or about the caller's own access key. */

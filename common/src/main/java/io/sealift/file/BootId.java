@@ -10,7 +10,8 @@ import java.util.UUID;
 
 /**
  * Names this machine until its next boot. The kernel's boot id tells clones apart. The system's
- * machine id tells system containers on one kernel apart; those of Docker have none of their own.
+ * machine id tells system containers on one kernel apart. Docker containers have no separate
+ * machine id.
  */
 public final class BootId {
   /** 32 hexadecimal digits. Without Linux's {@code /proc}, it names only this process. */

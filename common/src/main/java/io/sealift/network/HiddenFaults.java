@@ -11,8 +11,8 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Explains a failed connection whose own error would blame the server. A result counts for a while,
- * because many workers fail together, and then retry. Thread-safe.
+ * Finds the cause of a failed connection if its error would wrongly blame the server. A result is
+ * cached, because many workers fail together, and then retry. Thread-safe.
  */
 public final class HiddenFaults {
   private static final long KEPT_NANOS = Duration.ofSeconds(30).toNanos();

@@ -21,8 +21,8 @@ public final class MachineAddresses {
   private MachineAddresses() {}
 
   /**
-   * Returns them as they stand in a URL, those of older interfaces first. None if the system does
-   * not tell.
+   * Returns the addresses in URL form, with older interfaces first. Empty if the system cannot list
+   * them.
    */
   public static List<String> list() {
     List<String> hosts = new ArrayList<>();

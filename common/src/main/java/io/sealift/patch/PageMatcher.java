@@ -124,7 +124,8 @@ final class PageMatcher {
   }
 
   /**
-   * Adds pages without equal ones. Old pages may lie in them at any offset, and anchors say where.
+   * Adds pages that equal no old page. They may contain old pages at any offset, which the anchors
+   * find.
    */
   private void addGap(int firstPage, int endPage) throws FailureException {
     int done = firstPage * Pages.BYTES;

@@ -10,8 +10,8 @@ public final class UnknownFields {
   private UnknownFields() {}
 
   /**
-   * Returns the JSON of the value, with the unknown fields of the older text. Only a field whose
-   * value changes loses the unknown fields within it, because they describe the older value.
+   * Returns the JSON of the value, with the unknown fields of the older text. If a field's value
+   * changes, the unknown fields inside it are dropped, because they describe the older value.
    */
   public static byte[] keep(byte[] older, Record value) throws IOException {
     JsonNode known = StrictJson.mapper().valueToTree(PeerJson.read(older, value.getClass()));

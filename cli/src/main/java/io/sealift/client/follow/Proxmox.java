@@ -260,7 +260,8 @@ record Proxmox(FollowEntry entry, HostPrograms programs, ProxmoxFiles files, Not
   public void point(Template wanted, List<Template> others)
       throws IOException, InterruptedException {
     ProxmoxVm next = files.vm(wanted.id());
-    // If it has the name already, an offline node has kept a second one, and all has moved.
+    // If the template is already current, it was arranged before, and an offline node has only kept
+    // a second template with that name.
     if (!wanted.isCurrent()) {
       arrange(next, others);
     }

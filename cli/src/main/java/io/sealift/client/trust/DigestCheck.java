@@ -17,8 +17,7 @@ public final class DigestCheck {
   private DigestCheck() {}
 
   /**
-   * Refuses a description whose disks are not those of its digest, or of the digest in the user's
-   * name for it.
+   * Refuses an image if its disks do not match its digest, or the digest that the user has typed.
    */
   public static void require(String typed, ImageJson image) throws UntrustedImageException {
     Optional<String> pinned = ImageName.parse(typed).flatMap(ImageName::digest);

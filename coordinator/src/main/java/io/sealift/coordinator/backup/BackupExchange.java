@@ -84,7 +84,7 @@ final class BackupExchange {
     }
   }
 
-  /** Stores what has arrived, and returns the facts. */
+  /** Stores the received data, and returns the state of the region's backups. */
   RegionBackups update(
       Optional<KeyRingId> ringId,
       BackupSigners signers,

@@ -54,7 +54,7 @@ public final class ClusterBackups implements AutoCloseable {
 
   private static final Duration STEP = Duration.ofMillis(500);
 
-  /** Without news, only every so many steps have a round. */
+  /** The number of steps between two rounds while nothing changes. */
   private static final int QUIET_STEPS = 10;
 
   /** A backup that lags for a shorter time is no problem, because it is probably on its way. */

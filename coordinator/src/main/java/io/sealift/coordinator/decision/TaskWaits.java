@@ -88,8 +88,9 @@ record TaskWaits(DecisionContext context) implements Decider {
 
   /**
    * Parks an operation that waits for a service. A key change fails instead, because it must not
-   * take effect long after its request. But a withdrawal that its site cannot save holds there in
-   * memory already, so it waits without a limit. Only it has the code of the store.
+   * take effect long after its request. But a withdrawal that its site cannot save is already in
+   * effect in the site's memory, so it waits without a limit. No other key change fails with {@code
+   * STORE_UNAVAILABLE}.
    */
   boolean holdsOperation(CopyTask task, FailureCode code, String reason) {
 

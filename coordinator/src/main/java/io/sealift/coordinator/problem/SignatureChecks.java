@@ -29,8 +29,8 @@ final class SignatureChecks {
   }
 
   /**
-   * A CI job has lost its signing key, or somebody else has its access key. So a later release does
-   * not end this, but disabling that access key does.
+   * A CI job has lost its signing key, or somebody else has its access key. So releasing a later
+   * version does not end this problem, but disabling that access key does.
    */
   private static Optional<Finding> refused(NamedVersions named) {
     List<Version> unsigned =

@@ -90,7 +90,7 @@ public final class KnownDiagnoses {
     }
   }
 
-  /** Returns what is known now, and asks nobody. */
+  /** Returns the stored results, without asking the site. */
   public RegionLogsJson of(RegionId region, Instant now) {
     Instant asked = requests.getOrDefault(region, Instant.EPOCH);
     List<AgentLogJson> results =

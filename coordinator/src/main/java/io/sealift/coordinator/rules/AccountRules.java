@@ -91,8 +91,8 @@ public record AccountRules(ClusterState state, AccountId caller) {
           "account %s is read-only, so its keys cannot %s"
               .formatted(account.accountId(), scope.allow().name().toLowerCase(Locale.ROOT)));
     }
-    // A repair gives a region the versions that it claims, so somebody must choose which it may
-    // get.
+    // A repair gives a region the versions that it claims, so the key must limit the images and
+    // regions.
     if (scope.onlySeeds() && (scope.regions().isEmpty() || scope.images().isEmpty())) {
       throw RefusedException.invalid("allow", "a seed key must name its regions and its images");
     }

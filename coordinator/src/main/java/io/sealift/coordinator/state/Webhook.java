@@ -49,7 +49,7 @@ public record Webhook(
   /**
    * The webhooks that a coordinator serves. The last owner of the engine goes on while Kafka is
    * down. A backup may hold URLs that were removed later, so a restore needs its confirmation. But
-   * a loss is sent, because nobody expects it, and the URLs were in use until it was noticed.
+   * a loss of state is reported, because it is unexpected, and the URLs were in use until then.
    */
   public static List<Webhook> servedBy(ClusterState state, String coordinatorId) {
     var owner = state.find(EngineClaim.class, EngineClaim.KEY).map(EngineClaim::coordinatorId);

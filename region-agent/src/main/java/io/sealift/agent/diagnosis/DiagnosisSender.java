@@ -71,7 +71,7 @@ public final class DiagnosisSender {
     }
   }
 
-  /** Does what is due at this time of a steady clock. */
+  /** Runs the checks and reports that are due. The time comes from a steady clock. */
   public void step(Instant steady) throws InterruptedException {
     boolean isCutOff = agent.isCutOff();
     long request = wanted;

@@ -57,7 +57,7 @@ public final class BlockServer extends HttpPort {
   /** There is no patch or no check, but the blocks may be pulled unchanged. */
   private static final int UNABLE = 409;
 
-  /** A site takes 15 s of silence for a broken connection. So it is told earlier to ask again. */
+  /** The server then asks for a retry, because a site disconnects after 15 s of silence. */
   private static final long PATCH_WAIT_SECONDS = 10;
 
   /**

@@ -260,7 +260,7 @@ public final class SpareFiles {
     }
   }
 
-  /** Lists the files whose names start so. The one that was unused longest is first. */
+  /** Lists the files with this prefix, the least recently used first. */
   private List<Entry> entries(String prefix) {
     return Stream.ofNullable(
             directory.toFile().listFiles((parent, name) -> name.startsWith(prefix)))

@@ -133,7 +133,7 @@ final class FollowOptions {
     return region != null;
   }
 
-  /** Stands in for {@code --region}. The entry and its timer keep it. */
+  /** Sets the region as if {@code --region} were given, so the entry and its timer keep it. */
   void assumeRegion(String known) {
     region = known;
   }

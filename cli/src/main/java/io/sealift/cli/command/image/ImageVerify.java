@@ -30,8 +30,8 @@ public final class ImageVerify extends ClientCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     ImageFound named = image.image(client);
     noteVersion(named);
-    // No block leaves the region, and the result names it. So any copy may stand in for the own
-    // one.
+    // No block leaves the region, and the result names the region. So any copy may be verified
+    // instead of the local one.
     List<ImageJson> copies = image.region().isPresent() ? List.of() : named.copies();
     Optional<String> own =
         OwnRegion.among(copies.stream().map(copy -> copy.region().value()).toList(), client);

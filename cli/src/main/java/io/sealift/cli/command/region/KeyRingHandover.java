@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /**
  * A region's key ring, on its way from a backup to a joining machine. It is encrypted again under a
- * key of its own, which only the join line has. So the recovery key reaches no other machine.
+ * new key, which is only in the join line. So the recovery key reaches no other machine.
  *
  * @param file in base64
  */

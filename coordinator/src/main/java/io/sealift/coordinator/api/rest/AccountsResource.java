@@ -116,7 +116,7 @@ public record AccountsResource(
         account -> Response.ok(shown));
   }
 
-  /** Comes before the key is saved, so that a failure leaves no key whose secret nobody has. */
+  /** Runs before the key is saved, so that a failure cannot leave a key with a lost secret. */
   private NewAccessKey shown(String account, AccessKey key) {
     return new NewAccessKey(
         account,

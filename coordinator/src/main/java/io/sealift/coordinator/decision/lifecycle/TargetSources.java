@@ -36,9 +36,10 @@ public record TargetSources(DecisionContext context) implements Decider {
   }
 
   /**
-   * Continues a target from the region whose name follows, or else from the first. So each region
-   * gets its turn, although none is reported as faulty. A hub is not bypassed, because the target
-   * itself may be too old, and would then keep the wrong route after its upgrade.
+   * Continues a target from the next region in alphabetical order, and starts again after the last.
+   * So each region gets its turn, although none is reported as faulty. A hub is not bypassed,
+   * because the target itself may be too old, and would then keep the wrong route after its
+   * upgrade.
    */
   public boolean takeNext(TargetCopy target, RegionId present) {
     Comparator<String> inTurn =

@@ -56,8 +56,9 @@ public record FaultySources(DecisionContext context) implements Decider {
   }
 
   /**
-   * Tries another source for a task that needs an upgrade, and reports nobody. Otherwise a source
-   * could hold a copy up by a claim to be newer. Returns whether the source has changed.
+   * Tries another source for a task that needs an upgrade, and reports no source as faulty.
+   * Otherwise a source could hold a copy up by a claim to be newer. Returns whether the source has
+   * changed.
    */
   public boolean passOver(CopyTask task) {
     Optional<TargetCopy> target =

@@ -35,7 +35,7 @@ record LocalService(Role role, Optional<Path> file, List<PathCheck> ports) {
     return Endpoint.of(bindHost.matches("0\\.0\\.0\\.0|\\[?::]?") ? "127.0.0.1" : bindHost, port);
   }
 
-  /** Empty for the port 0, which the role chooses anew at each start. */
+  /** Empty for port 0, because the role then chooses a new port at each start. */
   static Stream<PathCheck> port(String bindHost, int port, PortKind kind, boolean hasTls) {
     return port == 0
         ? Stream.empty()

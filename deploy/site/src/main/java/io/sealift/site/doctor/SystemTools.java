@@ -82,7 +82,7 @@ final class SystemTools {
     if (state.equals("inactive")) {
       return Optional.of(stopped(name)).filter(any -> "enabled".equals(unit.get("UnitFileState")));
     }
-    // The journal also has the faults of earlier starts, which may be mended.
+    // The journal also contains the faults of earlier starts, which may be fixed by now.
     String start = "INVOCATION_ID=" + unit.get("InvocationID");
     String log =
         output("journalctl", "-q", "-o", "cat", "-n", "50", start, "+", "_SYSTEMD_" + start);
