@@ -271,6 +271,28 @@ class RestoreCommandTest {
     assertThat(restore().out()).contains("key-ring-south: restored");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void onlyExpiredCertificatesAreRenewedIfNoFileIsMissing(boolean hasExpired) throws Exception {
+    Path machine = site("machine");
+    Instant now = Instant.now();
+    CertificateDirectory tls =
+        new CertificateDirectory(
+            machine.resolve("tls"),
+            now.minus(Duration.ofDays(hasExpired ? 400 : 300)),
+            Duration.ofDays(365));
+    tls.createAuthority();
+    tls.issue("admin", Set.of());
+    tls.writeAuthorities(List.of("admin"));
+    Instant end = tls.role("admin").expiresAt();
+    backUp(machine);
+
+    assertThat(restore("--dir=" + machine).exitCode()).isZero();
+
+    assertThat(tls.role("admin").expiresAt()).isAfter(now);
+    assertThat(tls.role("admin").expiresAt().equals(end)).isEqualTo(!hasExpired);
+  }
+
   @Test
   void theVariableNamesASiteAsTheOptionDoes() throws Exception {
     environment.put("SEALIFT_DIR", site("site").toString());

@@ -72,7 +72,8 @@ record SavedCertificates(Path directory) {
         restored++;
       }
     }
-    if (restored > 0 && present.hasAuthority()) {
+    // Surviving certificates may have expired too, and the journal's restore needs them for Kafka.
+    if (present.hasAuthority()) {
       present.renewAll();
     }
     Owners.inheritAll(directory);
