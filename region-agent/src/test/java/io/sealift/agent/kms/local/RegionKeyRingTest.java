@@ -179,7 +179,7 @@ class RegionKeyRingTest {
     clock.advance(Duration.ofDays(8));
     Assumptions.assumeTrue(
         run("mount", "--bind", "-o", "ro", home.toString(), home.toString()),
-        "a read-only disk needs the right to mount");
+        "a read-only disk needs root and mount");
     try {
       assertThat(ring.check().missing()).isEmpty();
       kms.unwrap(wrapped, CONTEXT).close();
@@ -192,8 +192,13 @@ class RegionKeyRingTest {
     assertThat(key().orElseThrow().version()).isEqualTo(2);
   }
 
-  private static boolean run(String... line) throws IOException, InterruptedException {
-    return new ProcessBuilder(line).start().waitFor() == 0;
+  private static boolean run(String... line) throws InterruptedException {
+    try {
+      return new ProcessBuilder(line).start().waitFor() == 0;
+    } catch (IOException e) {
+      // A minimal Debian 13 has no program "mount".
+      return false;
+    }
   }
 
   @Test
