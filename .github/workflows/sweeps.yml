@@ -55,6 +55,7 @@ jobs:
           - RoleStartIT
           - RepeatedCommandsIT
           - RestingAgentsIT
+          - ArchiveConsoleIT
           - BadRoutersIT
           - BootIT
           - KillEverythingIT

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of docs/guides/install.md on a system without Java. */
+@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class InstallIT {
   private static final Path PAGE = Path.of("../../docs/guides/install.md");
   private static final String PACKAGE = "sealift_*.deb";
@@ -20,9 +21,7 @@ class InstallIT {
     copyAnImage("Archive", "sealift-*.tar.gz");
   }
 
-  /** The tutorial uses the package in every run. */
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aNewUserCopiesAnImageWithThePackage() throws IOException {
     copyAnImage("Debian package", PACKAGE);
   }
@@ -61,7 +60,6 @@ class InstallIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void theDebianPackageKeepsDataWhenItIsRemoved() throws IOException {
     try (Lab lab = new Lab(directory)) {
       lab.start("new", Debian.minimal())

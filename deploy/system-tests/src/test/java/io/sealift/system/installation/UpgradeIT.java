@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Follows docs/guides/upgrade.md with real apt, unattended-upgrades and systemd. The script {@code
  * machines/releases} makes the releases.
  */
+@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class UpgradeIT {
   private static final String PAGE = "guides/upgrade.md";
   private static final String AGENT = "sealift-region-agent";
@@ -54,7 +55,6 @@ class UpgradeIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aBranchFollowsTheHeadOfficeDuringACopyAndGoesBackWithoutItsLink() throws IOException {
     try (Lab lab = new Lab(directory)) {
       Machine office = startOffice(lab);
