@@ -197,7 +197,7 @@ public final class KafkaRegionTopics implements RegionTopics, AutoCloseable {
   }
 
   @Override
-  public CompletionStage<Void> revokeReplaced() {
+  public CompletionStage<Void> updateAccess() {
     return later(
             () -> {
               apply();

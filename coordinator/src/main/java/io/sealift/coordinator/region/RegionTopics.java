@@ -14,8 +14,11 @@ public interface RegionTopics {
    */
   CompletionStage<Void> create(Region region);
 
-  /** Ends the access of an old machine after the journal has its replacement. */
-  CompletionStage<Void> revokeReplaced();
+  /**
+   * Makes the access rules match the journal now: a new region has access, and a replaced machine
+   * has none.
+   */
+  CompletionStage<Void> updateAccess();
 
   /**
    * Deletes the rules and topics after the journal has the removal.

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 /** For an API without Kafka. */
 final class NoRegionTopics implements RegionTopics {
   volatile int generation = 1;
-  volatile CompletionStage<Void> revocation = CompletableFuture.allOf();
+  volatile CompletionStage<Void> accessUpdate = CompletableFuture.allOf();
 
   @Override
   public int lowestGeneration() {
@@ -22,8 +22,8 @@ final class NoRegionTopics implements RegionTopics {
   }
 
   @Override
-  public CompletionStage<Void> revokeReplaced() {
-    return revocation;
+  public CompletionStage<Void> updateAccess() {
+    return accessUpdate;
   }
 
   @Override

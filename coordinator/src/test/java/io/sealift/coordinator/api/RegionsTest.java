@@ -155,9 +155,21 @@ final class RegionsTest extends WithApi {
     api.engine.decides((account, command) -> FakeEngine.accepted("j-replace"));
     assertThat(api.send(ApiFixture.ADMIN_KEY, "POST", path, "{}").status()).isEqualTo(202);
 
-    api.topics.revocation =
+    api.topics.accessUpdate =
         CompletableFuture.failedFuture(RefusedException.unavailable("kafka", "does not answer"));
 
     assertThat(api.send(ApiFixture.ADMIN_KEY, "POST", path, "{}").status()).isEqualTo(503);
+  }
+
+  @Test
+  void aNewRegionIsConfirmedOnlyWhenItsAccessRulesFollowTheJournal() throws Exception {
+    String body = "{\"region\":\"shop\"}";
+    api.engine.decides((account, command) -> FakeEngine.accepted("shop"));
+    assertThat(api.send(ApiFixture.ADMIN_KEY, "POST", "/v1/regions", body).status()).isEqualTo(200);
+
+    api.topics.accessUpdate =
+        CompletableFuture.failedFuture(RefusedException.unavailable("kafka", "does not answer"));
+
+    assertThat(api.send(ApiFixture.ADMIN_KEY, "POST", "/v1/regions", body).status()).isEqualTo(503);
   }
 }

@@ -45,7 +45,9 @@ public record RegionChangesResource(RegionTopics topics) {
             created ->
                 call.send(
                     new RegionCommand.AddRegion(id, region.generation()),
-                    name -> Response.ok(new AddedRegion(id, region.principal()))));
+                    name -> Response.ok(new AddedRegion(id, region.principal()))))
+        // Until the journal had the region, an update for another region could revoke its rules.
+        .thenCompose(added -> topics.updateAccess().thenApply(updated -> added));
   }
 
   /**
@@ -66,7 +68,7 @@ public record RegionChangesResource(RegionTopics topics) {
                 region, topics.lowestGeneration(), body.force().orElse(false), body.keyRingId()),
             OperationsResource::accepted)
         // The administrator relies on the answer: the old machine may be in the wrong hands.
-        .thenCompose(accepted -> topics.revokeReplaced().thenApply(revoked -> accepted));
+        .thenCompose(accepted -> topics.updateAccess().thenApply(revoked -> accepted));
   }
 
   /** Changes the settings of all named regions, or of none. */
