@@ -25,9 +25,10 @@
   </modules>
 
   <properties>
-    <!-- JUnit tags of the tests that run. The profile "full" runs all of them. -->
-    <unit.tests>!slow</unit.tests>
-    <integration.tests>smoke</integration.tests>
+    <!-- JUnit tags of the quick tests. With the profile "full", build/run-tests names the classes. -->
+    <unit.tests>!gate</unit.tests>
+    <integration.tests>quick</integration.tests>
+    <excluded.tests>measurement</excluded.tests>
     <tagged-tests.skip>true</tagged-tests.skip>
     <class-archive.skip>true</class-archive.skip>
     <!-- bom.json takes seconds, and only the archives and the container images contain it. -->
@@ -760,6 +761,7 @@
           <argLine>@{coverage.agent} ${tests.jvm} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</argLine>
           <forkCount>2</forkCount>
           <groups>${unit.tests}</groups>
+          <excludedGroups>${excluded.tests}</excludedGroups>
           <environmentVariables>
             <!-- As the launcher does, for file names of any language. -->
             <LC_ALL>C.UTF-8</LC_ALL>
@@ -775,6 +777,8 @@
         <configuration>
           <!-- Without C2 nothing uses the processor's AES: ChaCha20 costs TLS less than half. -->
           <argLine>@{coverage.agent} ${tests.jvm} -Djdk.tls.client.cipherSuites=TLS_CHACHA20_POLY1305_SHA256,TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256</argLine>
+          <groups>${integration.tests}</groups>
+          <excludedGroups>${excluded.tests}</excludedGroups>
           <environmentVariables>
             <!-- As the launcher does, for file names of any language. -->
             <LC_ALL>C.UTF-8</LC_ALL>
@@ -875,11 +879,8 @@
 
   <profiles>
     <profile>
-      <!-- For pull requests: the static checks and the slow unit tests. -->
+      <!-- For pull requests: the static checks. -->
       <id>checks</id>
-      <properties>
-        <unit.tests>slow | !slow</unit.tests>
-      </properties>
       <build>
         <plugins>
           <plugin>
@@ -1027,7 +1028,7 @@
         <module>deploy/benchmarks</module>
       </modules>
       <properties>
-        <unit.tests>slow | !slow</unit.tests>
+        <unit.tests>gate | !gate</unit.tests>
         <integration.tests>!(shared | alone | containers)</integration.tests>
         <tagged-tests.skip>false</tagged-tests.skip>
         <class-archive.skip>false</class-archive.skip>

@@ -7,6 +7,7 @@
   <suppress id="sleepInTest" files="[\\/]src[\\/]main[\\/]"/>
   <!-- What users are shown polls as users do. -->
   <suppress id="sleepInTest" files="CopyImageExample\.java"/>
+  <suppress id="skippedTest" files="[\\/]Prerequisites(Test)?\.java"/>
   <!-- The names of tests are their documentation. -->
   <suppress id="missingJavadocType" files="[\\/]src[\\/]test[\\/]"/>
   <!-- The routes of these records say what they are. Their Javadoc becomes the text of openapi.json. -->

@@ -78,6 +78,16 @@
       <property name="message" value="A test waits for what it expects, or moves its own clock; it does not sleep."/>
     </module>
     <module name="RegexpSinglelineJava">
+      <property name="id" value="skippedTest"/>
+      <property name="format" value="\borg\.(junit|assertj|opentest4j)\..*(Assumptions|Disabled|Enabled(?!OnOs)|ExecutionCondition|TestAborted)"/>
+      <property name="message" value="Never switch a test off. If it needs a program or a right, call Prerequisites."/>
+    </module>
+    <module name="RegexpSinglelineJava">
+      <property name="id" value="knownTag"/>
+      <property name="format" value="^ *@Tag\((?!&quot;(quick|gate|measurement|shared|alone|containers)&quot;)"/>
+      <property name="message" value="The build does not know this tag. CONTRIBUTING.md lists the tiers."/>
+    </module>
+    <module name="RegexpSinglelineJava">
       <property name="id" value="todoNamesIssue"/>
       <property name="format" value="\b(TODO|FIXME|XXX)\b(?!\(#\d+\))"/>
       <property name="message" value="Write TODO(#issue), or do it now."/>

@@ -68,6 +68,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.sealift</groupId>
+      <artifactId>sealift-common</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -97,13 +104,6 @@
         <configuration>
           <!-- Commands pause between their tries, and no other module can be built meanwhile. -->
           <forkCount>3</forkCount>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <groups>${integration.tests}</groups>
         </configuration>
       </plugin>
       <plugin>

@@ -1,4 +1,4 @@
-# All checks and tests, each night and before a release.
+# The gate and every shard, each night and before a release.
 name: full
 on:
   schedule:
@@ -8,13 +8,42 @@ on:
 permissions:
   contents: read
 jobs:
-  full:
+  plan:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    outputs:
+      parts: ${{ steps.plan.outputs.parts }}
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          persist-credentials: false
+      - id: plan
+        shell: bash
+        run: |
+          parts=$(build/test-plan shards | jq -Rnc '["--gate", "--shard=" + (inputs | split(" ")[0])]')
+          echo "parts=$parts" >>"$GITHUB_OUTPUT"
+  tests:
+    needs: plan
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.plan.outputs.parts) }}
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
           persist-credentials: false
       - uses: ./.github/actions/ci
         with:
-          options: --full
+          options: ${{ matrix.part }}
+  # With the real images from their registries. The shards use stand-ins.
+  compose:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/java
+      - run: ./sealift compose up --s3-vault && ./sealift compose status && ./sealift compose down --volumes
+      - run: sudo -E env "PATH=$PATH" deploy/compose/rehearse

@@ -87,6 +87,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.sealift</groupId>
+      <artifactId>sealift-common</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -100,13 +107,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <groups>${integration.tests}</groups>
-        </configuration>
-      </plugin>
       <plugin>
         <!-- The launcher, the images and the archives take every jar of this folder: none may be left of an earlier build. -->
         <groupId>org.apache.maven.plugins</groupId>

@@ -67,6 +67,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.sealift</groupId>
+      <artifactId>sealift-common</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -227,13 +234,6 @@
           </systemPropertyVariables>
         </configuration>
         <executions>
-          <execution>
-            <id>default</id>
-            <configuration>
-              <!-- Some of each kind, or with the profile "full" all of them. -->
-              <groups>${integration.tests}</groups>
-            </configuration>
-          </execution>
           <execution>
             <!-- The classes of a JVM share a cluster, which would disturb other tests. Each further JVM costs a cluster. -->
             <id>shared</id>

@@ -40,7 +40,7 @@ class ArchivedJobsTest extends WithCoordinator {
 
   /** Twelve tries take longer than a command waits before its work has begun. */
   @Test
-  @Tag("slow")
+  @Tag("gate")
   void aPageThatIsRefusedForAWhileDoesNotEndTheList() {
     List<String> jobs = archive(101);
     proxy.refuse(SECOND_PAGE, 503, 12);

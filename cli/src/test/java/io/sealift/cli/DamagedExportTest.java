@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The files of an interrupted export change before it continues. A segment has four blocks. */
-@Tag("slow")
+@Tag("gate")
 class DamagedExportTest extends WithTransfers {
   private Path system;
   private Path output;

@@ -1,7 +1,7 @@
 package io.sealift.cli;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.client.disk.OutputDevice;
 import io.sealift.client.disk.RunningVm;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Exports to a loop device that is full of random bytes, through a link as LVM has them. */
 @SuppressWarnings("try") // The device only has to be held.
-@Tag("slow")
+@Tag("gate")
 class DeviceExportTest extends WithTransfers {
   private Path volume;
   private byte[] before;
@@ -29,7 +29,7 @@ class DeviceExportTest extends WithTransfers {
   @BeforeEach
   void attach() throws Exception {
     volume = directory.resolve("volume");
-    assumeTrue(Files.isWritable(Path.of("/dev/loop-control")), "needs loop devices");
+    assumeMachine(Files.isWritable(Path.of("/dev/loop-control")), "needs loop devices");
     before = Files.readAllBytes(disk("backing", 1 << 20, IntStream.range(0, 16).toArray()));
     Files.createSymbolicLink(volume, Path.of(shell("losetup -f --show backing")));
   }

@@ -1,7 +1,7 @@
 package io.sealift.cli;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.client.disk.RunningVm;
 import java.io.IOException;
@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Formats, names and rights of exported files. A segment has four blocks. */
 @SuppressWarnings("try") // A VM only has to run.
-@Tag("slow")
+@Tag("gate")
 class ExportedFilesTest extends WithTransfers {
   private Path system;
   private Path raw;
@@ -200,7 +200,7 @@ class ExportedFilesTest extends WithTransfers {
 
   @Test
   void aFileThatAnybodyCouldPlaceDoesNotGetTheDisk() throws Exception {
-    assumeTrue(shell("id -u").equals("0"), "needs root");
+    assumeMachine(shell("id -u").equals("0"), "needs root");
     shell("chmod 1777 . && touch out.raw && chown 64055 out.raw");
 
     assertEnded(exporting("golden:1", raw, "--force"), 4, "all users can create files there");

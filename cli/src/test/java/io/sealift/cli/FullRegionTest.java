@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The region's store has no room for an import. */
-@Tag("slow")
+@Tag("gate")
 class FullRegionTest extends WithTransfers {
   @Test
   void theImportStopsSoonAndCanContinue() throws IOException {

@@ -1,14 +1,14 @@
 package io.sealift.cli;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.client.disk.OutputDevice;
 import io.sealift.client.disk.ReplacedFile;
 import io.sealift.client.disk.RunningVm;
-import io.sealift.client.format.QemuImg;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -110,7 +110,7 @@ class ImportedFilesTest extends WithTransfers {
 
   @Test
   void theFormatOfTheSystemDiskDoesNotChangeADataDisk() throws Exception {
-    assumeTrue(QemuImg.available(), "qemu-img is not installed");
+    requirePrograms("qemu-img");
     program("qemu-img", "convert", "-O", "qcow2", raw.toString(), raw + ".qcow2");
 
     CliRun run = importing(raw.toString(), "--format", "raw", "--data-disk", raw + ".qcow2");
@@ -247,11 +247,10 @@ class ImportedFilesTest extends WithTransfers {
 
   /** Runs a program that not every machine has, or allows. */
   private static String program(String... command) throws Exception {
-    // With env, a missing program is an exit code.
-    String[] line = concat(new String[] {"env"}, command);
-    Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
+    requirePrograms(command[0]);
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String said = new String(process.getInputStream().readAllBytes(), US_ASCII).strip();
-    assumeTrue(process.waitFor() == 0, said);
+    assumeMachine(process.waitFor() == 0, said);
     return said;
   }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code image import} from the servers {@code qemu-nbd} and {@code nbdkit}. */
-@Tag("slow")
+@Tag("gate")
 class NbdImportTest extends WithTransfers {
   private static final String QEMU =
       "qemu-nbd --fork --pid-file $PWD/pid -k $PWD/s -t -e 4 -x vda ";

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transfers that are interrupted, paused, cancelled or started twice, and files that change. */
-@Tag("slow")
+@Tag("gate")
 class ResumedTransferTest extends WithTransfers {
   @Test
   void anInterruptedImportGoesOnAndKeepsNoFileBesideItsDisk() throws IOException {

@@ -96,7 +96,7 @@ class SitesBehindTest extends WithCoordinator {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("gate")
   void aKeyOfAnAbsentSiteIsDisabledWhenTheSiteReturns() {
     json("key create prod --region south");
     engine.stop("south");

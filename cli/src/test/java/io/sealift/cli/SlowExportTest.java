@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Exports in each mode of transfer, onto an older file. */
-@Tag("slow")
+@Tag("gate")
 class SlowExportTest extends WithTransfers {
   private static final int PAGE = 4096;
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Signals end commands in separate processes: no file and no child process is left. */
 @EnabledOnOs(OS.LINUX)
-@Tag("slow")
+@Tag("gate")
 class StoppedCommandTest extends WithTransfers {
   @ParameterizedTest
   @CsvSource({"INT, 130", "TERM, 143", "HUP, 129", "KILL, 137"})

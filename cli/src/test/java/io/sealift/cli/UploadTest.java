@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the client of an import sends, and what it believes of the agent. */
-@Tag("slow")
+@Tag("gate")
 class UploadTest extends WithTransfers {
   private static final int PAGE = 4096;
 

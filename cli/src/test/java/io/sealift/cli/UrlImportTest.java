@@ -220,7 +220,7 @@ class UrlImportTest extends WithTransfers {
 
   @ParameterizedTest
   @CsvSource({"se%40cret, Imported as image-a", "wrong, check the user and password"})
-  @Tag("slow")
+  @Tag("gate")
   void httpsGoesThroughAProxyThatGetsThePasswordOnce(String password, String message)
       throws Exception {
     try (WebServer secure = secureServer()) {

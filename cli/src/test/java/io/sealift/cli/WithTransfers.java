@@ -1,7 +1,7 @@
 package io.sealift.cli;
 
+import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.coordinator.decision.MemoryEngine;
 import io.sealift.protocol.Transfer;
@@ -137,7 +137,7 @@ abstract class WithTransfers extends WithCoordinator {
             .start();
     String said =
         new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-    assumeTrue(process.waitFor() != 127, said);
+    requireSoftware(process.waitFor() != 127, said);
     assertThat(process.exitValue()).as(said).isZero();
     return said;
   }

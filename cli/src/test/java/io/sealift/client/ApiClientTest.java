@@ -168,7 +168,7 @@ class ApiClientTest {
 
   /** The kernel accepts the connection, and nobody answers the handshake. */
   @Test
-  @Tag("slow")
+  @Tag("gate")
   void aStalledHandshakeEndsTheFirstCall() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       assertNoCoordinatorAt(

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
-@Tag("slow")
+@Tag("gate")
 class HttpCallTest {
   private static final int BYTES = 40;
   private static final String HEAD = "HTTP/1.1 200 OK\r\nContent-Length: " + BYTES + "\r\n\r\n";

@@ -1,9 +1,9 @@
 package io.sealift.audit;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -145,7 +145,7 @@ class AuditFileTest {
   @Test
   void aWriteThatFailsIsToldEachTime() throws IOException {
     Path full = Path.of("/dev/full");
-    assumeTrue(Files.isWritable(full), "needs a device that is always full");
+    assumeMachine(Files.isWritable(full), "needs a device that is always full");
     try (AuditFile audit = AuditFile.open(full, LARGE, 3)) {
       for (int i = 0; i < 20; i++) {
         assertThatThrownBy(() -> audit.append("x")).isInstanceOf(IOException.class);
@@ -156,7 +156,7 @@ class AuditFileTest {
   @Test
   void writingGoesOnAsSoonAsItCan() throws IOException {
     Path full = Path.of("/dev/full");
-    assumeTrue(Files.isWritable(full), "needs a device that is always full");
+    assumeMachine(Files.isWritable(full), "needs a device that is always full");
     Files.createDirectories(file.getParent());
     Files.createSymbolicLink(file, full);
     try (AuditFile audit = AuditFile.open(file, LARGE, 3)) {

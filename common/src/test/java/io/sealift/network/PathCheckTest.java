@@ -120,7 +120,7 @@ class PathCheckTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("gate")
   void onlyLargeRequestsStall() {
     answer(size -> size > 1_400 ? SILENCE : GOOD);
 
@@ -129,7 +129,7 @@ class PathCheckTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("gate")
   void aHungServerIsNotBlamedOnThePacketSize() {
     answer(size -> SILENCE);
 
@@ -137,7 +137,7 @@ class PathCheckTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("gate")
   void aServerThatStallsOnceHasNoFault() {
     AtomicBoolean isFirst = new AtomicBoolean(true);
     answer(size -> isFirst.getAndSet(false) ? SILENCE : GOOD);

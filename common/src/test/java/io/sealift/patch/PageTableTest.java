@@ -2,9 +2,9 @@ package io.sealift.patch;
 
 import static io.sealift.patch.MemoryDisk.BLOCK;
 import static io.sealift.patch.MemoryDisk.SEGMENT;
+import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
@@ -31,7 +31,7 @@ class PageTableTest {
   /** The file has no name, so only its descriptor leads to it. */
   private Path file() throws IOException {
     Path descriptors = Path.of("/proc/self/fd");
-    assumeTrue(Files.isDirectory(descriptors), "needs Linux");
+    assumeMachine(Files.isDirectory(descriptors), "needs Linux");
     String prefix = directory.toRealPath() + "/";
     try (Stream<Path> all = Files.list(descriptors)) {
       return all.filter(link -> target(link).startsWith(prefix)).findFirst().orElseThrow();

@@ -90,7 +90,7 @@ class SurveyTest {
    * The outline and the prints of these disks each need several answers. Each answer fails once.
    */
   @Test
-  @Tag("slow")
+  @Tag("gate")
   void aSurveyContinuesAfterEachFailure() throws Exception {
     int size = 8000 * PAGE;
     MemoryDisk before = new MemoryDisk(size).divided(PAGE, PAGE).put(0, size, 1);

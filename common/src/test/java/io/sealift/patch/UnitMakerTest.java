@@ -50,7 +50,7 @@ class UnitMakerTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, 1})
-  @Tag("slow")
+  @Tag("gate")
   void theLargestBlocksArePatchedInEveryWay(long seed) throws Exception {
     assertPatched(new SplittableRandom(seed), 4 * MIB, 12 * MIB, 13 * MIB + 77);
   }
@@ -140,7 +140,7 @@ class UnitMakerTest {
    * Single old pages at any offset need the most steps, and shorter runs the largest dictionary.
    */
   @ParameterizedTest
-  @Tag("slow")
+  @Tag("gate")
   @CsvSource({
     "4096, 4096, 4096, 4096",
     "524288, 4096, 4096, 4096",

@@ -1,8 +1,8 @@
 package io.sealift.publisher;
 
+import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.api.Build;
 import io.sealift.digest.ImageDigest;
@@ -40,7 +40,7 @@ class PublisherSignatureTest {
             .redirectErrorStream(true)
             .start();
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assumeTrue(process.waitFor() != 127, "ssh-keygen is not installed");
+    requireSoftware(process.waitFor() != 127, "ssh-keygen is not installed");
     assertThat(process.exitValue()).as(said).isZero();
     return said;
   }

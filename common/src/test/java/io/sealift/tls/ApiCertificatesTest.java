@@ -1,7 +1,7 @@
 package io.sealift.tls;
 
+import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -59,7 +59,7 @@ class ApiCertificatesTest {
         "openssl %s >key && openssl req -x509 -key key -subj /CN=a -addext subjectAltName=DNS:%s >pem"
             .formatted(command, NAME);
     int exit = new ProcessBuilder("sh", "-c", script).directory(work.toFile()).start().waitFor();
-    assumeTrue(exit != 127, "needs openssl");
+    requireSoftware(exit != 127, "needs openssl");
     TlsCertificate open =
         new CertificateFiles(work.resolve("pem"), work.resolve("key")).load(Instant.now());
     try (TlsPort port = TlsPort.showing(new ApiCertificates(() -> open, () -> own))) {

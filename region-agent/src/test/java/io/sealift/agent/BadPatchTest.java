@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Patches that are damaged, replaced or forged. Each copy here is compared byte for byte. */
-@Tag("slow")
+@Tag("gate")
 class BadPatchTest extends WithTwoVersions {
   private static final SnapshotGeometry ONE = new SnapshotGeometry(4 * BLOCK, BLOCK, 4 * BLOCK);
   private static final int SHIFT = 100;

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Transfers of a disk when the other side has an older version: only changes cross. */
-@Tag("slow")
+@Tag("gate")
 class ComparedTransferTest {
   private static final int BLOCK = 4096;
   private static final SnapshotGeometry GEOMETRY = new SnapshotGeometry(2 * BLOCK, BLOCK, 16_384);

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** How much a region stores and sends, and what its files show. */
-@Tag("slow")
+@Tag("gate")
 class CompressedStoreTest {
   private static final int BLOCK = 64 << 10;
   private static final int SIZE = 32 * BLOCK;

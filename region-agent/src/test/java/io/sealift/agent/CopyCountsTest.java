@@ -31,7 +31,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a copy costs in counts, which are the same on every machine and under every load. */
-@Tag("slow")
+@Tag("gate")
 class CopyCountsTest {
   private static final int BLOCK = 1 << 16;
   private static final int BLOCKS = 64;

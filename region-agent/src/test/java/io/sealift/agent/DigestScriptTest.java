@@ -1,9 +1,8 @@
 package io.sealift.agent;
 
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.digest.DiskDigest;
 import io.sealift.digest.ImageDigest;
 import io.sealift.disk.Disk;
@@ -25,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The script in {@code docs/reference/formats.md} computes the same digests as Sealift. */
-@Tag("slow")
+@Tag("gate")
 class DigestScriptTest {
   private static final int BLOCK = 512 << 10;
   private static final long SEGMENT = 64L << 20;
@@ -33,7 +32,7 @@ class DigestScriptTest {
   @TempDir Path directory;
 
   private String python(String script, List<Path> disks) throws Exception {
-    assumeTrue(InstalledProgram.find("python3").isPresent(), "python3 is not installed");
+    requirePrograms("python3");
     List<String> command = new ArrayList<>(List.of("python3", "-I", "-c", script));
     disks.forEach(disk -> command.add(disk.toString()));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

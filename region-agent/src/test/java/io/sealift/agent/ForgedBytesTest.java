@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A snapshot has authentic files under its right data key, but other bytes than its digest. */
-@Tag("slow")
+@Tag("gate")
 class ForgedBytesTest {
   private static final int BLOCK = 4096;
   private static final SnapshotGeometry GEOMETRY =

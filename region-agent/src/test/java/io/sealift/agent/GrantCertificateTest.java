@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An agent gets a data key only with the certificate that it registered. */
-@Tag("slow")
+@Tag("gate")
 class GrantCertificateTest {
   private static final SnapshotGeometry GEOMETRY = new SnapshotGeometry(8192, 4096, 16_384);
   private static final AgentId CALLER = new AgentId("agent-caller");

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An import of many disks, with more transfers than an agent runs at once. */
-@Tag("slow")
+@Tag("gate")
 class GreedyAccountTest {
   private static final SnapshotGeometry GEOMETRY = new SnapshotGeometry(40_000, 4096, 16_384);
   private static final SnapshotId OTHERS = new SnapshotId("s-other");

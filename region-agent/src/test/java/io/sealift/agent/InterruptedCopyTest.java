@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Attempts that end in the middle of a segment. The next one fetches only the rest. */
-@Tag("slow")
+@Tag("gate")
 class InterruptedCopyTest extends WithTwoVersions {
   private static final SnapshotGeometry ONE = new SnapshotGeometry(16 * BLOCK, BLOCK, 16 * BLOCK);
   private static final SnapshotGeometry LARGE = new SnapshotGeometry(8 << 20, 512 << 10, 8 << 20);

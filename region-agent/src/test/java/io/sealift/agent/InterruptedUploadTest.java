@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uploads of four blocks that end in the middle. */
-@Tag("slow")
+@Tag("gate")
 class InterruptedUploadTest {
   private static final int BYTES = 512 << 10;
   private static final SnapshotGeometry GEOMETRY =

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Copies over a long link: several connections pull parts of a segment at the same time. */
-@Tag("slow")
+@Tag("gate")
 class LongLinkTest {
   private static final int BLOCK = 64 << 10;
   private static final SnapshotGeometry GEOMETRY = new SnapshotGeometry(12_000_100, BLOCK, 8 << 20);

@@ -34,9 +34,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Copies of a disk to a region that has an older version of it. */
-@Tag("slow")
+@Tag("gate")
 class OlderVersionTest {
-  private static final int SEEDS = Boolean.getBoolean("sealift.long") ? 5 : 1;
+  private static final int SEEDS = 5;
   private static final int BLOCK = 4096;
   private static final int SEGMENT = 16 * BLOCK;
   private static final int HEAD = 144 + 16 * 52;

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who gets a patch, and who can open it. */
-@Tag("slow")
+@Tag("gate")
 class PatchAccessTest extends WithTwoVersions {
   private static final int HEAD = PatchHead.length(SMALL, 0);
   private static final Optional<TransferTicket.Older> PAIR =

@@ -59,7 +59,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Copies whose changed blocks come as a patch: who makes it, and what a site does without one. */
-@Tag("slow")
+@Tag("gate")
 class PatchedCopyTest extends WithTwoVersions {
   private static final long LITTLE = SMALL.sizeBytes() / 50;
 

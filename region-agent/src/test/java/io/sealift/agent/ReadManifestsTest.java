@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an agent tells of the snapshots in its store, and of which it tells why not. */
-@Tag("slow")
+@Tag("gate")
 class ReadManifestsTest {
   private static final SnapshotGeometry GEOMETRY = new SnapshotGeometry(40_000, 4096, 16_384);
   private static final KeyId KEY = new KeyId("key-9");

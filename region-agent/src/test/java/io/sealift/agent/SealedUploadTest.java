@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The sealed messages of an upload at the block port, which everybody may reach and listen to. */
-@Tag("slow")
+@Tag("gate")
 class SealedUploadTest {
   private static final SnapshotGeometry GEOMETRY = new SnapshotGeometry(40_000, 4096, 16_384);
   private static final SnapshotId SNAPSHOT = new SnapshotId("s-import");

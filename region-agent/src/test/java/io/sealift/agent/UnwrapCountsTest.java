@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How often agents ask the key service for the keys of a disk with ten segments. */
-@Tag("slow")
+@Tag("gate")
 class UnwrapCountsTest {
   private static final int SEGMENT = 4 * 4096;
   private static final SnapshotGeometry GEOMETRY =

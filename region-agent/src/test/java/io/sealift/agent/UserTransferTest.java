@@ -228,7 +228,7 @@ class UserTransferTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Tag("slow")
+  @Tag("gate")
   void aRunningDownloadEndsWhenItsTicketIsWithdrawn(boolean withItsSigner) throws Exception {
     int length = 48 << 20;
     SnapshotGeometry large = new SnapshotGeometry(length, 512 << 10, length);

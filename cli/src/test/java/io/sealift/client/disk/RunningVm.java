@@ -1,8 +1,8 @@
 package io.sealift.client.disk;
 
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,10 +14,11 @@ public final class RunningVm implements AutoCloseable {
   private final Process process;
 
   private RunningVm(Path disk, String... options) throws IOException {
+    requirePrograms("qemu-io");
     List<String> command = new ArrayList<>(List.of("qemu-io"));
     command.addAll(List.of(options));
     command.add(disk.toString());
-    process = start(command);
+    process = new ProcessBuilder(command).redirectErrorStream(true).start();
     // The prompt appears when the disk is open.
     assertThat(new String(process.getInputStream().readNBytes(8), US_ASCII)).isEqualTo("qemu-io>");
   }
@@ -30,14 +31,6 @@ public final class RunningVm implements AutoCloseable {
   /** Opens a disk as a VM opens a backing file. */
   public static RunningVm reading(Path disk, String format) throws IOException {
     return new RunningVm(disk, "-r", "-f", format);
-  }
-
-  private static Process start(List<String> command) {
-    try {
-      return new ProcessBuilder(command).redirectErrorStream(true).start();
-    } catch (IOException e) {
-      return abort("qemu-io is not installed");
-    }
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.sealift.client.follow;
 
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.Notes;
@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 
 /**
  * A node of an imitated Proxmox cluster, on which {@code web} is followed. The script {@code qm}
@@ -59,10 +58,7 @@ final class ImitatedNode {
   /** Creates a cluster of two nodes, and returns the first one. */
   static ImitatedNode first(Path root) throws IOException, InterruptedException {
     ImitatedNode node = new ImitatedNode(root, "pve1");
-    assumeTrue(
-        Stream.of(node.programs.path().split(":", -1))
-            .anyMatch(folder -> Files.isExecutable(Path.of(folder, "python3"))),
-        "python3 is not installed");
+    requirePrograms("python3");
     for (String program : List.of("qm", "pvesh")) {
       // A copy, because root runs no program from another user's working tree.
       Files.setPosixFilePermissions(

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two nodes of the imitation of Proxmox follow one image. */
-@Tag("slow")
+@Tag("gate")
 final class ProxmoxClusterTest {
   private ImitatedNode first;
   private ImitatedNode second;

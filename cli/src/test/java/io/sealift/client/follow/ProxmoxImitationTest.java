@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The imitation does what the programs of Proxmox 8.4 and 9.1 were seen to do. */
-@Tag("slow")
+@Tag("gate")
 final class ProxmoxImitationTest {
   private ImitatedNode node;
   private String importing;

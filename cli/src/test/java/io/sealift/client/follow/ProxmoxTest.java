@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Passes on one node of the imitation of Proxmox. */
-@Tag("slow")
+@Tag("gate")
 final class ProxmoxTest {
 
   private static final SiteImage UEFI = TestSite.image(2, 1, "UEFI", "Debian");

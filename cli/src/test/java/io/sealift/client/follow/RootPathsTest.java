@@ -1,8 +1,8 @@
 package io.sealift.client.follow;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ final class RootPathsTest {
 
   @BeforeEach
   void createDirectories(@TempDir Path directory) throws IOException {
-    assumeTrue(Files.getAttribute(directory, "unix:uid").equals(0), "needs root");
+    assumeMachine(Files.getAttribute(directory, "unix:uid").equals(0), "needs root");
     own = directory;
     foreign = Files.setAttribute(Files.createDirectory(own.resolve("foreign")), "unix:uid", NOBODY);
   }

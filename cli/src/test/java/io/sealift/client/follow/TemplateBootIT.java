@@ -1,7 +1,9 @@
 package io.sealift.client.follow;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
+import static io.sealift.testing.Prerequisites.requirePrograms;
+import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.api.Build;
 import io.sealift.digest.ImageDigest;
@@ -14,16 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Boots Debian with cloud-init on the devices of a template for Proxmox. */
-@EnabledIfSystemProperty(
-    named = "sealift.long",
-    matches = "true",
-    disabledReason = "runs with -Dsealift.long=true")
 class TemplateBootIT {
   private static final String KEY =
       "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f user";
@@ -79,16 +76,13 @@ class TemplateBootIT {
 
   /** Skips the test where the disk cannot be built or booted. */
   private static Path debian(HostPrograms programs) throws IOException, InterruptedException {
-    for (String program : List.of("qemu-system-x86_64", "genisoimage", "mmdebstrap", "mke2fs")) {
-      assumeTrue(
-          !programs.run("sh", "-c", "command -v \"$0\" || true", program).isBlank(),
-          program + " is not installed");
-    }
-    assumeTrue(Files.exists(ProxmoxClone.FIRMWARE), "ovmf is not installed");
-    assumeTrue(System.getProperty("user.name").equals("root"), "only root can build a Debian");
+    requirePrograms("qemu-system-x86_64", "genisoimage", "mmdebstrap", "mke2fs");
+    requireSoftware(Files.exists(ProxmoxClone.FIRMWARE), "ovmf is not installed");
+    assumeMachine(System.getProperty("user.name").equals("root"), "only root can build a Debian");
     String script = Path.of("../build/debian").toAbsolutePath().toString();
     HostPrograms.Output built = programs.run(List.of("bash", script, "cloud-guest.raw"));
-    assumeTrue(built.out().startsWith(BUILT), "no Debian can be created here: " + built.reason());
+    requireSoftware(
+        built.out().startsWith(BUILT), "no Debian can be created here: " + built.reason());
     return Path.of(built.out().strip().substring(BUILT.length()));
   }
 }

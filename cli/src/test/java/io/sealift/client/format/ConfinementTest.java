@@ -1,7 +1,8 @@
 package io.sealift.client.format;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.file.TemporaryFile;
 import java.io.IOException;
@@ -45,7 +46,8 @@ class ConfinementTest {
 
   /** Does not ask {@link Confinement}, so that a wrong option there fails the tests. */
   private static void assumeSandbox() throws Exception {
-    assumeTrue(
+    requirePrograms("bwrap");
+    assumeMachine(
         shell("bwrap --unshare-all --ro-bind / / --proc /proc true").waitFor() == 0,
         "bwrap does not work here");
   }
@@ -76,7 +78,7 @@ class ConfinementTest {
 
   @Test
   void itsOutputIsLimited() throws Exception {
-    assumeTrue(Confinement.find("prlimit").isPresent(), "prlimit is not installed");
+    requirePrograms("prlimit");
     assertThat(run("cat \"$1\" > \"$2\"", 3)).isNotZero();
     assertThat(output).hasContent("inp");
   }
@@ -163,7 +165,7 @@ class ConfinementTest {
     TestImages images = new TestImages(directory);
     Path raw = images.rawDisk();
     Path image = images.converted(raw, ImageFormat.QCOW2, "compat=1.1");
-    assumeTrue(
+    assumeMachine(
         shell("chown 64055:64055 '%1$s' && chmod 600 '%1$s'".formatted(image)).waitFor() == 0,
         "needs root");
 
@@ -178,7 +180,7 @@ class ConfinementTest {
         shell(
             "losetup --find --show '%s'"
                 .formatted(images.converted(raw, ImageFormat.QCOW2, "compat=1.1")));
-    assumeTrue(losetup.waitFor() == 0, "needs a loop device");
+    assumeMachine(losetup.waitFor() == 0, "needs a loop device");
     String device =
         new String(losetup.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
     try {

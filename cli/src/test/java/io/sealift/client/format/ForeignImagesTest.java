@@ -1,7 +1,8 @@
 package io.sealift.client.format;
 
+import static io.sealift.testing.Prerequisites.requirePrograms;
+import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ class ForeignImagesTest {
 
   @BeforeEach
   void makeTheDisk() throws Exception {
-    assumeTrue(QemuImg.available(), "qemu-img is not installed");
+    requirePrograms("qemu-img");
     images = new TestImages(directory);
     raw = images.rawDisk();
   }
@@ -129,7 +130,7 @@ class ForeignImagesTest {
     "UTF-8, Büro 系统盘",
   })
   void vmdksWithNamesOfAnyLanguage(String encoding, String name) throws Exception {
-    assumeTrue(Charset.isSupported(encoding), "this Java does not know " + encoding);
+    requireSoftware(Charset.isSupported(encoding), "this Java does not know " + encoding);
     for (String subformat : List.of("monolithicSparse", "streamOptimized")) {
       Path image = images.converted(raw, ImageFormat.VMDK, "subformat=" + subformat);
       TestImages.nameInDescriptor(image, encoding, name);
@@ -156,7 +157,7 @@ class ForeignImagesTest {
   void whatIsNoDiskYetIsNamedWithTheCommandThatUnpacksIt(
       String packing, String name, FileKind expected) throws Exception {
     String program = packing.substring(0, packing.indexOf(' '));
-    assumeTrue(shell("command -v " + program) == 0, program + " is not installed");
+    requirePrograms(program);
     assertThat(shell(packing)).isZero();
     byte[] disk = Files.readAllBytes(raw);
     Files.delete(raw);

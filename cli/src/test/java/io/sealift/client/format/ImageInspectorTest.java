@@ -1,8 +1,8 @@
 package io.sealift.client.format;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -72,7 +72,7 @@ class ImageInspectorTest {
     } catch (IOException e) {
       possible = false;
     }
-    assumeTrue(possible, "this file system has no files of 32 TiB");
+    assumeMachine(possible, "this file system has no files of 32 TiB");
     assertThat(inspector.inspect(raw, ImageFormat.RAW).sizeBytes()).isEqualTo(32L << 40);
     TestImages.truncate(raw, (32L << 40) + 1);
 

@@ -1,9 +1,9 @@
 package io.sealift.client.format;
 
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -74,7 +74,7 @@ final class TestImages {
   }
 
   static void qemuImg(String... arguments) throws IOException, InterruptedException {
-    assumeTrue(QemuImg.available(), "qemu-img is not installed");
+    requirePrograms("qemu-img");
     String[] command = new String[arguments.length + 1];
     command[0] = "qemu-img";
     System.arraycopy(arguments, 0, command, 1, arguments.length);

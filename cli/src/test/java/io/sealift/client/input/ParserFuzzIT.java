@@ -1,11 +1,10 @@
 package io.sealift.client.input;
 
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.code_intelligence.jazzer.Jazzer;
-import io.sealift.client.format.QemuImg;
 import io.sealift.client.nbd.ScriptedPeer;
 import io.sealift.patch.Reuse;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,15 +23,22 @@ import org.junit.jupiter.api.io.TempDir;
  * input that fails stays in {@code target}.
  */
 class ParserFuzzIT {
-  private static final int SECONDS =
-      Integer.getInteger("sealift.fuzz.seconds", Boolean.getBoolean("sealift.long") ? 600 : 15);
-
   @TempDir Path directory;
   private int seeds;
 
   @Test
   void noInputGivesAStackTraceOrFillsTheMemory() throws Exception {
-    assumeTrue(QemuImg.available(), "qemu-img is not installed");
+    fuzz(15);
+  }
+
+  @Test
+  @Tag("measurement")
+  void aLongSearchFindsNoSuchInput() throws Exception {
+    fuzz(Integer.getInteger("sealift.fuzz.seconds", 600));
+  }
+
+  private void fuzz(int seconds) throws Exception {
+    requirePrograms("qemu-img");
     seedDisks();
     seedArchives();
     seedPatches();
@@ -48,7 +55,7 @@ class ParserFuzzIT {
             Jazzer.class.getName(),
             "--target_class=" + FuzzedParser.class.getName(),
             "--instrumentation_includes=io.sealift.**:org.apache.commons.compress.**:org.tukaani.**",
-            "-max_total_time=" + SECONDS,
+            "-max_total_time=" + seconds,
             "-timeout=120",
             "-seed=" + Integer.getInteger("sealift.fuzz.seed", 1),
             "-artifact_prefix=" + Path.of("target").toAbsolutePath() + "/",

@@ -1,9 +1,8 @@
 package io.sealift.client.layout;
 
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.sealift.client.format.QemuImg;
 import io.sealift.disk.Blocks;
 import io.sealift.model.SnapshotGeometry;
 import java.io.IOException;
@@ -93,7 +92,7 @@ class Qcow2LayoutTest {
   }
 
   private void qemuImg(String arguments) throws Exception {
-    assumeTrue(QemuImg.available(), "qemu-img is not installed");
+    requirePrograms("qemu-img");
     Process process =
         new ProcessBuilder(("qemu-img " + arguments).split(" "))
             .directory(directory.toFile())

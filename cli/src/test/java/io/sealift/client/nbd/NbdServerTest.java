@@ -1,8 +1,8 @@
 package io.sealift.client.nbd;
 
+import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -74,7 +74,7 @@ class NbdServerTest {
     shell.environment().put("U", new NbdAddress("m-1/0", socket).toString());
     Process process = shell.redirectErrorStream(true).start();
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assumeTrue(process.waitFor() != 127, said);
+    requireSoftware(process.waitFor() != 127, said);
     assertThat(process.exitValue()).as(said).isZero();
   }
 

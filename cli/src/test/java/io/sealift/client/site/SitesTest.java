@@ -1,5 +1,6 @@
 package io.sealift.client.site;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -50,7 +51,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -205,7 +205,7 @@ class SitesTest {
   @Test
   void aHostNeedsNoProxyAndPassesAStrangerAtTheFirstAddress() throws Exception {
     List<String> lan = MachineAddresses.list().stream().limit(1).toList();
-    Assumptions.assumeFalse(lan.isEmpty(), "this machine has no network");
+    assumeMachine(!lan.isEmpty(), "this machine has no network");
     HttpsServer agent = HttpsServer.create(new InetSocketAddress(lan.get(0), 0), 0);
     agent.setHttpsConfigurator(server.getHttpsConfigurator());
     agent.createContext("/", this::answer);

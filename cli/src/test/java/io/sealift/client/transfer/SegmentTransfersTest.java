@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("slow")
+@Tag("gate")
 @Timeout(60)
 class SegmentTransfersTest {
   private static final TransferOffer OFFER =

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who did what: one record for each request that changes something or is denied. */
-@Tag("slow")
+@Tag("gate")
 final class AuditedRequestsTest {
   private static final AccessKey WRONG = new AccessKey(ApiFixture.ALICE_KEY.id(), "not-hers");
   private static final String COPY =

@@ -91,7 +91,7 @@ final class HostileValueTest {
 
   @ParameterizedTest
   @MethodSource("actions")
-  @Tag("slow")
+  @Tag("gate")
   void aHostileValueIsRefusedByNameAndNothingIsWritten(ActionSpec spec) throws Exception {
     for (ParameterRule rule : spec.rules()) {
       if (rule.treatment() instanceof Honoured) {

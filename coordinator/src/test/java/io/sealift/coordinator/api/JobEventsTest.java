@@ -72,7 +72,7 @@ final class JobEventsTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("gate")
   void whatDoesNotChangeIsToldEachSecond() throws Exception {
     try (Follower follower = new Follower()) {
       JsonNode first = follower.next();

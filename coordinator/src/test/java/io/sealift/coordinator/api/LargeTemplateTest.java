@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stack's template is the one thing that makes a body long. */
-@Tag("slow")
+@Tag("gate")
 final class LargeTemplateTest {
   private static final int LIMIT = 32_768;
   private static final int ENCODED_LIMIT = 3 * LIMIT + (64 << 10);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Many requests that are not authentic, one after the other. */
-@Tag("slow")
+@Tag("gate")
 final class RefusalLimitTest {
   private static final AccessKey WRONG = new AccessKey(ApiFixture.ALICE_KEY.id(), "not-hers");
   private static final int MOST = 100;

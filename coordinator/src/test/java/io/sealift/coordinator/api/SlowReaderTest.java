@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * answer that no socket takes as a whole, and the next one behind it. The kernel's buffers can be
  * as large as they like below that.
  */
-@Tag("slow")
+@Tag("gate")
 final class SlowReaderTest {
   private static final int ANSWER_BYTES = 16 << 20;
   private static final int ANSWERS_AT_HAND = 2;

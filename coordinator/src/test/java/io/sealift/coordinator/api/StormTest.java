@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many bad requests at once or on one connection, and odd HTTP, at the RPC interfaces. */
-@Tag("slow")
+@Tag("gate")
 final class StormTest extends UnwantedRequests {
   private static final byte[] NO_BODY = {};
   private static final int CLIENTS = 16;

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A head office and one branch, on a clock that the test moves. */
-@Tag("slow")
+@Tag("gate")
 class ClusterBackupsTest {
   private static final RegionId SOUTH = new RegionId("south");
   @TempDir private Path home;

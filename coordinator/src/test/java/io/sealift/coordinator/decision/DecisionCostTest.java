@@ -58,7 +58,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * not depend on the machine.
  */
 @TestInstance(Lifecycle.PER_CLASS)
-@Tag("slow")
+@Tag("gate")
 class DecisionCostTest {
   private static final int ROUNDS = 20;
 

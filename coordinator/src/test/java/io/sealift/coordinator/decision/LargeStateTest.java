@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
  * What a decision costs when there is much in the state. Counted in bytes allocated, which do not
  * depend on the machine.
  */
-@Tag("slow")
+@Tag("gate")
 class LargeStateTest {
   private static final Duration TICK = Duration.ofMillis(200);
 

@@ -70,7 +70,7 @@ class OutageTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("gate")
   void aCopyKeepsWhatItHasAndGoesOnWhenItsSourceIsBack() {
     TargetCopy target = creating(0, 1, 2, 3);
     cluster.perform(cluster.take(TaskMessage.CopySegment.class));
@@ -99,7 +99,7 @@ class OutageTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("gate")
   void afterADayItFailsAndSaysWhy() {
     TargetCopy target = creating(0, 1);
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Rules cost nothing while their names are at rest. Counted in allocated bytes and in records. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("slow")
+@Tag("gate")
 class RuleCostTest {
   private static final int ROUNDS = 11;
 

@@ -27,11 +27,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A year of daily builds, with 30 sites that fail, return, and have different speeds. */
-@Tag("slow")
+@Tag("gate")
 class YearSimulationTest {
-  /** The whole year takes a minute, so it runs with the long tests. */
-  private static final int DAYS = Boolean.getBoolean("sealift.long") ? 365 : 90;
-
+  private static final int DAYS = 365;
   private static final int STEPS_A_DAY = 3;
   private static final int SEGMENTS = 2;
 

@@ -281,7 +281,7 @@ final class NotifierTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("gate")
   void aReceiverThatNeverAnswersIsGivenUp() throws IOException {
     try (ServerSocket silent = new ServerSocket(0)) {
       Webhook hook = client.create("http://127.0.0.1:" + silent.getLocalPort());

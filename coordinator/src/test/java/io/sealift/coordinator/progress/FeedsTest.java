@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("slow")
+@Tag("gate")
 final class FeedsTest {
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
   private static final RegionId EAST = new RegionId("east");

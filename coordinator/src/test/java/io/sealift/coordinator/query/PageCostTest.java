@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
  * The cost of a page in a long list. Counted in bytes allocated, which do not depend on the
  * machine.
  */
-@Tag("slow")
+@Tag("gate")
 class PageCostTest {
   private static final Instant NOON = Instant.parse("2026-03-01T12:00:00Z");
   private static final AccountId ALICE = new AccountId("alice");

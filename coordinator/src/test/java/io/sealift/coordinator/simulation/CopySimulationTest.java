@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Dsealift.simulation.seed=S}; for more of them: {@code -Dsealift.simulation.seeds=N}.
  */
 class CopySimulationTest {
-  private static final int PER_TEST = 10;
+  static final int PER_TEST = 10;
   private static final long SEEDS = 100;
 
   static LongStream decades() {
@@ -29,7 +29,7 @@ class CopySimulationTest {
 
   @ParameterizedTest(name = "seeds from {0}0", allowZeroInvocations = true)
   @MethodSource("decades")
-  @Tag("slow")
+  @Tag("gate")
   void whateverGoesWrongEveryPromiseIsKept(long decade) {
     int cancelled = 0;
     for (long seed = decade * PER_TEST; seed < (decade + 1) * PER_TEST; seed++) {
@@ -44,7 +44,7 @@ class CopySimulationTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("gate")
   void someOlderVersionsAreDeletedOrLockedBeforeTheyAreRead() {
     Set<Result> seen = EnumSet.noneOf(Result.class);
     for (long seed = 0; seed < 3 * SEEDS && seen.size() < Result.values().length; seed++) {

@@ -10,9 +10,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Clusters with faults and flipped bits, one for each seed. The properties of {@link
  * CopySimulationTest} choose the seeds.
  */
-@Tag("slow")
+@Tag("gate")
 class RepairSimulationTest {
-  private static final int PER_TEST = 20;
+  static final int PER_TEST = 20;
 
   @ParameterizedTest(name = "seeds from {0}")
   @MethodSource("io.sealift.coordinator.simulation.RestoreSimulationTest#firstSeeds")

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * The owner's live state is the one that the full and the compacted journal give, with every index.
  */
-@Tag("slow")
+@Tag("gate")
 class ReplayTest {
   private static final long STEP_MILLIS = 3_000;
   private static final int STEPS = 20;

@@ -11,9 +11,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Clusters under faults that lose their journal and get an older backup, one for each seed. The
  * properties of {@link CopySimulationTest} choose the seeds.
  */
-@Tag("slow")
+@Tag("gate")
 class RestoreSimulationTest {
-  private static final int PER_TEST = 20;
+  static final int PER_TEST = 20;
 
   static LongStream firstSeeds() {
     Long one = Long.getLong("sealift.simulation.seed");

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * older backup. The properties of {@link CopySimulationTest} choose the seeds.
  */
 class VersionSimulationTest {
-  private static final int PER_TEST = 50;
+  static final int PER_TEST = 50;
   private static final Cluster.Size SIZE =
       new Cluster.Size(Cluster.Size.USUAL.regions(), 2, 4, 1_500, 12, 0, 0);
 
@@ -39,7 +39,7 @@ class VersionSimulationTest {
 
   @ParameterizedTest(name = "seeds from {0}", allowZeroInvocations = true)
   @MethodSource("firstSeeds")
-  @Tag("slow")
+  @Tag("gate")
   void noInvariantOfVersionsBreaks(long first) {
     Set<VersionModel.Seen> seen = EnumSet.noneOf(VersionModel.Seen.class);
     for (long seed = first; seed < first + PER_TEST; seed++) {

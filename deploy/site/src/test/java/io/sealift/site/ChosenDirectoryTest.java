@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands refuse a directory that is not what they need, and change nothing there. */
-@Tag("slow")
+@Tag("gate")
 class ChosenDirectoryTest {
   @TempDir private Path directory;
 

@@ -1,7 +1,7 @@
 package io.sealift.site;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.cli.NativeCodeCheck;
 import java.io.InputStream;
@@ -35,7 +35,7 @@ class NativeCodeCheckTest {
 
   private void mount(String options) throws Exception {
     isMounted = succeeds("mount -t tmpfs -o %s none \"$0\"".formatted(options));
-    assumeTrue(isMounted, "only root can mount a directory");
+    assumeMachine(isMounted, "only root can mount a directory");
   }
 
   private boolean succeeds(String script) throws Exception {

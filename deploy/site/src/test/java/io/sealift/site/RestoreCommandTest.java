@@ -42,7 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores on a machine that has only an agent. They need neither Kafka nor an access key. */
-@Tag("slow")
+@Tag("gate")
 class RestoreCommandTest {
 
   @TempDir private Path home;

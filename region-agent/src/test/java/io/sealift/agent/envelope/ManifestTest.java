@@ -113,7 +113,7 @@ class ManifestTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("gate")
   void theMostSegmentsFit() throws EnvelopeException {
     SnapshotGeometry geometry = SnapshotGeometry.ofSize((32L << 40) - 1);
     List<DiskHashes.Segment> hashes = new ArrayList<>();

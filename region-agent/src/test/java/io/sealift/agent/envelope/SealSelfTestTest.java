@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("slow")
+@Tag("gate")
 class SealSelfTestTest {
   @ParameterizedTest
   @EnumSource(AeadEngine.class)

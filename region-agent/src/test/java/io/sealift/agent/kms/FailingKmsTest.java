@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The fake keeps the contract too, as long as it is not told to fail. */
-@Tag("slow")
+@Tag("gate")
 class FailingKmsTest extends KmsContract {
   @TempDir Path home;
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the contract through a key service that fails twice before each first answer, and looks at
  * the records and the metrics.
  */
-@Tag("slow")
+@Tag("gate")
 class MonitoredKmsTest extends KmsContract {
   private static final KeyWork WORK =
       new KeyWork(

@@ -1,7 +1,8 @@
 package io.sealift.agent.server;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
+import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -33,8 +34,8 @@ class ShortPathTest {
   @ParameterizedTest
   @CsvSource({"bbr, cubic", "reno, reno", "cubic, cubic"})
   void onlyAPacedConnectionIsChanged(String accepted, String expected) throws Exception {
-    assumeTrue(Epoll.isAvailable(), "no native transport");
-    assumeTrue(isAllowed(accepted) && isAllowed(expected), "the system allows it");
+    requireSoftware(Epoll.isAvailable(), "no native transport");
+    assumeMachine(isAllowed(accepted) && isAllowed(expected), "the system allows it");
 
     EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     try {

@@ -1,8 +1,8 @@
 package io.sealift.agent.store;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.agent.store.file.FileStore;
 import io.sealift.model.AttemptId;
@@ -207,7 +207,7 @@ class SpareFilesTest {
   void aWriterMayUseTheReserveWhileItTakesOverKeptBlocks() throws Exception {
     long gib = 1L << 30;
     long free = directory.toFile().getUsableSpace();
-    assumeTrue(free > 4 * gib, "needs 4 GiB of free space");
+    assumeMachine(free > 4 * gib, "needs 4 GiB of free space");
     SpareFiles full = new FileStore(directory, free + gib).spare();
 
     Runnable end = full.allowTwice(2 * gib).orElseThrow();

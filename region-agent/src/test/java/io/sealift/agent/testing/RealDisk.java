@@ -1,6 +1,6 @@
 package io.sealift.agent.testing;
 
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static io.sealift.testing.Prerequisites.assumeMachine;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +19,7 @@ public final class RealDisk implements TempDirFactory {
 
   /** Returns a new directory, which the caller deletes. Skips the test if there is no disk. */
   public static Path newDirectory(String prefix) throws IOException {
-    assumeFalse(Files.getFileStore(PARENT).type().equals("tmpfs"), PARENT + " is in memory");
+    assumeMachine(!Files.getFileStore(PARENT).type().equals("tmpfs"), PARENT + " is in memory");
     return Files.createTempDirectory(PARENT, prefix);
   }
 

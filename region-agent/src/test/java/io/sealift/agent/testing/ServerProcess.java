@@ -1,6 +1,6 @@
 package io.sealift.agent.testing;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static io.sealift.testing.Prerequisites.requirePrograms;
 
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
@@ -33,7 +33,7 @@ final class ServerProcess implements AutoCloseable {
 
   ServerProcess(String program, Path directory, Map<String, String> environment)
       throws IOException {
-    assumeTrue(InstalledProgram.find(program).isPresent(), program + " is not installed");
+    requirePrograms(program);
     this.program = program;
     this.directory = Files.createDirectories(directory);
     this.environment = environment;

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("slow")
+@Tag("gate")
 class EmbeddedKafkaTest {
   private static final String TOPIC = "tasks";
   private static final String GROUP = "agents";

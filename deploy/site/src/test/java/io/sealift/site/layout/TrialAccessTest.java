@@ -1,9 +1,9 @@
 package io.sealift.site.layout;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.file.Directories;
 import io.sealift.file.Owners;
@@ -62,7 +62,7 @@ class TrialAccessTest {
 
   @Test
   void aMarkedDirectoryOfAnotherUserIsRefused() throws IOException {
-    assumeTrue(Owners.isRoot(), "only root can give a directory away");
+    assumeMachine(Owners.isRoot(), "only root can give a directory away");
 
     assertIsNotUsedUnnamed(Files.setAttribute(marked("project"), "unix:uid", 65_533));
   }
@@ -79,7 +79,7 @@ class TrialAccessTest {
 
   @Test
   void theDirectoryOfAnotherUserIsRefused() throws IOException {
-    assumeTrue(Owners.isRoot(), "only root can give a directory away");
+    assumeMachine(Owners.isRoot(), "only root can give a directory away");
     Path planted = Files.createDirectory(parent.resolve("planted"));
     Files.setAttribute(planted, "unix:uid", 65_533);
     Path link = Files.createSymbolicLink(parent.resolve("link"), planted);
@@ -142,7 +142,7 @@ class TrialAccessTest {
   @ParameterizedTest
   @ValueSource(strings = {"lock", "regions"})
   void aDirectoryWithAnotherUsersFileIsRefused(String name) throws IOException {
-    assumeTrue(Files.getOwner(parent).getName().equals("root"), "needs root");
+    assumeMachine(Files.getOwner(parent).getName().equals("root"), "needs root");
     Path shared = Files.createDirectory(parent.resolve("shared"));
     Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwxrwxrwx"));
     Files.setAttribute(Files.createFile(shared.resolve(name)), "unix:uid", 64_055);
@@ -153,7 +153,7 @@ class TrialAccessTest {
 
   @Test
   void theLockThatRootCreatesBelongsToTheOwnerOfTheDirectory() throws IOException {
-    assumeTrue(Files.getOwner(parent).getName().equals("root"), "needs root");
+    assumeMachine(Files.getOwner(parent).getName().equals("root"), "needs root");
     Files.setAttribute(parent, "unix:uid", 64_055);
 
     access(parent).lock().close();

@@ -1,8 +1,8 @@
 package io.sealift.site.setup;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.api.SiteApi;
 import io.sealift.authority.CertificateAuthority;
@@ -89,7 +89,7 @@ class JoinedLoginTest {
 
   @Test
   void rootRefusesALinkToADirectoryThatOthersCanChange() throws Exception {
-    assumeTrue(Owners.isRoot(), "needs root");
+    assumeMachine(Owners.isRoot(), "needs root");
     Path open = Files.createDirectory(home.resolve("open"));
     Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxrwxrwx"));
     Files.createSymbolicLink(home.resolve(".config"), open);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * A comparison that ends at the first difference tells by its time how much of a guess was right.
  * So whatever makes a signature, a code or a commitment compares it in constant time.
  */
-@Tag("slow")
+@Tag("gate")
 class ConstantTimeTest {
   private static final String SIGNATURES = "io.sealift.signature";
   private static final Set<String> END_EARLY =

@@ -1,6 +1,6 @@
 package io.sealift.system.attack;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static io.sealift.testing.Prerequisites.assumeMachine;
 
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
@@ -155,7 +155,8 @@ class AttackIT {
   @ParameterizedTest(name = "{0}")
   @MethodSource("kinds")
   void everyAttackFails(Kind kind) throws Exception {
-    assumeTrue(kind.attacks().isPresent(), "needs -Dsealift.attack.dir or -Dsealift.attack.kafka");
+    assumeMachine(
+        kind.attacks().isPresent(), "needs -Dsealift.attack.dir or -Dsealift.attack.kafka");
     Tally tally = new Tally(kind.name());
     tallies.add(tally);
     kind.attacks().orElseThrow().run(tally);

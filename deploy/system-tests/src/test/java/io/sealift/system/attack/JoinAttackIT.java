@@ -50,7 +50,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -244,7 +243,6 @@ class JoinAttackIT {
 
   @Test
   @Order(2)
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void copiesRunThroughThreeRenewalsOfEveryCertificate() throws Exception {
     String slowJob =
         client.submit(ClusterClient.copy(image, "north", "south").put("maxBytesPerSecond", 65_536));

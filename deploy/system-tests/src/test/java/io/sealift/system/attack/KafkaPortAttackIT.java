@@ -50,7 +50,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Floods the port of a broker with the memory limits of its systemd unit. */
@@ -143,7 +142,6 @@ class KafkaPortAttackIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void halfOpenConnectionsKeepNobodyOutAndAreCutThoughTheyStaySilent() throws Exception {
     KafkaWire.Dialer shop = KafkaWire.Dialer.of(as("shop"));
     KafkaWire open = hold(shop.from(SHOP_ADDRESS)).greet();
@@ -353,7 +351,6 @@ class KafkaPortAttackIT {
 
   /** Lasts longer than producer ids and tombstones, so that memory and disk reach their peak. */
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void producerIdsAndGroupMembersWithoutEndFillNeitherMemoryNorDisk() throws Exception {
     KafkaWire.Dialer writer = join("writer");
     KafkaWire.Dialer joiner = join("joiner");

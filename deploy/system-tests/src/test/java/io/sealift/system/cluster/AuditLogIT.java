@@ -26,11 +26,13 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a cluster that works records, joined with the answers that its users got. */
 @OnSharedCluster
+@Tag("gate")
 class AuditLogIT {
   private static final TestDisk DISK = new TestDisk(41, 2, 1);
   private static final String KMS = "2016-01-20";

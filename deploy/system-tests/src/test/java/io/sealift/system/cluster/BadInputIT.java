@@ -18,12 +18,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What users get wrong is answered with one line that names the field, and nothing is written. */
 @OnSharedCluster
+@Tag("gate")
 class BadInputIT {
   private static final TestDisk DISK = new TestDisk(23, 1, 1);
   private static final Set<String> BOOKKEEPING = Set.of("outcome", "engine", "key", "account");

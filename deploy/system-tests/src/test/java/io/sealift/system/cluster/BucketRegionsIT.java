@@ -3,12 +3,11 @@ package io.sealift.system.cluster;
 import static io.sealift.system.cluster.InProcessCluster.NORTH;
 import static io.sealift.system.cluster.InProcessCluster.SOUTH;
 import static io.sealift.system.cluster.InProcessCluster.WEST;
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.agent.store.StoreException;
-import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.agent.testing.S3Server;
 import io.sealift.file.Directories;
 import io.sealift.system.installation.PageCommands;
@@ -46,7 +45,7 @@ class BucketRegionsIT {
   private final Terminal terminal;
 
   BucketRegionsIT(@TempDir Path work) throws Exception {
-    assumeTrue(InstalledProgram.find("garage").isPresent(), "garage is not installed");
+    requirePrograms("garage");
     this.work = work;
     seaweed = S3Server.seaweed(work.resolve("seaweed"));
     garage = S3Server.garage(work.resolve("garage"));
@@ -195,7 +194,7 @@ class BucketRegionsIT {
 
   @Test
   void rcloneMovesAStoppedRegionIntoABucketAndBack() throws Exception {
-    assumeTrue(InstalledProgram.find("rclone").isPresent(), "rclone is not installed");
+    requirePrograms("rclone");
     Path disk = disk(3);
     String first = client.importImage(WEST, "from-directory", disk);
     String directory = cluster.store(WEST).toString();

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -23,14 +23,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  * Compares a copy between two buckets with plain GET and PUT of the same objects. See
  * docs/guides/s3.md.
  */
-@EnabledIfSystemProperty(
-    named = "sealift.long",
-    matches = "true",
-    disabledReason = "runs with -Dsealift.long=true")
 class BucketSpeedIT {
-  private static final TestDisk DISK = new TestDisk(1, 24, 128);
-  private static final int ROUNDS = 3;
-
   /** As many as an agent with two slots runs. */
   private static final int THREADS = 3;
 
@@ -39,37 +32,47 @@ class BucketSpeedIT {
 
   @Test
   void aFullCopyNeedsFourRequestsForEachSegment(@TempDir Path work) throws Exception {
+    compare(work, new TestDisk(1, 24, 2), 1);
+  }
+
+  @Test
+  @Tag("measurement")
+  void fullSegmentsNeedNoMoreRequestsAndShowTheSpeed(@TempDir Path work) throws Exception {
+    compare(work, new TestDisk(1, 24, 128), 3);
+  }
+
+  private static void compare(Path work, TestDisk disk, int rounds) throws Exception {
     try (S3Server server = S3Server.seaweed(work.resolve("server"));
         S3Client s3 = server.client();
         InProcessCluster cluster =
             InProcessCluster.startInBuckets(
                 work, Map.of(NORTH, server.bucket(NORTH), SOUTH, server.bucket(SOUTH)))) {
       ClusterClient client = cluster.client();
-      String image = client.importImage(NORTH, "web", DISK.write(work.resolve("disk.raw")));
-      for (int round = 1; round <= ROUNDS; round++) {
+      String image = client.importImage(NORTH, "web", disk.write(work.resolve("disk.raw")));
+      for (int round = 1; round <= rounds; round++) {
         long start = System.nanoTime();
         getAndPut(s3);
         long between = System.nanoTime();
         double before = requests(cluster);
         String job = client.submit(ClusterClient.copy(image, NORTH, SOUTH));
         client.awaitSucceeded(job);
-        double plain = rate(between - start);
-        double sealift = rate(System.nanoTime() - between);
+        double plain = rate(disk, between - start);
+        double sealift = rate(disk, System.nanoTime() - between);
         double requests = requests(cluster) - before;
 
         System.out.printf(
             "figure: round %d: GET and PUT %.0f MiB/s, Sealift %.0f MiB/s (%.2f), %.0f requests for"
                 + " %d segments%n",
-            round, plain, sealift, sealift / plain, requests, DISK.segments());
-        assertThat(requests).isLessThanOrEqualTo(4 * DISK.segments() + OTHER_REQUESTS);
+            round, plain, sealift, sealift / plain, requests, disk.segments());
+        assertThat(requests).isLessThanOrEqualTo(4 * disk.segments() + OTHER_REQUESTS);
         // Otherwise the next copy would have an older version.
         client.delete("/v1/images/" + client.imageOf(job, SOUTH), Map.of());
       }
     }
   }
 
-  private static double rate(long nanos) {
-    return (DISK.dataBytes() >> 20) * 1e9 / nanos;
+  private static double rate(TestDisk disk, long nanos) {
+    return (disk.dataBytes() >> 20) * 1e9 / nanos;
   }
 
   private static double requests(InProcessCluster cluster) {

@@ -29,12 +29,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The procedure of the guide for copying images, through the official Java clients. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("gate")
 class EcsSdkIT {
   private static final TestDisk DISK = new TestDisk(11, 2, 4);
   private static final int MOST_IMAGES = 25;

@@ -1,11 +1,10 @@
 package io.sealift.system.cluster;
 
 import static io.sealift.system.cluster.InProcessCluster.NORTH;
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.protocol.StrictJson;
 import io.sealift.system.process.Shell;
 import io.sealift.system.process.Terminal;
@@ -61,10 +60,7 @@ class ForeignFilesIT {
   private int names;
 
   ForeignFilesIT(SharedCluster cluster, @TempDir Path work) throws Exception {
-    for (String program :
-        List.of("qemu-img", "python3", "sfdisk", "mkfs.ext4", "xz", "bzip2", "zstd")) {
-      assumeTrue(InstalledProgram.find(program).isPresent(), program + " is not installed");
-    }
+    requirePrograms("qemu-img", "python3", "sfdisk", "mkfs.ext4", "xz", "bzip2", "zstd");
     this.work = work;
     this.terminal = new Terminal(work, cluster.client().environment());
   }

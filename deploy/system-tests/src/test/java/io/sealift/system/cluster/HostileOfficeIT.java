@@ -19,6 +19,7 @@ import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Shell;
 import io.sealift.system.process.SshKeygen;
 import io.sealift.system.process.Terminal;
+import io.sealift.testing.RequiresPrograms;
 import io.sealift.ticket.TextSigner;
 import io.sealift.view.SignedImage;
 import io.sealift.view.ViewMessage;
@@ -48,7 +49,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,7 +59,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@EnabledIf("io.sealift.client.format.QemuImg#available")
+@RequiresPrograms("qemu-img")
 class HostileOfficeIT {
   private static final JsonMessageCodec<ViewMessage> VIEWS = JsonMessageCodec.of(ViewMessage.class);
   private static final String TOPIC = Topics.views(new RegionId(SOUTH));

@@ -44,10 +44,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The journal on a real broker. */
+@Tag("gate")
 class KafkaJobJournalIT extends JobJournalContract {
   private static final List<RegionId> REGIONS = List.of(new RegionId("east"));
   private static final Garbage GARBAGE = new Garbage(REGIONS.get(0), new SnapshotId("s-1"), false);

@@ -33,6 +33,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Copies that are asked for with Kafka's own console producer, as docs/reference/kafka.md shows it.
  */
 @OnSharedCluster
+@Tag("gate")
 class KafkaRequestsIT {
   private static final TestDisk DISK = new TestDisk(19, 2, 2);
   private static final int AT_ONCE = 20;

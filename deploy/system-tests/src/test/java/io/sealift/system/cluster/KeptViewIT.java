@@ -9,6 +9,7 @@ import io.sealift.kafka.Topics;
 import io.sealift.system.kafka.TopicChanges;
 import io.sealift.system.process.SavedBackup;
 import io.sealift.system.process.Terminal;
+import io.sealift.testing.RequiresPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,13 +22,12 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What ends a site's last view, and what does not. The tests harm one cluster more and more. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@EnabledIf("io.sealift.client.format.QemuImg#available")
+@RequiresPrograms("qemu-img")
 class KeptViewIT {
   private final Path work;
   private final Branch branch;

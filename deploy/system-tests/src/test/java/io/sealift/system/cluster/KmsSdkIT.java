@@ -31,11 +31,13 @@ import com.aliyun.kms20160120.models.UpdateRotationPolicyRequest;
 import io.sealift.system.process.Terminal;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Keys of two regions through the official client. */
 @OnSharedCluster
+@Tag("gate")
 class KmsSdkIT {
 
   private final SharedCluster cluster;

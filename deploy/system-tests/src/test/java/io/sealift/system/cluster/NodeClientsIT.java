@@ -2,6 +2,7 @@ package io.sealift.system.cluster;
 
 import static io.sealift.system.cluster.InProcessCluster.NORTH;
 import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.testing.Prerequisites.requireSoftware;
 
 import io.sealift.system.process.Shell;
 import java.io.IOException;
@@ -15,11 +16,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the programs in the folder {@code node-clients}, which use the official Node.js clients. */
-@EnabledIf(value = "install", disabledReason = "npm cannot install the official Node.js clients")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class NodeClientsIT {
   private static final Path PROGRAMS = Path.of("src/test/resources/node-clients");
@@ -29,13 +28,14 @@ class NodeClientsIT {
   private final String imageId;
 
   NodeClientsIT(@TempDir Path work) throws Exception {
+    requireSoftware(install(), "npm cannot install the official Node.js clients");
     this.cluster = InProcessCluster.start(work.resolve("cluster"));
     Path disk = new TestDisk(31, 1, 2).write(work.resolve("disk.raw"));
     this.imageId = cluster.client().importImage(NORTH, "web", disk);
   }
 
   /** Returns whether the clients are installed. */
-  static boolean install() throws IOException {
+  private static boolean install() throws IOException {
     Files.createDirectories(INSTALLED);
     try (Stream<Path> files = Files.list(PROGRAMS)) {
       for (Path file : files.toList()) {

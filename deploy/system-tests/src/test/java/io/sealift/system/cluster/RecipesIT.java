@@ -1,11 +1,11 @@
 package io.sealift.system.cluster;
 
+import static io.sealift.testing.Prerequisites.requirePrograms;
+import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.kafka.Principals;
 import io.sealift.kafka.Topics;
 import io.sealift.system.installation.PageCommands;
@@ -74,7 +74,7 @@ class RecipesIT {
   }
 
   private static void assumeInstalled(String program) {
-    assumeTrue(InstalledProgram.find(program).isPresent(), program + " is not installed");
+    requirePrograms(program);
   }
 
   private static JsonNode yaml(String section) throws IOException {
@@ -153,7 +153,7 @@ class RecipesIT {
     Files.writeString(probe, "source \"qemu\" \"a\" {}\nbuild { sources = [\"qemu.a\"] }\n");
     String isUnknown =
         "CHECKPOINT_DISABLE=1 packer validate \"$0\" 2>&1 | grep -q 'Unknown source'";
-    assumeTrue(
+    requireSoftware(
         Shell.exitCode("sh", "-c", isUnknown, probe.toString()) != 0,
         "Packer's builder qemu is not installed");
   }

@@ -19,6 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * installed one does. The calls of {@code GetTemplate} and the key options are written by hand.
  */
 @OnSharedCluster
+@Tag("gate")
 class RecordedCallsIT {
   private static final Path RECORDED = Path.of("src/test/resources/recorded-calls");
   private static final Pattern ID = Pattern.compile("(IMAGE|SNAPSHOT|DISK|KEY|STACK)_[0-9]+");

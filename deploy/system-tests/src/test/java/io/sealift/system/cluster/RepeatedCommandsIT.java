@@ -24,12 +24,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A CI job runs its commands twice, at once, or after an interruption. */
 @OnSharedCluster
+@Tag("gate")
 class RepeatedCommandsIT {
 
   private final Path work;
@@ -175,7 +176,6 @@ class RepeatedCommandsIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aCronLineDownloadsOnlyNewFilesAndTheVersionNamesItsFile() throws Exception {
     AtomicReference<byte[]> file = new AtomicReference<>(Files.readAllBytes(disk("cron", 20)));
     AtomicInteger downloads = new AtomicInteger();

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -231,7 +230,6 @@ class RestartIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void allTopicsButTheJournalAreMadeAnew() throws Exception {
     copyThrough(
         () -> {

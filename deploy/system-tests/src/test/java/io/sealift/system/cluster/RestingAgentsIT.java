@@ -13,11 +13,12 @@ import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Agents without a task leave the broker alone, and those without a broker the processor. */
+@Tag("gate")
 class RestingAgentsIT {
   private static final MBeanServer BEANS = ManagementFactory.getPlatformMBeanServer();
   private static final String COUNTER =
@@ -51,7 +52,6 @@ class RestingAgentsIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void anAgentWithoutWorkRestsAndACopyWakesIt() throws Exception {
     long before = takers();
     Path disk = new TestDisk(5, 1, 2).write(work.resolve("disk.raw"));

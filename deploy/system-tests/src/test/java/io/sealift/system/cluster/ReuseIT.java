@@ -13,11 +13,13 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** No byte crosses that the site already has. */
 @OnSharedCluster
+@Tag("gate")
 class ReuseIT {
   private static final int DISK_BYTES = 8 << 20;
 

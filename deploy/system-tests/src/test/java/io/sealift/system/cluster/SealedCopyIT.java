@@ -3,8 +3,8 @@ package io.sealift.system.cluster;
 import static io.sealift.system.cluster.InProcessCluster.NORTH;
 import static io.sealift.system.cluster.InProcessCluster.SOUTH;
 import static io.sealift.system.cluster.InProcessCluster.WEST;
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -16,7 +16,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.local.LocalKms;
-import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.cipher.BlockHash;
 import io.sealift.client.ClientSettings;
 import io.sealift.kafka.Topics;
@@ -53,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * One job with a copy of every kind: equal when exported, and nothing but sealed bytes wherever the
  * cluster keeps anything.
  */
-@Tag("smoke")
+@Tag("quick")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SealedCopyIT {
   private static final TestDisk DISK = new TestDisk(7, 5, 6);
@@ -213,7 +212,7 @@ class SealedCopyIT {
 
   @Test
   void aQcow2FileHasTheDigestOfItsRawDisk(@TempDir Path other) {
-    assumeTrue(InstalledProgram.find("qemu-img").isPresent(), "qemu-img is not installed");
+    requirePrograms("qemu-img");
     Path qcow2 = other.resolve("disk.qcow2");
     Shell.run("qemu-img", "convert", "-O", "qcow2", disk.toString(), qcow2.toString());
 

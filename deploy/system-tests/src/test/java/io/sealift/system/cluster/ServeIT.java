@@ -4,9 +4,9 @@ import static io.sealift.system.cluster.ClusterClient.object;
 import static io.sealift.system.cluster.InProcessCluster.NORTH;
 import static io.sealift.system.cluster.InProcessCluster.SOUTH;
 import static io.sealift.system.cluster.InProcessCluster.WEST;
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.client.nbd.NbdClient;
 import io.sealift.system.process.SealiftProcess;
@@ -134,7 +134,7 @@ class ServeIT {
 
   @Test
   void theExportsOfTwoRegionsEqualTheDisk() throws Exception {
-    assumeTrue(Shell.exitCode("which", "nbdcopy", "qemu-img") == 0, "needs nbdcopy and qemu-img");
+    requirePrograms("nbdcopy", "qemu-img");
     String image = owner.imageOf(copied("web", disk), SOUTH);
     try (SealiftProcess north = serve(pullKey(NORTH), work.resolve("north"), "web")) {
       Shell.run(

@@ -24,11 +24,13 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Accounts, what they share, their resource groups, and the tools that people use. */
 @OnSharedCluster
+@Tag("gate")
 class SharingSdkIT {
   private static final TestDisk DISK = new TestDisk(13, 1, 2);
 

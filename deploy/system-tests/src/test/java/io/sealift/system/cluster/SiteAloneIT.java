@@ -12,6 +12,7 @@ import io.sealift.model.RegionId;
 import io.sealift.signature.AccessKey;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Terminal;
+import io.sealift.testing.RequiresPrograms;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.UnixDomainSocketAddress;
@@ -27,8 +28,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -37,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@EnabledIf("io.sealift.client.format.QemuImg#available")
+@RequiresPrograms("qemu-img")
 class SiteAloneIT {
   private static final String ALONE = "region south has been without the head office since 20";
   private static final String NO_IMAGE = "region south has no image";
@@ -189,7 +188,6 @@ class SiteAloneIT {
 
   @Test
   @Order(4)
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aVmDoesNotNoticeThatTheHeadOfficeIsOffButAnAccessKeyStillExpires() throws Exception {
     BranchHost brief = branch.host("shop", "--expires=25s");
     loseTheHeadOffice();
@@ -214,7 +212,7 @@ class SiteAloneIT {
     assertFails(brief.export("web:1"), "expired on");
   }
 
-  /** The long test may have done it already. */
+  /** An earlier test may have done it already. */
   private void loseTheHeadOffice() {
     if (hasHeadOffice) {
       branch.cutLink();

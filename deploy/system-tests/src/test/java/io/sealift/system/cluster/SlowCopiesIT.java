@@ -13,10 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class SlowCopiesIT {
   private static final String LIMIT = "maxBytesPerSecond";
 

@@ -4,6 +4,7 @@ import static io.sealift.system.cluster.InProcessCluster.NORTH;
 import static io.sealift.system.cluster.InProcessCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.system.log.ExpectedErrors;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,11 +12,14 @@ import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A named pipe imitates a file on a failing disk: opening it does not return. */
-@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
+@ExpectedErrors({
+  "a read hangs in a store that works",
+  "attempt hangs, giving it up",
+  "sending a segment hangs"
+})
 class StallIT {
   @TempDir Path work;
 

@@ -2,11 +2,10 @@ package io.sealift.system.cluster;
 
 import static io.sealift.system.cluster.InProcessCluster.NORTH;
 import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.api.ImageApi;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
@@ -237,7 +236,7 @@ class TransportSecurityIT {
 
   @Test
   void theManualsProxyWorksAndAChangedHostIsNamed(@TempDir Path directory) throws Exception {
-    assumeTrue(InstalledProgram.find("nginx").isPresent(), "nginx is not installed");
+    requirePrograms("nginx");
     String server =
         String.join(
                 "\n",

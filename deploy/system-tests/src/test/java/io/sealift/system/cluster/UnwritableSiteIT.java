@@ -2,6 +2,7 @@ package io.sealift.system.cluster;
 
 import static io.sealift.system.cluster.InProcessCluster.NORTH;
 import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,7 +21,6 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +40,7 @@ class UnwritableSiteIT {
   @BeforeEach
   void start() throws Exception {
     mount = Files.createDirectories(work.resolve("cluster/regions/south"));
-    Assumptions.assumeTrue(
+    assumeMachine(
         Shell.exitCode("mount", "-t", "tmpfs", "-o", "size=1g", "none", mount.toString()) == 0,
         "a read-only disk needs the right to mount a file system");
     cleanUp.push(() -> Shell.run("umount", "-l", mount.toString()));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.testing.S3Server;
 import io.sealift.agent.testing.VaultServer;
+import io.sealift.system.log.ExpectedErrors;
 import io.sealift.system.process.SavedBackup;
 import io.sealift.system.process.Terminal;
 import java.nio.file.Files;
@@ -19,12 +20,11 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /** A region in a bucket switches Vault on, gets a second agent, and loses its key ring. */
-@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
+@ExpectedErrors("key ring is missing or outdated")
 class VaultRegionIT {
   @TempDir private Path work;
   private VaultServer vault;

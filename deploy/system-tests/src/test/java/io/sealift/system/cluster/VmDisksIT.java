@@ -13,6 +13,7 @@ import io.sealift.client.serve.NbdDisks;
 import io.sealift.client.site.Sites;
 import io.sealift.system.process.Shell;
 import io.sealift.system.process.Terminal;
+import io.sealift.testing.RequiresPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,13 +21,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The {@code disk} commands with a pull key, and with a real {@code qemu-img}. */
 @OnSharedCluster
-@EnabledIf("io.sealift.client.format.QemuImg#available")
+@RequiresPrograms("qemu-img")
+@Tag("gate")
 class VmDisksIT {
   private static final String TEXT = "a text of the image\n";
   private static final String COMPARE = "compare driver=raw,file.filename=";

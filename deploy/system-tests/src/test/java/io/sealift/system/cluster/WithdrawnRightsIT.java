@@ -23,11 +23,13 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What rests on a right ends within five seconds after the right was withdrawn. */
 @OnSharedCluster
+@Tag("gate")
 class WithdrawnRightsIT {
   private static final TestDisk DISK = new TestDisk(17, 1, 64);
   private static final Duration LIMIT = Duration.ofSeconds(5);

@@ -11,17 +11,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** This build takes over a cluster of a release, with the commands that the guides name. */
+@Tag("gate")
 class KeptClusterIT {
   private static final String SIGNED = " --trust ./publisher.pub";
 
-  /** The first release, or all releases in a long run. */
   static List<Recording> releases() throws IOException {
-    return Boolean.getBoolean("sealift.long") ? Recording.all() : Recording.all().subList(0, 1);
+    return Recording.all();
   }
 
   @ParameterizedTest
@@ -82,9 +83,7 @@ class KeptClusterIT {
       cluster.await(ADMINISTRATOR, "confirm-restore --yes");
 
       assertHeadOfficeServes(cluster);
-      if (Boolean.getBoolean("sealift.long")) {
-        assertNextVersionReachesTheBranch(cluster);
-      }
+      assertNextVersionReachesTheBranch(cluster);
     }
   }
 

@@ -11,15 +11,21 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Writes the recording of this release, on request. */
-@EnabledIfSystemProperty(named = "sealift.record", matches = "true")
+/**
+ * Records this build. The recording is kept only with {@code -Dsealift.record=true}. Other runs
+ * show that the recorder still works, so that it does not fail on the day of a release.
+ */
 class RecordReleaseIT {
-  private final Recording recording =
-      new Recording(
-          Recording.ALL.resolve(ProgramRelease.CURRENT.version().text().replaceFirst("-.*", "")));
+  private final Recording recording;
+
+  RecordReleaseIT(@TempDir Path discarded) {
+    String release = ProgramRelease.CURRENT.version().text().replaceFirst("-.*", "");
+    recording =
+        new Recording(
+            Boolean.getBoolean("sealift.record") ? Recording.ALL.resolve(release) : discarded);
+  }
 
   @BeforeEach
   void refuseAPublishedRelease() throws IOException {
@@ -35,12 +41,17 @@ class RecordReleaseIT {
   @Test
   void clusterAndBackupAreRecorded(@TempDir Path work) throws IOException {
     ClusterRecorder.record(recording.cluster(), work);
+
+    assertThat(recording.cluster()).isNotEmptyFile();
   }
 
   @Test
   void messagesAndInterfacesAreRecorded() throws Exception {
     Files.write(recording.messages(), KeptMessages.ofThisBuild());
     Files.write(recording.interfaces(), ProgramSurface.read().lines());
+
+    assertThat(recording.messages()).isNotEmptyFile();
+    assertThat(recording.interfaces()).isNotEmptyFile();
   }
 
   @AfterEach

@@ -12,13 +12,11 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Jobs that ended long ago. */
 @InBrowser
-@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class ArchiveConsoleIT {
   private final InProcessCluster cluster;
   private final String jobId;

@@ -6,7 +6,7 @@ import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
-import io.sealift.agent.testing.InstalledProgram;
+import io.sealift.testing.InstalledProgram;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

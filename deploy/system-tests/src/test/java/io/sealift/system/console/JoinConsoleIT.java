@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code sealift server init}.
  */
 @InBrowser
-@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class JoinConsoleIT {
   private final JoinedSites sites;
   @RegisterExtension final ConsoleUsers users;

@@ -3,12 +3,11 @@ package io.sealift.system.console;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static io.sealift.system.cluster.InProcessCluster.NORTH;
 import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Locator;
-import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.signature.AccessKey;
 import io.sealift.system.cluster.InProcessCluster;
 import io.sealift.system.installation.PageCommands;
@@ -22,7 +21,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -85,7 +83,7 @@ class UseConsoleIT {
 
   @Test
   void aPullKeyLinksADiskToACopyThatStillRuns(@TempDir Path directory) throws IOException {
-    assumeTrue(InstalledProgram.find("qemu-img").isPresent(), "qemu-img is not installed");
+    requirePrograms("qemu-img");
     AccessKey key = pullKey(owner.get("/v1/images/" + web).path("owner").asText(), SOUTH);
     ConsoleUser user = open(key, "#/versions/web");
     assertThat(user.page().locator("#use-region option")).hasCount(1);
@@ -104,7 +102,7 @@ class UseConsoleIT {
 
   @Test
   void aPullKeyExportsAFile(@TempDir Path directory) throws IOException {
-    assumeTrue(InstalledProgram.find("qemu-img").isPresent(), "qemu-img is not installed");
+    requirePrograms("qemu-img");
     AccessKey key = pullKey(owner.get("/v1/images/" + web).path("owner").asText(), NORTH);
     ConsoleUser user = open(key, "#/versions/web");
     List<String> steps = copySteps(user, "file");
@@ -115,9 +113,7 @@ class UseConsoleIT {
 
   @Test
   void aPullKeyCreatesADiskFromASharedImage(@TempDir Path directory) throws Exception {
-    assumeTrue(
-        Stream.of("jq", "qemu-img").allMatch(name -> InstalledProgram.find(name).isPresent()),
-        "jq or qemu-img is not installed");
+    requirePrograms("jq", "qemu-img");
     cluster
         .client()
         .importImage(

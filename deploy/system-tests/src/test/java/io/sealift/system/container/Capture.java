@@ -1,6 +1,8 @@
 package io.sealift.system.container;
 
-import io.sealift.agent.testing.InstalledProgram;
+import static io.sealift.testing.Prerequisites.assumeMachine;
+import static io.sealift.testing.Prerequisites.requirePrograms;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,15 +18,11 @@ final class Capture {
 
   private Capture() {}
 
-  /** Whether there is the program, and the right to use it. */
-  static boolean isPossible() {
-    return System.getProperty("user.name").equals("root")
-        && InstalledProgram.find(PROGRAM).isPresent();
-  }
-
   /** Records into a file all that passes while something is done, and gives what that gives. */
   static <T> T during(String networkInterface, Path file, Supplier<T> deed)
       throws IOException, InterruptedException {
+    requirePrograms(PROGRAM);
+    assumeMachine(System.getProperty("user.name").equals("root"), "only root can capture packets");
     Files.deleteIfExists(file);
     Path said = Files.createTempFile(PROGRAM, ".txt");
     Process process =

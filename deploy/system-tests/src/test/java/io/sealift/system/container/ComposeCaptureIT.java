@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 /** What goes over the backbone during copies, as the machine's own tcpdump records it. */
 @OnContainers
@@ -29,12 +28,7 @@ class ComposeCaptureIT {
     cluster = shared;
   }
 
-  static boolean canCapture() {
-    return Capture.isPossible();
-  }
-
   @Test
-  @EnabledIf("canCapture")
   void aDiskWithAMarkerInEachBlockLeavesNoMarkerOnTheBackbone() throws Exception {
     Path disk = Files.write(cluster.files().resolve("marked.raw"), marked());
     ClusterUser user = new ClusterUser(cluster, "coordinator-1");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.client.ClientSettings;
 import io.sealift.signature.AccessKey;
+import io.sealift.system.log.RoleLogs;
 import io.sealift.system.process.QuickStart;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -110,6 +111,7 @@ final class ComposeCluster implements AutoCloseable {
 
   /** Everything as the file says it, and well; what runs so already is left alone. */
   void up() {
+    collectLogs();
     script("cluster", "up", "--no-build", "--remove-orphans");
     learnPorts();
   }
@@ -311,6 +313,7 @@ final class ComposeCluster implements AutoCloseable {
 
   /** Puts new containers in the place of a service's, as an operator does it. */
   void replace(String service) {
+    collectLogs();
     script("replace", service);
     // Its published port is another one.
     up();
@@ -340,6 +343,11 @@ final class ComposeCluster implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Passes the logs to the check for errors. A container's log is deleted with the container. */
+  void collectLogs() {
+    RoleLogs.add("compose", docker.run(line("logs", "--no-color", "--no-log-prefix")).out());
   }
 
   @Override

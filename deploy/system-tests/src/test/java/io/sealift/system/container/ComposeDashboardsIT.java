@@ -22,7 +22,6 @@ import java.util.stream.StreamSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The deployed Prometheus, and what the dashboards ask it for. */
 @OnContainers
@@ -40,7 +39,6 @@ class ComposeDashboardsIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void everyPanelOfEveryDashboardShowsSomethingDuringACopy() throws Exception {
     Path disk = DiskImages.write(cluster.files().resolve("watched.raw"), MEBIBYTES, 77);
     ClusterUser user = new ClusterUser(cluster, "coordinator-1");

@@ -13,7 +13,6 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Parts of the deployed cluster come, go and die while a copy runs, and it ends right. */
 @OnContainers
@@ -40,7 +39,6 @@ class ComposeFaultsIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aCopyEndsRightWhateverHappensToItsCluster() {
     Path disk = DiskImages.write(cluster.files().resolve("faults.raw"), MEBIBYTES, 17);
     Copy copy = startCopy(new ClusterUser(cluster, "coordinator-1").importImage("north", disk));

@@ -1,11 +1,9 @@
 package io.sealift.system.container;
 
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
-import io.sealift.agent.testing.InstalledProgram;
-import io.sealift.client.format.QemuImg;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.Hashes;
 import io.sealift.system.process.DiskImages;
@@ -14,11 +12,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,10 +28,8 @@ import org.junit.jupiter.api.io.TempDirFactory;
 class ComposeGuideIT {
   private static final Path GUIDE = Path.of("../../docs/guides/containers.md");
 
-  private static final boolean IS_LONG = Boolean.getBoolean("sealift.long");
-
-  /** Two thirds of it are data. In a long run, that is more than the container's memory. */
-  private static final int MEBIBYTES = IS_LONG ? 780 : 6;
+  /** Two thirds of it are data, which is more than the container's memory. */
+  private static final int MEBIBYTES = 780;
 
   private static final String OVF =
       """
@@ -63,7 +57,7 @@ class ComposeGuideIT {
 
   @BeforeEach
   void requireQemuImg() {
-    assumeTrue(QemuImg.available(), "qemu-img is not installed");
+    requirePrograms("qemu-img");
   }
 
   private static String printedCommands() throws IOException {
@@ -77,11 +71,9 @@ class ComposeGuideIT {
   void thePrintedCommandsWork(ComposeCluster cluster) throws IOException {
     Path disk = DiskImages.write(directory.resolve("disk.raw"), MEBIBYTES, 42);
     cluster.shell(directory, "qemu-img convert -f raw -O qcow2 disk.raw web.qcow2");
-    if (IS_LONG) {
-      String config = cluster.compose("--profile", "command-line", "config", "--format", "json");
-      assertThat(StrictJson.mapper().readTree(config).at("/services/sealift/mem_limit").asLong())
-          .isBetween(1L, Files.size(directory.resolve("web.qcow2")));
-    }
+    String config = cluster.compose("--profile", "command-line", "config", "--format", "json");
+    assertThat(StrictJson.mapper().readTree(config).at("/services/sealift/mem_limit").asLong())
+        .isBetween(1L, Files.size(directory.resolve("web.qcow2")));
 
     Docker.Ended ended = cluster.shell(directory, printedCommands());
 
@@ -92,11 +84,8 @@ class ComposeGuideIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aUserWithoutANameImportsEveryFormatAndAUrl(ComposeCluster cluster) throws IOException {
-    for (String program : List.of("xz", "zstd", "bzip2")) {
-      assumeTrue(InstalledProgram.find(program).isPresent(), program + " is not installed");
-    }
+    requirePrograms("xz", "zstd", "bzip2");
     Files.writeString(directory.resolve("disk.ovf"), OVF);
     DiskImages.write(directory.resolve("disk.raw"), 2, 43);
 

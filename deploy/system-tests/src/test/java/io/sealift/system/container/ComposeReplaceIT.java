@@ -6,7 +6,6 @@ import io.sealift.system.process.DiskImages;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** An upgrade of the containers, as docs/guides/containers.md says, while a copy runs. */
 @OnContainers
@@ -16,7 +15,6 @@ class ComposeReplaceIT {
   private static final long RATE = 256 << 10;
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aCopyGoesOnWhileContainersOfEveryKindAreReplaced(ComposeCluster cluster) {
     Path disk = DiskImages.write(cluster.files().resolve("upgraded.raw"), MEBIBYTES, 93);
     ClusterUser user = new ClusterUser(cluster, "coordinator-1");

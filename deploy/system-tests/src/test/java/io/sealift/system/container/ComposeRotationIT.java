@@ -7,12 +7,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Certificates are exchanged while a copy runs, as docs/reference/operations.md says, and it ends
- * right. Nine containers are restarted one after the other, so it takes minutes: {@code
- * -Dsealift.long=true}.
+ * right. Nine containers are restarted one after the other, so it takes minutes.
  */
 @OnContainers
 class ComposeRotationIT {
@@ -38,7 +36,6 @@ class ComposeRotationIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void everyCertificateOfARunningCopyIsExchanged() {
     assertCopiesThrough(
         () -> {
@@ -54,7 +51,6 @@ class ComposeRotationIT {
    * new.
    */
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void theAuthorityOfARunningCopyIsExchanged() {
     assertCopiesThrough(
         () -> {

@@ -1,5 +1,9 @@
 package io.sealift.system.container;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
+import static io.sealift.testing.Prerequisites.requirePrograms;
+import static io.sealift.testing.Prerequisites.requireSoftware;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -22,10 +26,12 @@ record Docker(Map<String, String> environment) {
   /** How a command ended. */
   record Ended(int exitCode, String out, String err) {}
 
-  /** Whether an engine answers here, and has Compose. */
-  static boolean answers() {
+  /** Skips the test unless a Docker Engine with Compose answers. */
+  static void requireEngine() {
+    requirePrograms("docker");
     Docker docker = new Docker(Map.of());
-    return docker.succeeds("version") && docker.succeeds("compose", "version");
+    assumeMachine(docker.succeeds("version"), "no Docker Engine answers here");
+    requireSoftware(docker.succeeds("compose", "version"), "Docker Compose is not installed");
   }
 
   private boolean succeeds(String... arguments) {

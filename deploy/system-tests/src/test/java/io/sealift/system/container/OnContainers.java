@@ -6,12 +6,13 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.extension.ConditionEvaluationResult;
-import org.junit.jupiter.api.extension.ExecutionCondition;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
+import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 
 /**
  * Tests that are given the {@link ComposeCluster}: one for all classes of a run, started for the
@@ -23,20 +24,16 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith({OnContainers.Engine.class, OnContainers.Shared.class})
 @interface OnContainers {
-  /** Skips methods, not classes, so that reports name what was not run. */
-  final class Engine implements ExecutionCondition {
-    private static final boolean ANSWERS = Docker.answers();
-
+  /** Checks for Docker before a constructor asks for the cluster. */
+  final class Engine implements TestInstancePreConstructCallback {
     @Override
-    public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-      return ANSWERS || context.getTestMethod().isEmpty()
-          ? ConditionEvaluationResult.enabled("a Docker Engine answers, or this is a class")
-          : ConditionEvaluationResult.disabled("no Docker Engine with Compose answers here");
+    public void preConstructTestInstance(TestInstanceFactoryContext test, ExtensionContext unused) {
+      Docker.requireEngine();
     }
   }
 
   /** Gives methods the cluster, which is stopped when all tests have ended. */
-  final class Shared implements ParameterResolver {
+  final class Shared implements ParameterResolver, AfterEachCallback {
     private static final ExtensionContext.Namespace NAMESPACE =
         ExtensionContext.Namespace.create(Shared.class);
 
@@ -52,6 +49,15 @@ import org.junit.jupiter.api.extension.ParameterResolver;
           .getStore(NAMESPACE)
           .getOrComputeIfAbsent(
               ComposeCluster.class, type -> ComposeCluster.start(), ComposeCluster.class);
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+      ComposeCluster cluster =
+          context.getRoot().getStore(NAMESPACE).get(ComposeCluster.class, ComposeCluster.class);
+      if (cluster != null) {
+        cluster.collectLogs();
+      }
     }
   }
 }

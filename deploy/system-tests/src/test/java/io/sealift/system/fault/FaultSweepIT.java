@@ -1,5 +1,8 @@
 package io.sealift.system.fault;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
+import static io.sealift.testing.Prerequisites.requirePrograms;
+
 import io.sealift.agent.testing.RealDisk;
 import io.sealift.agent.testing.S3Server;
 import io.sealift.agent.testing.VaultServer;
@@ -13,20 +16,20 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Under any fault, accepted jobs end, copies equal their source, and no file is left over. {@code
+ * Under any fault, accepted jobs end, copies equal their source, and no file is left over. The
+ * rotation runs one seed with directories, and one with a bucket. For the measurements, {@code
  * -Dsealift.sweep.seeds=N} runs N seeds, {@code -Dsealift.sweep.seed=S} runs one seed, {@code
  * -Dsealift.sweep.faults=A,B} uses only these kinds of faults.
  */
-@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class FaultSweepIT {
   private static final List<String> SUMMARY = new ArrayList<>();
   private static final Path KEPT = Path.of("target", "faults").toAbsolutePath();
@@ -38,6 +41,7 @@ class FaultSweepIT {
 
   @BeforeAll
   static void findOutWhatIsPossible() throws IOException {
+    requirePrograms("mkfs.ext4", "cc");
     try (SmallDisk disk = new SmallDisk(trial)) {
       ownDisk = disk.isOwn();
     }
@@ -75,17 +79,29 @@ class FaultSweepIT {
   @ParameterizedTest(name = "{0}")
   @EnumSource
   void thisMachineCanHave(Fault fault) {
-    Assumptions.assumeTrue(isPossible(fault), fault + " is left out: it needs " + fault.need());
+    assumeMachine(isPossible(fault), fault + " is left out: it needs " + fault.need());
+  }
+
+  @Test
+  void oneSeedLosesNothingInDirectories() throws Exception {
+    nothingAcceptedIsLost(1);
+  }
+
+  @Test
+  void oneSeedLosesNothingInABucket(@TempDir Path files) throws Exception {
+    threeAgentsShareOnlyABucketAndVault(1, files);
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @Tag("measurement")
   void nothingAcceptedIsLost(long seed) throws Exception {
     sweep("seed-" + seed, seed, fault -> fault.need() != Fault.Need.SERVERS, Optional.empty());
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("bucketSeeds")
+  @Tag("measurement")
   void threeAgentsShareOnlyABucketAndVault(long seed, @TempDir Path files) throws Exception {
     try (S3Server s3 = S3Server.seaweed(files.resolve("s3"));
         VaultServer vault = VaultServer.start(files.resolve("vault"))) {

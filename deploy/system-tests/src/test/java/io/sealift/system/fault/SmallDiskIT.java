@@ -1,7 +1,8 @@
 package io.sealift.system.fault;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.agent.testing.RealDisk;
 import io.sealift.system.process.SealiftProcess;
@@ -18,7 +19,8 @@ class SmallDiskIT {
   void powerReturnsWhileAnotherNamespaceHasTheMount(@TempDir(factory = RealDisk.class) Path work)
       throws IOException {
     try (SmallDisk disk = new SmallDisk(work)) {
-      assumeTrue(disk.isOwn(), "needs ext4 and the right to mount");
+      requirePrograms("mkfs.ext4");
+      assumeMachine(disk.isOwn(), "needs ext4 and the right to mount");
       try (SealiftProcess other =
           SealiftProcess.startShell(
               work, Map.of(), "unshare --mount sh -c 'echo ready; exec cat'")) {

@@ -4,31 +4,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.Jazzer;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the decoders of what sites and hosts send under Jazzer. A failure names the target and its
- * input. Jazzer needs half a minute to instrument the classes, so other runs have only {@link
+ * input. Jazzer needs half a minute to instrument the classes, so the gate has only {@link
  * FuzzTargetTest}.
  */
-@EnabledIfSystemProperty(
-    named = "sealift.long",
-    matches = "true",
-    disabledReason = "runs with -Dsealift.long=true")
 class DecoderFuzzIT {
-  private static final int SECONDS = Integer.getInteger("sealift.fuzz.seconds", 600);
-
   @Test
   void noInputGivesAStackTraceOrFillsTheMemory(@TempDir Path corpus) throws Exception {
+    fuzz(corpus, 30);
+  }
+
+  @Test
+  @Tag("measurement")
+  void aLongSearchFindsNoSuchInput(@TempDir Path corpus) throws Exception {
+    fuzz(corpus, Integer.getInteger("sealift.fuzz.seconds", 600));
+  }
+
+  private static void fuzz(Path corpus, int seconds) throws Exception {
     Process process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx384m",
                 "-XX:+UseSerialGC",
                 // A short run ends before the second compiler pays off.
-                "-XX:TieredStopAtLevel=" + (SECONDS < 300 ? 1 : 4),
+                "-XX:TieredStopAtLevel=" + (seconds < 300 ? 1 : 4),
                 "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
                 "-D" + FuzzedDecoder.TARGET + "=" + System.getProperty(FuzzedDecoder.TARGET, ".*"),
                 "-cp",
@@ -41,7 +45,7 @@ class DecoderFuzzIT {
                 "--custom_hook_includes=io.sealift.**",
                 "--disabled_hooks=com.code_intelligence.jazzer.sanitizers.ServerSideRequestForgery",
                 "--reproducer_path=" + corpus,
-                "-max_total_time=" + SECONDS,
+                "-max_total_time=" + seconds,
                 "-max_len=8192",
                 "-timeout=120",
                 "-seed=" + Integer.getInteger("sealift.fuzz.seed", 1),

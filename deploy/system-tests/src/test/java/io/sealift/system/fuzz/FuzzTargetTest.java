@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.regex.Matcher;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,8 +20,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the targets of the fuzzer on fixed inputs. */
 class FuzzTargetTest {
-  /** The long run tries all values in all fields. */
-  private static final int ONE_IN = Boolean.getBoolean("sealift.long") ? 1 : 97;
+  /** A prime, so that the sample has other values in each field. */
+  private static final int SAMPLE_ONE_IN = 97;
 
   static List<FuzzTarget> targets() {
     return FuzzTarget.all();
@@ -38,11 +39,22 @@ class FuzzTargetTest {
   @ParameterizedTest
   @MethodSource("targets")
   void anOddValueInAFieldBreaksNothing(FuzzTarget target) throws Exception {
+    tryOddValues(target, SAMPLE_ONE_IN);
+  }
+
+  @ParameterizedTest
+  @MethodSource("targets")
+  @Tag("measurement")
+  void noOddValueInAnyFieldBreaksAnything(FuzzTarget target) throws Exception {
+    tryOddValues(target, 1);
+  }
+
+  private static void tryOddValues(FuzzTarget target, int oneIn) throws Exception {
     int count = 0;
     for (byte[] seed : target.seeds().call()) {
       for (OddValues.Place place : OddValues.places(seed)) {
         for (String value : OddValues.ALL) {
-          if (count++ % ONE_IN == 0) {
+          if (count++ % oneIn == 0) {
             boolean unused = target.accepts(OddValues.put(seed, place, value));
           }
         }

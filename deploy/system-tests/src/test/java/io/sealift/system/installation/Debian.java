@@ -1,8 +1,9 @@
 package io.sealift.system.installation;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static io.sealift.testing.Prerequisites.assumeMachine;
+import static io.sealift.testing.Prerequisites.requirePrograms;
+import static io.sealift.testing.Prerequisites.requireSoftware;
 
-import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.system.process.Shell;
 import java.nio.file.Path;
 import java.util.Map;
@@ -19,7 +20,7 @@ public final class Debian {
 
   /** A raw disk that boots. {@code Guest} speaks to its VMs. */
   public static Path guestDisk() {
-    assumeInstalled("mke2fs");
+    requirePrograms("mke2fs");
     return build("guest.raw");
   }
 
@@ -33,9 +34,9 @@ public final class Debian {
     return machines().resolve("qemu") + ":" + minimal();
   }
 
-  /** A Debian 13 with Incus and a registry, and with Glance if that is wanted. */
-  static String withPlatforms(boolean hasGlance) {
-    return build(hasGlance ? "platforms-glance" : "platforms").toString();
+  /** A Debian 13 with Incus, a registry and Glance. */
+  static String withPlatforms() {
+    return build("platforms").toString();
   }
 
   private static Path machines() {
@@ -43,18 +44,12 @@ public final class Debian {
   }
 
   private static Path build(String name) {
-    assumeInstalled("mmdebstrap");
-    assumeTrue(System.getProperty("user.name").equals("root"), "only root can build a Debian");
+    requirePrograms("mmdebstrap");
+    assumeMachine(System.getProperty("user.name").equals("root"), "only root can build a Debian");
     String log = Shell.run(Map.of(), "../../build/debian", name);
     Optional<String> last =
         log.lines().reduce((earlier, later) -> later).filter(line -> line.startsWith(BUILT));
-    assumeTrue(last.isPresent(), "no Debian can be created here: " + log);
+    requireSoftware(last.isPresent(), "no Debian can be created here: " + log);
     return Path.of(last.orElseThrow().substring(BUILT.length()));
-  }
-
-  static void assumeInstalled(String... programs) {
-    for (String program : programs) {
-      assumeTrue(InstalledProgram.find(program).isPresent(), program + " is not installed");
-    }
   }
 }

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -18,20 +17,16 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The contract of all platforms of {@code image follow}, under a real systemd and without a
  * terminal. Incus, the registry and Glance are real; {@code qm} is an imitation. One machine is the
- * head office and the host, and the tests are the weeks of its life. Glance and the weeks with
- * faults need {@code -Dsealift.long=true}.
+ * head office and the host, and the tests are the weeks of its life.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class FollowIT {
-  private static final boolean IS_LONG = Boolean.getBoolean("sealift.long");
-
   /** The host has its own home, with only a pull key. It reaches the platforms through relays. */
   private static final String HOST =
       """
@@ -72,8 +67,7 @@ class FollowIT {
   private static final String AWAIT_STALL =
       "timeout 3m sh -c 'until [ -e /run/stalled ]; do sleep 0.2; done'";
 
-  private final List<HostPlatform> platforms =
-      Stream.of(HostPlatform.values()).filter(it -> IS_LONG || it != HostPlatform.GLANCE).toList();
+  private final List<HostPlatform> platforms = List.of(HostPlatform.values());
   private Optional<Lab> lab = Optional.empty();
   private Machine machine;
 
@@ -82,9 +76,9 @@ class FollowIT {
     Lab opened = new Lab(directory);
     lab = Optional.of(opened);
     Shell.run("cp", "-r", "src/test/resources/platforms", opened.shared().toString());
-    machine = opened.start("north.example", Debian.withPlatforms(IS_LONG));
+    machine = opened.start("north.example", Debian.withPlatforms());
     machine.run(Machine.QUICK_START, SET_UP);
-    host("sealift login </mnt/host.login", IS_LONG ? "timeout 5m /mnt/platforms/start-glance" : "");
+    host("sealift login </mnt/host.login", "timeout 5m /mnt/platforms/start-glance");
     release(1);
   }
 
@@ -185,7 +179,6 @@ class FollowIT {
 
   @Test
   @Order(3)
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aKillDuringAnImportLeavesTheOldTemplateAndTheNextPassFinishes() {
     release(3);
     for (HostPlatform platform : platforms) {
@@ -225,7 +218,6 @@ class FollowIT {
 
   @Test
   @Order(4)
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aCloneSurvivesThoughItGetsTheNumberOfItsTemplate() {
     String pass = "systemctl start " + HostPlatform.PROXMOX.unit();
     on(
@@ -243,7 +235,6 @@ class FollowIT {
 
   @Test
   @Order(5)
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aRollbackArrivesWhileTheHeadOfficeIsDown() {
     machine.run("sealift image rollback web", "systemctl stop sealift-coordinator");
 
@@ -263,7 +254,6 @@ class FollowIT {
 
   @Test
   @Order(6)
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void anOutdatedOfferIsRefusedAndReportedAlsoWithoutTheCache() {
     String other = "sealift image follow web --region north --run true --as wary";
     assertThat(host(other + " --once 2>&1")).contains("cannot know whether web:2 is outdated");
@@ -360,7 +350,6 @@ class FollowIT {
 
   @Test
   @Order(6)
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aForeignObjectKeepsItsName() {
     for (HostPlatform platform : platforms) {
       String other = follow(platform).replace("vm/web", "vm/mine") + " --as mine";
@@ -373,10 +362,6 @@ class FollowIT {
 
   @Test
   @Order(6)
-  @EnabledIfSystemProperty(
-      named = "sealift.long",
-      matches = "true",
-      disabledReason = "runs with -Dsealift.long=true")
   void aTenantsPrivateImageMayHaveTheSameName() {
     host(
         "openstack project create tenant",
@@ -387,7 +372,6 @@ class FollowIT {
 
   @Test
   @Order(7)
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aProgramRunsOnceForEachChangeUntilItSucceeds() {
     String pass = "systemctl start sealift-follow@web-run";
     host(
@@ -420,7 +404,6 @@ class FollowIT {
 
   @Test
   @Order(8)
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void stopEndsOneEntryAndKeepsItsTemplates() {
     assertThat(host("! sealift image follow web --stop 2>&1")).contains("entries for web");
 
@@ -455,10 +438,6 @@ class FollowIT {
 
   @Test
   @Order(9)
-  @EnabledIfSystemProperty(
-      named = "sealift.long",
-      matches = "true",
-      disabledReason = "runs with -Dsealift.long=true")
   void theTimerOutlastsANewInstallationAndCatchesUpAfterAPowerCut() {
     machine.run(
         "apt remove sealift; apt install /mnt/sealift*.deb",

@@ -5,11 +5,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of docs/guides/install.md on a system without Java. */
-@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class InstallIT {
   private static final Path PAGE = Path.of("../../docs/guides/install.md");
   private static final String PACKAGE = "sealift_*.deb";

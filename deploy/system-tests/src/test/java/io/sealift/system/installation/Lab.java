@@ -1,17 +1,21 @@
 package io.sealift.system.installation;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
+import static io.sealift.testing.Prerequisites.requirePrograms;
+import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sealift.system.log.RoleLogs;
 import io.sealift.system.process.Shell;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Machines with a real systemd on a network of their own. The script {@code machines/lab} explains
@@ -24,13 +28,14 @@ final class Lab implements AutoCloseable {
 
   private final Path directory;
   private final Process holder;
+  private final Set<String> running = new HashSet<>();
   private int machines;
 
   /** Opens a lab in an empty directory. Skips the test where this is impossible. */
   Lab(Path directory) throws IOException {
-    assumeTrue(Files.isDirectory(ARCHIVES), "no archives: mvn -Pdist builds them");
-    assumeTrue(System.getProperty("user.name").equals("root"), "only root can start machines");
-    Debian.assumeInstalled("systemd-nspawn", "ip", "nft");
+    requireSoftware(Files.isDirectory(ARCHIVES), "no archives: mvn -Pdist builds them");
+    assumeMachine(System.getProperty("user.name").equals("root"), "only root can start machines");
+    requirePrograms("systemd-nspawn", "ip", "nft");
     this.directory = directory;
     holder =
         new ProcessBuilder(SCRIPT.toString(), directory.toString(), "open")
@@ -40,7 +45,8 @@ final class Lab implements AutoCloseable {
     if (!"open".equals(said)) {
       close();
       assertThat(holder.exitValue()).as(said).isEqualTo(NOT_ALLOWED);
-      abort("this system allows no namespaces, control groups, overlays or nftables: " + said);
+      assumeMachine(
+          false, "this system allows no namespaces, control groups, overlays or nftables: " + said);
     }
     Shell.run(
         "sh",
@@ -73,6 +79,21 @@ final class Lab implements AutoCloseable {
     return machine;
   }
 
+  void switchOn(String machine) {
+    command("start", machine);
+    running.add(machine);
+  }
+
+  void cutPower(String machine) {
+    collectLog(machine);
+    running.remove(machine);
+    command("power-cut", machine);
+  }
+
+  private void collectLog(String machine) {
+    RoleLogs.add(machine, command("run", machine, "journalctl --all --output cat"));
+  }
+
   /** Runs a command of the script, which must succeed, and returns its output. */
   String command(String... arguments) {
     List<String> line =
@@ -83,7 +104,11 @@ final class Lab implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    holder.getOutputStream().close();
-    holder.onExit().join();
+    try {
+      running.forEach(this::collectLog);
+    } finally {
+      holder.getOutputStream().close();
+      holder.onExit().join();
+    }
   }
 }

@@ -3,6 +3,7 @@ package io.sealift.system.installation;
 import static io.sealift.system.installation.Machine.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.system.log.ExpectedErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,16 +15,15 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A head office under systemd loses decisions twice, while its branch keeps running. The
- * installation is slow, so the tests share it, and run only with {@code -Dsealift.long=true}.
+ * installation is slow, so the tests share it.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
+@ExpectedErrors("decisions were lost")
 class LostStateIT {
   private static final String SERVICES = "sealift-{kafka,coordinator,region-agent}";
   private static final String KEY_FILE = "/var/lib/sealift/coordinator/administrator.env";

@@ -46,11 +46,11 @@ record Machine(Lab lab, String name) {
 
   /** Returns when systemd takes commands. Services may still be starting. */
   void switchOn() {
-    lab.command("start", name);
+    lab.switchOn(name);
   }
 
   void cutPower() {
-    lab.command("power-cut", name);
+    lab.cutPower(name);
   }
 
   /** Destroys the machine. A new one takes its name and address, and has only the package. */

@@ -1,7 +1,7 @@
 package io.sealift.system.installation;
 
+import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.system.process.Shell;
 import java.io.IOException;
@@ -9,7 +9,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Builds the archives a second time, elsewhere. Takes a few minutes. */
@@ -17,9 +16,8 @@ class RepeatedBuildIT {
   private static final Path ARCHIVES = Path.of("../dist/target");
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void theSameSourcesAlwaysGiveTheSameArchives(@TempDir Path copy) throws IOException {
-    assumeTrue(Files.isDirectory(ARCHIVES), "no archives: mvn -Pdist builds them");
+    requireSoftware(Files.isDirectory(ARCHIVES), "no archives: mvn -Pdist builds them");
     Shell.run(
         "bash",
         "-ec",

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServiceSandboxTest {
   private static final Path SERVICES = Path.of("../dist/systemd");
 
-  /** TutorialIT shows the effect, but only as a long test. */
+  /** TutorialIT shows the effect, but only in the rotation. */
   @ParameterizedTest
   @ValueSource(strings = {"sealift-region-agent.service", "sealift-serve.service"})
   void aServiceThatVmsNeedStartsWithoutAWritableTmp(String service) throws IOException {

@@ -1,7 +1,9 @@
 package io.sealift.system.installation;
 
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.system.log.ExpectedErrors;
 import io.sealift.system.process.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,16 +20,19 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Types the tutorial on three machines with systemd, of which one is behind NAT, and compares the
- * output. The installation takes minutes, so the tests share it, and run in a fixed order. The
- * disasters take minutes too, so they run only with {@code -Dsealift.long=true}.
+ * output. The installation takes minutes, so the tests share it, and run in a fixed order.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@ExpectedErrors({
+  "audit record not written to its file",
+  "key ring is missing or outdated",
+  "region agent has lost its store"
+})
 class TutorialIT {
   private static final Path PAGE = Path.of("../../docs/guides/tutorial.md");
   private static final Path BACKUP_PAGE = Path.of("../../docs/guides/backup.md");
@@ -35,6 +40,14 @@ class TutorialIT {
   private static final String CLOSED = "shop.example";
   private static final String ONLY_READS = "sealift (status|image list).*";
   private static final String KEY = "/mnt/recovery.key";
+
+  /** No timer may fire between two steps of a test, but the doctor would report a stopped one. */
+  private static final String POSTPONE_TIMERS =
+      """
+      mkdir /etc/systemd/system/sealift-.timer.d
+      printf '%s\\n' '[Timer]' OnCalendar= OnActiveSec=1d >/etc/systemd/system/sealift-.timer.d/late.conf
+      systemctl daemon-reload
+      """;
 
   private final Map<String, Machine> machines = new TreeMap<>();
   private Optional<Lab> lab = Optional.empty();
@@ -90,8 +103,7 @@ class TutorialIT {
                 run(
                     "north.example",
                     List.of("grep 'has released administrator/web:2' /mnt/chat.log")));
-    // No timer may run between two steps of the tests.
-    machines.values().forEach(machine -> machine.run("systemctl stop 'sealift-*.timer'"));
+    machines.values().forEach(machine -> machine.run(POSTPONE_TIMERS));
   }
 
   /** Runs the timer's service, so that the test need not wait five minutes. */
@@ -135,7 +147,6 @@ class TutorialIT {
 
   @Test
   @Order(2)
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aBranchWithAReadOnlyDiskStartsAndServesAndItsDoctorSaysSo() {
     Machine shop = machine(CLOSED);
     shop.run(
@@ -164,9 +175,8 @@ class TutorialIT {
 
   @Test
   @Order(3)
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aBranchBootsItsVmsWithoutTheHeadOfficeAndThenCatchesUp() throws IOException {
-    Debian.assumeInstalled("cc");
+    requirePrograms("cc");
     logInAtTheShop();
     Branch branch = new Branch(machine("north.example"), machine(CLOSED));
     branch.createDisks(Debian.guestDisk());
@@ -182,7 +192,6 @@ class TutorialIT {
 
   @Test
   @Order(4)
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aDestroyedBranchComesBackAndOpensAnEncryptedDiskThatHasSurvived() throws IOException {
     logInAtTheShop();
     Machine shop = machine(CLOSED);
@@ -206,7 +215,6 @@ class TutorialIT {
   /** Only the shop has {@code till}, and {@code later} is newer than the backup. */
   @Test
   @Order(5)
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aDestroyedHeadOfficeComesBackFromOneFileOfTheBranchBehindNat() throws IOException {
     Machine office = machine("north.example");
     office.run(
@@ -241,7 +249,6 @@ class TutorialIT {
   /** The join also shows that the restored authority signs again. */
   @Test
   @Order(6)
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aRunningBranchGetsItsLostKeyRingBackAndKeepsItsImages() {
     Machine south = machine("south.example");
     south.run("rm -r /var/lib/sealift/keys/* /etc/sealift/key-ring/password");

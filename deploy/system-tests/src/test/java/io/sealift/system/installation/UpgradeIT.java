@@ -1,6 +1,7 @@
 package io.sealift.system.installation;
 
 import static io.sealift.system.installation.Machine.await;
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,14 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Follows docs/guides/upgrade.md with real apt, unattended-upgrades and systemd. The script {@code
  * machines/releases} makes the releases.
  */
-@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class UpgradeIT {
   private static final String PAGE = "guides/upgrade.md";
   private static final String AGENT = "sealift-region-agent";
@@ -114,7 +113,7 @@ class UpgradeIT {
   }
 
   private static Machine startOffice(Lab lab) throws IOException {
-    Debian.assumeInstalled("gpg", "gpg-agent", "zip", "unzip");
+    requirePrograms("gpg", "gpg-agent", "zip", "unzip");
     releases(lab, "derive");
     releases(lab, "publish", "office", "old", "first.deb");
     Machine office = lab.start("north.example", Debian.withQemu());

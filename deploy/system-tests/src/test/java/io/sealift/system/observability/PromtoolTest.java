@@ -1,10 +1,10 @@
 package io.sealift.system.observability;
 
+import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.sealift.agent.testing.InstalledProgram;
+import io.sealift.testing.InstalledProgram;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What Prometheus itself says of its configuration and rules. */
-@Tag("slow")
+@Tag("gate")
 class PromtoolTest {
   private static final long TIMEOUT_SECONDS = 60;
 
@@ -52,7 +52,7 @@ class PromtoolTest {
   /** Runs promtool where it is installed; elsewhere the test is reported as skipped. */
   private static String promtool(String... arguments) throws IOException, InterruptedException {
     Optional<Path> program = InstalledProgram.find("promtool");
-    assumeTrue(program.isPresent(), "promtool is not installed");
+    requireSoftware(program.isPresent(), "promtool is not installed");
     List<String> command = new ArrayList<>();
     command.add(program.get().toString());
     command.addAll(List.of(arguments));

@@ -14,11 +14,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of docs/guides/backup.md for {@code sealift up}, in a shell. */
-@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class BackupPageIT {
   private static final Path PAGE = Path.of("../../docs/guides/backup.md");
   private static final String READY = "Sealift is running";

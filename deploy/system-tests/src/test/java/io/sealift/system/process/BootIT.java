@@ -1,9 +1,8 @@
 package io.sealift.system.process;
 
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.protocol.StrictJson;
 import io.sealift.system.installation.Debian;
 import io.sealift.system.installation.PageCommands;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -40,9 +38,7 @@ class BootIT {
   private Guest guest;
 
   private static void assumeInstalled(String... programs) {
-    for (String program : programs) {
-      assumeTrue(InstalledProgram.find(program).isPresent(), program + " is not installed");
-    }
+    requirePrograms(programs);
   }
 
   @BeforeAll
@@ -110,7 +106,6 @@ class BootIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aVmOfLibvirtSurvivesItsServerAndItsImageAndBecomesAnImage() throws IOException {
     assumeInstalled("virsh", "virt-install");
     terminal.here("image", "copy", "web", "--to", "south", "--wait");

@@ -17,11 +17,9 @@ import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files of a running agent are copied, and a second agent starts from the copy. */
-@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class CloneIT {
   private static final String NORTH = JoinedSites.SERVER;
   private static final String CLONE = "clone";

@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What scripts rely on: exit codes, one JSON object per command, one line per refusal. */
 @OnSharedCluster
+@Tag("gate")
 class CommandLineIT {
   private static final int FAILED = 1;
   private static final int USAGE = 2;

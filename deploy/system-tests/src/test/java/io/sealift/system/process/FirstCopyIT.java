@@ -1,19 +1,20 @@
 package io.sealift.system.process;
 
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.agent.testing.InstalledProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of the README, in a shell, with a real qcow2 file. */
+@Tag("gate")
 class FirstCopyIT {
   private static final Path REPOSITORY = Path.of("..", "..").toAbsolutePath().normalize();
 
@@ -21,7 +22,7 @@ class FirstCopyIT {
 
   @Test
   void theCommandsOfTheReadmeCopyAnImage() throws IOException {
-    assumeTrue(InstalledProgram.find("qemu-img").isPresent(), "qemu-img is not installed");
+    requirePrograms("qemu-img");
     Path disk = DiskImages.write(directory.resolve("disk.raw"), 12, 7);
     Path image = directory.resolve("web.qcow2");
     Shell.run("qemu-img", "convert", "-O", "qcow2", disk.toString(), image.toString());

@@ -1,10 +1,12 @@
 package io.sealift.system.process;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.cluster.FileTree;
+import io.sealift.system.log.ExpectedErrors;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.FileStore;
@@ -15,13 +17,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.StreamSupport;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Full disks, on small file systems of their own: needs the right to mount. */
-@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
+@ExpectedErrors({"kafka has stopped until its disk has free space", "No space left on device"})
 class FullDiskIT {
   private static final int IMAGE_MEBIBYTES = 100;
   private static final int STORE_MEBIBYTES = 80;
@@ -35,7 +35,7 @@ class FullDiskIT {
     Path cluster = work.resolve("cluster");
     Path store = Files.createDirectories(cluster.resolve("regions").resolve("b").resolve("store"));
     Files.createDirectories(cluster.resolve("regions").resolve("c").resolve("store"));
-    Assumptions.assumeTrue(
+    assumeMachine(
         Shell.exitCode(
                 "mount",
                 "-t",
@@ -80,7 +80,7 @@ class FullDiskIT {
   @Test
   void aClusterOnAFullDiskRestsGoesOnAndLosesNothing() throws Exception {
     Path disk = Files.createDirectories(work.resolve("disk"));
-    Assumptions.assumeTrue(
+    assumeMachine(
         Shell.exitCode(
                 "mount",
                 "-t",

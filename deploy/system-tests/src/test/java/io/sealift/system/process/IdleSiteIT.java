@@ -32,9 +32,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -42,15 +42,14 @@ import org.junit.jupiter.api.io.TempDir;
  * are real. The other sites only register; half of them lead to a real agent's ports, and half are
  * unreachable.
  */
-@EnabledIfSystemProperty(
-    named = "sealift.long",
-    matches = "true",
-    disabledReason = "runs with -Dsealift.long=true")
 class IdleSiteIT {
   private static final Duration WINDOW = Duration.ofMinutes(Long.getLong("sealift.minutes", 5));
 
   /** The last connection of the agent's start ends after five minutes. */
   private static final Duration UNTIL_REST = Duration.ofSeconds(310);
+
+  /** The rest of the 250 MB is for hourly reports and daily probes. */
+  private static final double MAX_MEGABYTES = 220;
 
   private static final String SHOP = "shop";
   private static final String HUB = "hub";
@@ -71,22 +70,30 @@ class IdleSiteIT {
 
   @Test
   @Timeout(4 * 3600)
-  void anIdleSiteIsNearlyFreeAndStillAnswersAtOnce() throws Exception {
-    network.open(work);
-    network.start(HUB);
-    SealiftProcess dead = network.start(DEAD);
-    network.start(SHOP);
+  void anIdleSiteAmongThirtyIsNearlyFreeAndACopyWakesIt() throws Exception {
     Path disk = DiskImages.write(work.resolve("disk.raw"), 1, 1);
-    sealift("image import %s --region hub --name web".formatted(disk));
-    sealift("image copy web --to shop,dead --wait");
+    SealiftProcess unused = startThreeSitesWith(disk);
+    simulateTheOtherSites(addressOfHub());
+    pass(UNTIL_REST);
 
+    assertThat(megabytesAMonth("30 sites, 14 of them unreachable")).isLessThan(MAX_MEGABYTES);
+
+    sealift("image import %s --region hub --name mail".formatted(disk));
+    sealift("image copy mail --to shop --wait");
+    terminal().assertExportIsSame("mail", SHOP, disk);
+  }
+
+  @Test
+  @Tag("measurement")
+  @Timeout(4 * 3600)
+  void anIdleSiteIsNearlyFreeAndStillAnswersAtOnce() throws Exception {
+    Path disk = DiskImages.write(work.resolve("disk.raw"), 1, 1);
+    SealiftProcess dead = startThreeSitesWith(disk);
     AgentRegistered hub = addressOfHub();
 
     pass(UNTIL_REST);
     double withThree = megabytesAMonth("3 sites");
-    for (int number = 3; number < 30; number++) {
-      simulate(hub, number);
-    }
+    simulateTheOtherSites(hub);
     pass(Duration.ofSeconds(30));
     double withThirty = megabytesAMonth("30 sites, 14 of them unreachable");
     assertThat(agentsOf(SHOP)).isEqualTo(1);
@@ -98,10 +105,26 @@ class IdleSiteIT {
     assertADeadAgentIsNoticedWhenItGetsATask(dead, disk);
     assertWithdrawalsEndALongFetch();
 
-    // The rest of the 250 MB is for hourly reports and daily probes.
-    assertThat(List.of(withThree, withThirty)).allMatch(megabytes -> megabytes < 220);
+    assertThat(List.of(withThree, withThirty)).allMatch(megabytes -> megabytes < MAX_MEGABYTES);
     assertThat(view).isLessThan(Duration.ofSeconds(7));
     assertThat(task).isLessThan(Duration.ofSeconds(3));
+  }
+
+  /** Returns the agent of {@link #DEAD}. */
+  private SealiftProcess startThreeSitesWith(Path disk) throws IOException {
+    network.open(work);
+    network.start(HUB);
+    SealiftProcess dead = network.start(DEAD);
+    network.start(SHOP);
+    sealift("image import %s --region hub --name web".formatted(disk));
+    sealift("image copy web --to shop,dead --wait");
+    return dead;
+  }
+
+  private void simulateTheOtherSites(AgentRegistered hub) throws IOException {
+    for (int number = 3; number < 30; number++) {
+      simulate(hub, number);
+    }
   }
 
   /** They are written in transactions, and a commit does not wake every kind of fetch. */

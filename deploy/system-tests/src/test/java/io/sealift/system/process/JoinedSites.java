@@ -5,6 +5,7 @@ import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.site.broker.FreePort;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -68,6 +69,15 @@ public final class JoinedSites implements AutoCloseable {
     return SavedBackup.create(terminal, recoveryKey, work);
   }
 
+  /** Logs in with the key that a restored coordinator has written, and confirms the restore. */
+  void confirmRestore(String url) throws IOException {
+    Path server = directory(SERVER);
+    String key = Files.readString(server.resolve("coordinator/administrator.env"));
+    String authority = server.resolve("tls/ca/ca.pem").toString();
+    Terminal.runHere(environment, key, "login", url, "--ca", authority).succeeded();
+    terminal.here("confirm-restore", "--yes");
+  }
+
   public int kafkaPort() {
     return kafkaPort;
   }
@@ -109,6 +119,11 @@ public final class JoinedSites implements AutoCloseable {
     SealiftProcess process = Objects.requireNonNull(running.remove(machine + role));
     process.signal("TERM");
     process.awaitExit();
+  }
+
+  /** {@code kill -9}. */
+  void kill(String machine, String role) {
+    Objects.requireNonNull(running.remove(machine + role)).kill();
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.sealift.system.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.agent.envelope.DataKey;
@@ -59,7 +58,6 @@ class LargeBaseIT {
 
   @Test
   void aPatchUsesPagesOfTheWholeDiskWithLessThan400MiBInEachAgent() throws Exception {
-    assumeTrue(Boolean.getBoolean("sealift.long"), "needs -Dsealift.long=true");
     try {
       ClusterLayout layout = ClusterLayout.separateRoles(work, work, AGENTS);
       for (String name : List.of("kafka", "coordinator-1")) {

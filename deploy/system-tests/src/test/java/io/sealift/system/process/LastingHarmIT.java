@@ -1,9 +1,9 @@
 package io.sealift.system.process;
 
 import static io.sealift.system.process.JoinedSites.SERVER;
+import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
@@ -34,7 +34,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -43,10 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@EnabledIfSystemProperty(
-    named = "sealift.long",
-    matches = "true",
-    disabledReason = "runs with -Dsealift.long=true")
 class LastingHarmIT {
   private static final String ACCOUNT = "administrator";
   private static final Duration GRACE = Duration.ofSeconds(30);
@@ -149,7 +144,7 @@ class LastingHarmIT {
   @Test
   @Order(Integer.MAX_VALUE)
   void aClockThatJumpsOverTheGracePeriodDeletesNoVersion() throws Exception {
-    assumeTrue(clocks.arePossible(), "cc is missing");
+    requireSoftware(clocks.arePossible(), "cc is missing");
     importVersion(owner, "db");
     importVersion(owner, "db");
     keepOne("db", Duration.ofDays(1));

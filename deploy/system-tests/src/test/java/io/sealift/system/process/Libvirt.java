@@ -1,7 +1,8 @@
 package io.sealift.system.process;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
+import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,8 +27,8 @@ final class Libvirt implements AutoCloseable {
 
   /** Skips the test if libvirt cannot run here. */
   Libvirt(Workplace place) throws IOException {
-    assumeTrue(Files.exists(Path.of(DAEMON)), "libvirtd is not installed");
-    assumeTrue(
+    requireSoftware(Files.exists(Path.of(DAEMON)), "libvirtd is not installed");
+    assumeMachine(
         Shell.exitCode("sh", "-c", AS_USER + "true") == 0, "user namespaces are not allowed");
     Path home = place.directory();
     Path socket = home.resolve("libvirt/libvirt-sock");

@@ -1,13 +1,12 @@
 package io.sealift.system.process;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static io.sealift.testing.Prerequisites.assumeMachine;
+import static io.sealift.testing.Prerequisites.requirePrograms;
 
-import io.sealift.agent.testing.InstalledProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.Map;
 
 /** A separate network with a long delay and packet loss. Both ends have real TCP stacks. */
@@ -33,12 +32,10 @@ final class LongLink implements AutoCloseable {
    * @param congestion the congestion control of what this machine sends
    */
   LongLink(Path directory, String wire, String congestion) {
-    assumeTrue(System.getProperty("user.name").equals("root"), "only root can create networks");
-    for (String program : List.of("ip", "socat", "vde_switch", "wirefilter")) {
-      assumeTrue(InstalledProgram.find(program).isPresent(), program + " is not installed");
-    }
-    assumeTrue(Files.exists(Path.of("/dev/net/tun")), "no network devices here: /dev/net/tun");
-    assumeTrue(Shell.exitCode("unshare", "--net", "true") == 0, "no network namespaces here");
+    assumeMachine(System.getProperty("user.name").equals("root"), "only root can create networks");
+    requirePrograms("ip", "socat", "vde_switch", "wirefilter");
+    assumeMachine(Files.exists(Path.of("/dev/net/tun")), "no network devices here: /dev/net/tun");
+    assumeMachine(Shell.exitCode("unshare", "--net", "true") == 0, "no network namespaces here");
     this.directory = directory;
     script("create %s %s".formatted(congestion, wire));
   }

@@ -1,7 +1,7 @@
 package io.sealift.system.process;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Files;
@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A copy to a region that is far away, where one TCP connection is slow. */
+@Tag("measurement")
 class LongLinkIT {
   /** Two thirds of the disk hold data. */
   private static final int MEBIBYTES = Integer.getInteger("sealift.mebibytes", 384);
@@ -35,7 +37,6 @@ class LongLinkIT {
 
   @Test
   void aCopyIsFiveTimesAsFastAsOneConnection() {
-    assumeTrue(Boolean.getBoolean("sealift.long"), "needs -Dsealift.long=true");
     Path disk = DiskImages.write(work.resolve("disk.raw"), MEBIBYTES, 5);
     try (LongLink link = new LongLink(work, WIRE, CONGESTION)) {
       Terminal terminal = startRoles(link);
@@ -64,7 +65,7 @@ class LongLinkIT {
   @Test
   void aRebuiltDebianDiskSendsATenthAtMost() {
     Path disks = Path.of(System.getProperty("sealift.disks", "none"));
-    assumeTrue(
+    assumeMachine(
         Files.isDirectory(disks), "needs -Dsealift.disks=DIR, from bench --debian-disks DIR");
     try (LongLink link = new LongLink(work, "-d 25 -b 6250000 -c 20000000", CONGESTION)) {
       Terminal terminal = startRoles(link);

@@ -8,17 +8,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A site's disk dies, and the server gets another address. */
-@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class MachineChangesIT {
   private static final String NORTH = JoinedSites.SERVER;
   private static final String SOUTH = "south";
@@ -92,15 +89,7 @@ class MachineChangesIT {
         user.runHere(backup.restore("--host", "::1", "--dir", north.toString())).succeeded().out();
     String url = told.replaceFirst("(?s).* join '(\\S+)'.*", "$1");
     sites.start(NORTH, "kafka", "coordinator", AGENT);
-    Terminal.runHere(
-            Map.of("XDG_CONFIG_HOME", work.resolve("config").toString()),
-            Files.readString(north.resolve("coordinator/administrator.env")),
-            "login",
-            url,
-            "--ca",
-            north.resolve("tls/ca/ca.pem").toString())
-        .succeeded();
-    user.here("confirm-restore", "--yes");
+    sites.confirmRestore(url);
     user.here("join", url, "--dir", sites.directory(SOUTH).toString());
     sites.start(SOUTH, AGENT);
 
@@ -114,11 +103,7 @@ class MachineChangesIT {
   }
 
   private void awaitImage(String image, String region) {
-    String[] export = {
-      "image", "export", image, "-r", region, "-o", work.resolve("try.raw").toString(), "--force"
-    };
-    until(() -> user.runHere(export).exitCode() == 0);
-    user.assertExportIsSame(image, region, disk);
+    user.awaitExportIsSame(image, region, disk);
   }
 
   private static void until(Callable<Boolean> condition) {

@@ -20,13 +20,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A head office whose API has the files of certbot, which are missing at first, as after a restore.
  */
-@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class PublicCertificateIT {
   private static final String HOST = "127.0.0.1";
   private static final Duration VALID = Duration.ofDays(90);

@@ -8,11 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster gets a region and loses one, as docs/reference/operations.md has it. */
-@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class RegionsIT {
   @TempDir Path work;
 

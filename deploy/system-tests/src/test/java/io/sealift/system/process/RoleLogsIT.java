@@ -1,11 +1,10 @@
 package io.sealift.system.process;
 
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.system.installation.PageCommands;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,7 +55,7 @@ class RoleLogsIT {
   }
 
   private void assertTheManualsFilterReads(String log) throws IOException {
-    assumeTrue(InstalledProgram.find("jq").isPresent(), "jq is not installed");
+    requirePrograms("jq");
     Files.writeString(work.resolve("agent.log"), log);
     String agent = "sealift region-agent --json --config agent.properties";
     assertThat(

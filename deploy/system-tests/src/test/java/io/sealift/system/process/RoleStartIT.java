@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Roles start in any order, and an agent serves its hosts while it cannot join the cluster. */
@@ -84,7 +83,6 @@ class RoleStartIT {
 
   @Test
   @Order(2)
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void anAgentServesWithAnUnknownBrokerAndAnExpiredCertificateAndJoinsLater() throws Exception {
     joinShop();
     certifyShop(Instant.now().minus(Duration.ofDays(2)));
@@ -107,7 +105,6 @@ class RoleStartIT {
 
   @Test
   @Order(3)
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void anAgentServesWhileItsNameLookupHangs() throws Exception {
     Files.delete(names);
     assertThat(new ProcessBuilder("mkfifo", names.toString()).start().waitFor()).isZero();
@@ -122,7 +119,6 @@ class RoleStartIT {
 
   @Test
   @Order(4)
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void theAgentOfARemovedRegionKeepsServingAlsoAfterARestart() throws Exception {
     SealiftProcess agent = sites.launch(SHOP, AGENT);
     awaitLog(agent, JOINED);

@@ -9,15 +9,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Every role in a process of its own; one after the other is stopped, killed or held while a copy
  * runs.
  */
-@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
+@Tag("gate")
 class RolesIT {
   private static final int MEBIBYTES = 192;
   // A copy at this rate outlasts what happens to it; afterwards it goes as fast as it can.

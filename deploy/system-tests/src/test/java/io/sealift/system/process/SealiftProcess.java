@@ -2,6 +2,7 @@ package io.sealift.system.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.system.log.RoleLogs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -29,15 +33,20 @@ public final class SealiftProcess implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final String MAIN = "io.sealift.site.Sealift";
   private static final Path LIBRARY = library();
+  private static final Pattern TRIAL =
+      Pattern.compile("[Ss]ealift (?:up|demo)\\b(?:.* --dir (\\S+))?");
 
   private final Process process;
   private final Path out;
   private final Path err;
+  private final List<Path> logs;
 
-  private SealiftProcess(Process process, Path out, Path err) {
+  private SealiftProcess(Process process, Path out, Path err, Optional<Path> trialLog) {
     this.process = process;
     this.out = out;
     this.err = err;
+    logs = Stream.concat(Stream.of(out, err), trialLog.stream()).toList();
+    logs.forEach(RoleLogs::watch);
   }
 
   /** Starts {@code sealift} with these arguments; its output goes to new files in the directory. */
@@ -103,10 +112,24 @@ public final class SealiftProcess implements AutoCloseable {
           .put("XDG_CONFIG_HOME", outputs.toAbsolutePath().resolve("config").toString());
       builder.environment().putAll(environment);
       builder.redirectOutput(out.toFile()).redirectError(err.toFile());
-      return new SealiftProcess(builder.start(), out, err);
+      return new SealiftProcess(builder.start(), out, err, trialLog(builder));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start " + prefix, e);
     }
+  }
+
+  /** The roles of {@code up} and {@code demo} log to the cluster's directory. */
+  private static Optional<Path> trialLog(ProcessBuilder builder) {
+    Matcher trial = TRIAL.matcher(String.join(" ", builder.command()));
+    if (!trial.find()) {
+      return Optional.empty();
+    }
+    String cluster =
+        trial.group(1) != null
+            ? trial.group(1)
+            : builder.environment().getOrDefault("SEALIFT_DIR", ".sealift");
+    Path current = builder.directory() == null ? Path.of("") : builder.directory().toPath();
+    return Optional.of(current.resolve(cluster).resolve("logs/sealift.log"));
   }
 
   // The build packs the program before it runs these tests; its launcher uses the same folder.
@@ -159,6 +182,7 @@ public final class SealiftProcess implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", e);
     }
+    logs.forEach(RoleLogs::finish);
     return process.exitValue();
   }
 

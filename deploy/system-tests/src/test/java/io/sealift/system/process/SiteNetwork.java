@@ -1,6 +1,7 @@
 package io.sealift.system.process;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static io.sealift.testing.Prerequisites.assumeMachine;
+import static io.sealift.testing.Prerequisites.requirePrograms;
 
 import io.sealift.protocol.StrictJson;
 import java.io.IOException;
@@ -25,7 +26,9 @@ final class SiteNetwork implements AutoCloseable {
 
   /** Starts Kafka and a coordinator. */
   void open(Path work) throws IOException {
-    assumeTrue(Shell.exitCode("ip", "netns", "add", BRIDGE) == 0, "only root can create networks");
+    requirePrograms("ip");
+    assumeMachine(
+        Shell.exitCode("ip", "netns", "add", BRIDGE) == 0, "only root can create networks");
     // The bridge has its own network, because Docker lets this machine forward nothing.
     Shell.run(
         "sh",

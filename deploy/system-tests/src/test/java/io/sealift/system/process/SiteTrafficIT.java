@@ -19,19 +19,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Counts the bytes of hubs and calendars on the wire. Each agent has its own network, with packets
  * of 1500 bytes.
  */
-@EnabledIfSystemProperty(
-    named = "sealift.long",
-    matches = "true",
-    disabledReason = "runs with -Dsealift.long=true")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SiteTrafficIT {
   private static final List<String> REGIONS =
@@ -93,6 +89,18 @@ class SiteTrafficIT {
 
   @Test
   void tenJobsOfThreeAccountsKeepTheRegionsRate() throws Exception {
+    assertThat(utilizationUnderACalendar()).allMatch(share -> share > 0);
+  }
+
+  /** A busy machine cannot use the whole rate. */
+  @Test
+  @Tag("measurement")
+  void tenJobsUseNineTenthsOfTheRegionsRate() throws Exception {
+    assertThat(utilizationUnderACalendar()).allMatch(share -> share >= 0.9);
+  }
+
+  /** Checks the limits before and in a window, and returns the share of each that was used. */
+  private List<Double> utilizationUnderACalendar() throws Exception {
     sealift("region set hub --max-rate off");
     Map<String, ClusterClient> jobs = tenJobs();
     ZonedDateTime edge =
@@ -101,14 +109,18 @@ class SiteTrafficIT {
         "region set hub --max-rate 6MiB --during %s-%s=2MiB"
             .formatted(edge.toLocalTime(), edge.toLocalTime().plusHours(1)));
 
-    assertRate("before the window", samplesUntil(edge), 6 * MIB);
+    double before = assertRate("before the window", samplesUntil(edge), 6 * MIB);
     List<Sample> window = samplesUntil(edge.plusSeconds(35));
-    assertRate(
-        "from 5 s after its start",
-        window.stream().filter(sample -> sample.nanos() - window.get(0).nanos() >= 5e9).toList(),
-        2 * MIB);
+    double during =
+        assertRate(
+            "from 5 s after its start",
+            window.stream()
+                .filter(sample -> sample.nanos() - window.get(0).nanos() >= 5e9)
+                .toList(),
+            2 * MIB);
     sealift("region set hub --max-rate none --during none");
     jobs.forEach((job, client) -> client.awaitSucceeded(job));
+    return List.of(before, during);
   }
 
   /** Half of them are compressed. */
@@ -146,7 +158,7 @@ class SiteTrafficIT {
     return samples;
   }
 
-  private static void assertRate(String when, List<Sample> samples, long limit) {
+  private static double assertRate(String when, List<Sample> samples, long limit) {
     double average = samples.get(samples.size() - 1).rateSince(samples.get(0)) / limit;
     double highest =
         samples.stream()
@@ -161,7 +173,7 @@ class SiteTrafficIT {
     System.out.printf(
         "figure: %s: %.1f %% on average, at most %.1f %% in 10 s%n",
         when, 100 * average, 100 * highest);
-    assertThat(average).as(when).isGreaterThanOrEqualTo(0.9);
     assertThat(highest).as(when).isLessThanOrEqualTo(1.05);
+    return average;
   }
 }

@@ -1,8 +1,7 @@
 package io.sealift.system.process;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static io.sealift.testing.Prerequisites.requirePrograms;
 
-import io.sealift.agent.testing.InstalledProgram;
 import java.nio.file.Path;
 
 /** Creates the keys of publishers. */
@@ -13,7 +12,7 @@ public final class SshKeygen {
    * Writes a key without a passphrase, and its {@code .pub} file. Skips the test without OpenSSH.
    */
   public static Path createKey(Path file) {
-    assumeTrue(InstalledProgram.find("ssh-keygen").isPresent(), "ssh-keygen is not installed");
+    requirePrograms("ssh-keygen");
     Shell.run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", file.toString());
     return file;
   }

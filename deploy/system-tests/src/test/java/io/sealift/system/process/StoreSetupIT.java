@@ -21,7 +21,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code server init}, {@code join} and {@code up} with a bucket and Vault. */
@@ -105,8 +104,6 @@ class StoreSetupIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aFurtherAgentJoinsABucketOnlyWithVault() throws Exception {
     Terminal aws = withSecret(S3Server.SECRET_KEY);
     String store = " --store s3://images/north";
@@ -196,7 +193,6 @@ class StoreSetupIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void upRemembersItsServersAlsoAfterARestoreAndWaitsForThem() throws Exception {
     Path root = work.resolve("cluster");
     Terminal user = new Terminal(work, root);

@@ -1,10 +1,9 @@
 package io.sealift.system.process;
 
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.agent.testing.InstalledProgram;
 import io.sealift.file.Directories;
 import io.sealift.system.installation.PageCommands;
 import java.io.IOException;
@@ -30,7 +29,7 @@ class TaskPagesIT {
   private final Workplace administrator;
 
   TaskPagesIT(@TempDir Path work) throws IOException {
-    assumeTrue(InstalledProgram.find("qemu-img").isPresent(), "qemu-img is not installed");
+    requirePrograms("qemu-img");
     cluster =
         new RunningCluster(work.resolve(".sealift"), work, "north,south,west,eu-hub,shop-1,shop-2");
     terminal = cluster.terminal();
@@ -168,7 +167,7 @@ class TaskPagesIT {
 
   @Test
   void auditAndTraces(@TempDir Path directory) throws IOException {
-    assumeTrue(InstalledProgram.find("jq").isPresent(), "jq is not installed");
+    requirePrograms("jq");
     Terminal user = ownerOfAnImage("traces", directory);
     String key = user.here("key", "create", "--region", "west").path("keyId").asText();
     String job =
@@ -221,7 +220,7 @@ class TaskPagesIT {
 
   @Test
   void keyRingPassword(@TempDir Path directory) throws IOException {
-    assumeTrue(InstalledProgram.find("openssl").isPresent(), "openssl is not installed");
+    requirePrograms("openssl");
     String enter = "cd .sealift/regions/north/key-ring";
 
     administrator.run(List.of(enter, PageCommands.find("reference/operations.md", "password.new")));
@@ -252,9 +251,7 @@ class TaskPagesIT {
 
   @Test
   void shellClient(@TempDir Path directory) throws IOException {
-    for (String program : List.of("curl", "jq", "openssl")) {
-      assumeTrue(InstalledProgram.find(program).isPresent(), program + " is not installed");
-    }
+    requirePrograms("curl", "jq", "openssl");
     Terminal user = ownerOfAnImage("shell", directory);
     administrator.run(PageCommands.find("guides/clients.md", "key-create", "images", "shell"));
 

@@ -15,11 +15,13 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 
 /** Runs commands of the program to their end, as a user with {@code SEALIFT_DIR} set does. */
 public final class Terminal {
@@ -105,6 +107,20 @@ public final class Terminal {
     here("image", "export", imageId, "--region", region, "--output", exported.toString());
     DiskImages.assertSame(exported, disk);
     assertThat(exported.toFile().delete()).isTrue();
+  }
+
+  /** The same for an image that is on its way. A timeout shows the last error of the export. */
+  void awaitExportIsSame(String image, String region, Path disk) {
+    Path exported = outputs.resolve("awaited.raw");
+    String[] export = {
+      "image", "export", image, "-r", region, "-o", exported.toString(), "--force"
+    };
+    Awaitility.await("%s in %s".formatted(image, region))
+        .atMost(ClusterClient.TIMEOUT)
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(() -> runHere(export).succeeded());
+    DiskImages.assertSame(exported, disk);
   }
 
   public JsonNode get(String path) {

@@ -12,11 +12,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The values of {@code --transfer} with real agents. */
 @OnSharedCluster
+@Tag("gate")
 class TransferModesIT {
   private static final int BYTES = 8 << 20;
 

@@ -13,11 +13,9 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kill -9} of the command line itself, while it moves an image. */
-@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class TransferResumeIT {
   private static final int MEBIBYTES = 200;
   private static final int EXPORTS = 10;

@@ -16,7 +16,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 class UpIT {
@@ -24,7 +23,6 @@ class UpIT {
   @TempDir Path parent;
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aClusterStopsAtASignalAndComesBackWithAllItHad() throws Exception {
     Path directory = parent.resolve("cluster");
     Path disk = DiskImages.write(parent.resolve("disk.raw"), 3, 1);
@@ -112,7 +110,6 @@ class UpIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aClusterIsBackedUpAndComesBackInAnotherDirectory() throws IOException {
     Path first = parent.resolve("first");
     Path second = parent.resolve("second");

@@ -18,14 +18,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Ten versions pass through three regions while coordinators and agents are killed. A client polls
  * for the latest version all the time, and exports each one that it gets.
  */
-@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class VersionsIT {
   private static final List<String> REGIONS = List.of("a", "b", "c");
   private static final int VERSIONS = 10;

@@ -1,8 +1,8 @@
 package io.sealift.system.process;
 
 import static io.sealift.system.process.JoinedSites.SERVER;
+import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.authority.CertificateDirectory;
 import io.sealift.authority.RoleCertificate;
@@ -31,7 +31,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,7 +38,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The clocks of a server and of a site are wrong for a while. No person intervenes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@EnabledIfSystemProperty(named = "sealift.long", matches = "true")
 class WrongClockIT {
   private static final String AGENT = "region-agent";
   private static final String COORDINATOR = "coordinator";
@@ -63,7 +61,7 @@ class WrongClockIT {
 
   @BeforeAll
   void needsACompiler() {
-    assumeTrue(clocks.arePossible(), "cc is missing");
+    requireSoftware(clocks.arePossible(), "cc is missing");
   }
 
   @AfterAll

@@ -1,7 +1,7 @@
 package io.sealift.system.router;
 
+import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.system.fault.WallClocks;
 import java.io.IOException;
@@ -14,7 +14,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -106,7 +105,6 @@ class BadRoutersIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aSiteOnAVpnServesItsLan() {
     routers.net("site", "vpn", 4);
     routers.net("host", "pve", "vpn", 4);
@@ -122,7 +120,6 @@ class BadRoutersIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"lan", "wan"})
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void theDoctorNamesLostPacketsInEitherDirection(String from) {
     routers.net(
         "rule",
@@ -134,7 +131,6 @@ class BadRoutersIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aWaitingCopyNamesLostPackets() {
     routers.publish("mail");
     routers.net("rule", SHOP, "via tcp sport { 9102, 9103 } meta length gt 1100 drop");
@@ -147,7 +143,6 @@ class BadRoutersIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void anAgentLogsThatALoginPageAnswersForKafka() {
     routers.on(RUNNER, routers.joinLine("guest"));
     routers.net("rule", RUNNER, "pre iifname lan tcp dport 9092 redirect to :8000");
@@ -158,7 +153,6 @@ class BadRoutersIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aLoginPageIsNamed() {
     String join = routers.joinLine("lobby") + "-2";
     routers.net("rule", RUNNER, "pre iifname lan tcp dport 8080 redirect to :8000");
@@ -170,7 +164,7 @@ class BadRoutersIT {
   @Test
   void theDoctorNamesAWrongClockOfARunner(@TempDir Path files) throws IOException {
     WallClocks clocks = new WallClocks(files);
-    assumeTrue(clocks.arePossible(), "cc is not installed");
+    requireSoftware(clocks.arePossible(), "cc is not installed");
     clocks.set(RUNNER, Duration.ofMinutes(20));
     String doctor = "LD_PRELOAD=%1$s/wall-clock.so WALL_CLOCK=%1$s/runner.clock sealift doctor";
 
@@ -178,7 +172,6 @@ class BadRoutersIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void aBoxThatAcceptsEveryConnectionIsNamed() {
     routers.net("rule", RUNNER, "pre iifname lan ip protocol tcp redirect to :8001");
 
@@ -186,7 +179,6 @@ class BadRoutersIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sealift.long", matches = "true")
   void anImportNamesALoginPageAtTheBlockPort() {
     routers.net("rule", RUNNER, "pre iifname lan tcp dport 9103 redirect to :8000");
     routers.on(RUNNER, "head -c 1M /dev/urandom >held.raw");

@@ -8,14 +8,9 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two idle sites: one behind a normal router, and one behind a router that forgets. */
-@EnabledIfSystemProperty(
-    named = "sealift.long",
-    matches = "true",
-    disabledReason = "runs with -Dsealift.long=true")
 class IdleRoutersIT {
   /** It contains one of the checks that a resting agent makes every five minutes. */
   private static final Duration WINDOW = Duration.ofMinutes(Long.getLong("sealift.minutes", 5));

@@ -1,8 +1,10 @@
 package io.sealift.system.router;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sealift.system.log.RoleLogs;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Shell;
 import java.io.IOException;
@@ -31,7 +33,8 @@ final class Routers implements AutoCloseable {
 
   /** Skips the test where namespaces or nftables are not allowed. */
   Routers(Path work) throws IOException {
-    assumeTrue(
+    requirePrograms("ip", "nft", "python3");
+    assumeMachine(
         Shell.exitCode("unshare", "--mount", "--net", "sh", "-c", "ip link && nft list tables")
             == 0,
         "routers need root, ip and nft");
@@ -83,6 +86,9 @@ final class Routers implements AutoCloseable {
   }
 
   void background(String machine, String name, String command) {
+    // The command overwrites the log of its predecessor.
+    RoleLogs.finish(logFile(machine, name));
+    RoleLogs.watch(logFile(machine, name));
     on(
         machine,
         ": >%2$s.log; %1$s >%2$s.log 2>&1 </dev/null & echo $! >%2$s.pid".formatted(command, name));
@@ -95,7 +101,11 @@ final class Routers implements AutoCloseable {
   }
 
   String log(String machine, String name) throws IOException {
-    return Files.readString(work.resolve(machine).resolve(name + ".log"));
+    return Files.readString(logFile(machine, name));
+  }
+
+  private Path logFile(String machine, String name) {
+    return work.resolve(machine).resolve(name + ".log");
   }
 
   /** Imports 2 MiB of new bytes at the head office. Each machine has them as ../NAME.raw. */

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A restore of a key ring onto what the directory holds. */
-@Tag("slow")
+@Tag("gate")
 class KeyRingCopyTest {
   private static final RegionId REGION = new RegionId("north");
   private static final KeyId KEY = new KeyId("key-a");

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("slow")
+@Tag("gate")
 class LocalKmsTest extends KeyVersionContract {
   @TempDir Path home;
   private final ManualTime clock = new ManualTime(NOW);

@@ -1,5 +1,6 @@
 package io.sealift.agent.kms.local;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,7 +40,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -177,7 +177,7 @@ class RegionKeyRingTest {
     journal(change(KeyAction.SET_ROTATION, KEY));
     WrappedKey wrapped = wrap(KeyReference.of(KEY));
     clock.advance(Duration.ofDays(8));
-    Assumptions.assumeTrue(
+    assumeMachine(
         run("mount", "--bind", "-o", "ro", home.toString(), home.toString()),
         "a read-only disk needs root and mount");
     try {

@@ -1,7 +1,8 @@
 package io.sealift.agent.store.file;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.StoreMarker;
@@ -38,7 +39,8 @@ class PowerCutTest {
     disk = Files.createDirectory(directory.resolve("disk"));
     afterwards = Files.createDirectory(directory.resolve("afterwards"));
     // The file system itself syncs every 5 seconds, which would hide a missing sync.
-    assumeTrue(
+    requirePrograms("mkfs.ext4");
+    assumeMachine(
         run("truncate -s 16M image && mkfs.ext4 -q image && mount -o loop,commit=300 image disk"),
         "needs ext4 and the right to mount");
   }

@@ -2,9 +2,9 @@ package io.sealift.agent.store.file;
 
 import static io.sealift.agent.store.SegmentStoreContract.ATTEMPT;
 import static io.sealift.agent.store.SegmentStoreContract.SNAPSHOT;
+import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.NamedFiles;
@@ -44,7 +44,7 @@ class SweeperTest {
   @Test
   void aFullDiskIsNoSpaceAndLeavesNoFile() throws Exception {
     Path mount = Files.createDirectory(directory.resolve("small"));
-    assumeTrue(mountSmall(mount), "needs the right to mount a tmpfs");
+    assumeMachine(mountSmall(mount), "needs the right to mount a tmpfs");
     try {
       FileStore store = new FileStore(mount, 0);
       store.prepare(SNAPSHOT);

@@ -158,7 +158,7 @@ class BucketProxyTest {
 
   /** Otherwise each of the SDK's attempts waits for the socket's timeout. */
   @Test
-  @Tag("slow")
+  @Tag("gate")
   void theFirstRequestToASilentServerHasOneTimeoutForAllAttempts() {
     proxy.removeContext("/");
     proxy.createContext("/", unanswered -> {});

@@ -1,4 +1,4 @@
-package io.sealift.agent.testing;
+package io.sealift.testing;
 
 import java.io.File;
 import java.nio.file.Files;

@@ -1,0 +1,77 @@
+package io.sealift.system.log;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Collects the errors of all roles that the tests of this JVM start, for {@link ErrorLogCheck}.
+ * Each harness passes its logs to this class. Thread-safe.
+ */
+public final class RoleLogs {
+  /** The text format, the JSON format, and Java's own line for a thread that dies. */
+  private static final Pattern ERROR =
+      Pattern.compile("\\S ERROR \\[|\"level\":\"ERROR\"|Exception in thread \"");
+
+  private static final Set<Path> WATCHED = new HashSet<>();
+
+  /** A log is read many times, but each of its lines counts once. */
+  private static final Set<String> SEEN = new HashSet<>();
+
+  private static final List<String> ERRORS = new ArrayList<>();
+
+  private RoleLogs() {}
+
+  /** Reads this file after each test, until {@link #finish}. It need not exist yet. */
+  public static synchronized void watch(Path file) {
+    WATCHED.add(file);
+  }
+
+  /** Reads a file for the last time, because its writer has ended and a test may delete it. */
+  public static synchronized void finish(Path file) {
+    WATCHED.remove(file);
+    read(file);
+  }
+
+  /**
+   * Collects the errors in a log.
+   *
+   * @param source the name of the file, machine or cluster that has the log
+   */
+  public static synchronized void add(String source, String log) {
+    log.lines()
+        .filter(ERROR.asPredicate())
+        .map(line -> source + ": " + line)
+        .filter(SEEN::add)
+        .forEach(ERRORS::add);
+  }
+
+  /** Returns the errors since the last call, each as one line. */
+  static synchronized List<String> takeErrors() {
+    WATCHED.forEach(RoleLogs::read);
+    List<String> taken = List.copyOf(ERRORS);
+    ERRORS.clear();
+    return taken;
+  }
+
+  private static void read(Path file) {
+    try {
+      if (Files.isRegularFile(file)) {
+        // Unlike readString, this accepts a character that a killed process has only half written.
+        add(file.toString(), new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+      }
+    } catch (NoSuchFileException e) {
+      // The log was rotated or deleted just now.
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
