@@ -14,5 +14,8 @@ runs:
       run: |
         # Otherwise the tests of the sandbox are skipped.
         sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-        "$CONDA/bin/conda" create -y -p "$RUNNER_TEMP/mamba" --override-channels -c conda-forge micromamba
+        "$CONDA/bin/conda" create -y -p "$RUNNER_TEMP/mamba" --override-channels -c conda-forge micromamba packer
+        # Ubuntu has no package of Packer, and newer releases come without the builder qemu.
+        export PACKER_PLUGIN_PATH=$RUNNER_TEMP/packer-plugins
+        "$RUNNER_TEMP/mamba/bin/packer" plugins install github.com/hashicorp/qemu
         sudo -E env "PATH=$PATH:$RUNNER_TEMP/mamba/bin" .ci/run $OPTIONS

@@ -245,12 +245,16 @@ class ImportedFilesTest extends WithTransfers {
     return path;
   }
 
-  /** Runs a program that not every machine has, or allows. */
+  /** Runs a program. Not every machine allows those that create a device. */
   private static String program(String... command) throws Exception {
     requirePrograms(command[0]);
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String said = new String(process.getInputStream().readAllBytes(), US_ASCII).strip();
-    assumeMachine(process.waitFor() == 0, said);
+    int exitCode = process.waitFor();
+    if (List.of("losetup", "mknod", "cp").contains(command[0])) {
+      assumeMachine(exitCode == 0, said);
+    }
+    assertThat(exitCode).as(said).isZero();
     return said;
   }
 }

@@ -1,5 +1,6 @@
 package io.sealift.system.cluster;
 
+import io.sealift.system.log.ExpectedErrors;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Coordinators that do not belong together, on one Kafka. */
+@ExpectedErrors("another coordinator runs as")
 class CoordinatorIdentityIT {
   private static final String PATH = "/v1/resource-groups";
   private static final String HOST = "sealift.test";

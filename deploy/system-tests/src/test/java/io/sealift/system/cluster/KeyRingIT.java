@@ -1,5 +1,6 @@
 package io.sealift.system.cluster;
 
+import io.sealift.system.log.ExpectedErrors;
 import static io.sealift.system.cluster.InProcessCluster.NORTH;
 import static io.sealift.system.cluster.InProcessCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A region's key ring is replaced by its backup, comes back, and is lost for good. */
+@ExpectedErrors("key ring is missing or outdated")
 class KeyRingIT {
   private static final TestDisk DISK = new TestDisk(43, 3, 3);
 

@@ -1,5 +1,6 @@
 package io.sealift.system.cluster;
 
+import io.sealift.system.log.ExpectedErrors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A coordinator whose journal is deleted, and made anew, under its hands. */
+@ExpectedErrors("the journal has lost")
 class LostJournalIT {
   private static final Set<RegionId> REGIONS = Set.of(new RegionId("north"));
 

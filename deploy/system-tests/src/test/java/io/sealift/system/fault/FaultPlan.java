@@ -16,8 +16,11 @@ import java.util.function.Predicate;
  * The faults of one run, all chosen by the seed.
  *
  * @param separateRoles whether each role is a process, or all are one
+ * @param users how many users work at once, from 1 to {@link #ALL_USERS}
  */
-record FaultPlan(long seed, boolean separateRoles, List<Step> steps) {
+record FaultPlan(long seed, boolean separateRoles, int users, List<Step> steps) {
+  static final int ALL_USERS = 3;
+
   private static final int STEPS = 4;
   private static final int USERS_COMMANDS = 16;
   private static final int MAX_PAUSE_MILLIS = 4_000;
@@ -40,7 +43,7 @@ record FaultPlan(long seed, boolean separateRoles, List<Step> steps) {
   }
 
   /** The plan of a seed, of those faults that can be had. */
-  static FaultPlan of(long seed, Predicate<Fault> possible) {
+  static FaultPlan of(long seed, int users, Predicate<Fault> possible) {
     SplittableRandom random = new SplittableRandom(seed);
     boolean separateRoles = random.nextBoolean();
     List<Fault> shuffled = new ArrayList<>(Arrays.stream(Fault.values()).filter(possible).toList());
@@ -62,7 +65,7 @@ record FaultPlan(long seed, boolean separateRoles, List<Step> steps) {
               || fault == Fault.POWER_CUT
               || faults.element().need() == Fault.Need.WORKING_CLUSTER
               || (fault.failsStores() && faults.element().damagesFiles());
-      int commands = USERS_COMMANDS * steps.size() / STEPS + random.nextInt(2);
+      int commands = USERS_COMMANDS * users / ALL_USERS * steps.size() / STEPS + random.nextInt(2);
       steps.add(
           step(
               fault,
@@ -70,7 +73,7 @@ record FaultPlan(long seed, boolean separateRoles, List<Step> steps) {
               alone ? List.of() : List.of(step(faults.pop(), 0, List.of(), random)),
               random));
     }
-    return new FaultPlan(seed, separateRoles, steps);
+    return new FaultPlan(seed, separateRoles, users, steps);
   }
 
   private static Step step(

@@ -20,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 
 /** One run: users work while the plan's faults come and go, then all is checked. */
 final class FaultRun {
-  private static final int USERS = 3;
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final Duration LOOK = Duration.ofMillis(200);
   private static final Duration JOBS_LOOK = Duration.ofSeconds(1);
@@ -93,7 +92,7 @@ final class FaultRun {
     SplittableRandom random = new SplittableRandom(plan.seed());
     Path files = Files.createDirectories(work.resolve("files"));
     List<User> users = new ArrayList<>();
-    for (int number = 1; number <= USERS; number++) {
+    for (int number = 1; number <= plan.users(); number++) {
       users.add(new User("user" + number, random.split(), files, cluster, () -> quiet, log));
     }
     users.forEach(user -> user.disks().forEach(cluster.images()::holds));

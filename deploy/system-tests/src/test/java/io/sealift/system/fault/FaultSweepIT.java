@@ -1,5 +1,6 @@
 package io.sealift.system.fault;
 
+import io.sealift.system.log.ExpectedErrors;
 import static io.sealift.testing.Prerequisites.assumeMachine;
 import static io.sealift.testing.Prerequisites.requirePrograms;
 
@@ -26,10 +27,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Under any fault, accepted jobs end, copies equal their source, and no file is left over. The
- * rotation runs one seed with directories, and one with a bucket. For the measurements, {@code
+ * rotation runs one seed with a single user. For the measurements, {@code
  * -Dsealift.sweep.seeds=N} runs N seeds, {@code -Dsealift.sweep.seed=S} runs one seed, {@code
  * -Dsealift.sweep.faults=A,B} uses only these kinds of faults.
  */
+@ExpectedErrors({"key ring is missing or outdated", "region agent has lost its store", "decisions were lost", "kafka has stopped until its disk has free space", "kafka ends this process", "audit record not written to its file"})
 class FaultSweepIT {
   private static final List<String> SUMMARY = new ArrayList<>();
   private static final Path KEPT = Path.of("target", "faults").toAbsolutePath();
@@ -84,30 +86,38 @@ class FaultSweepIT {
 
   @Test
   void oneSeedLosesNothingInDirectories() throws Exception {
-    nothingAcceptedIsLost(1);
+    sweepDirectories(1, 1);
   }
 
   @Test
   void oneSeedLosesNothingInABucket(@TempDir Path files) throws Exception {
-    threeAgentsShareOnlyABucketAndVault(1, files);
+    sweepBucket(1, 1, files);
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   @Tag("measurement")
   void nothingAcceptedIsLost(long seed) throws Exception {
-    sweep("seed-" + seed, seed, fault -> fault.need() != Fault.Need.SERVERS, Optional.empty());
+    sweepDirectories(seed, FaultPlan.ALL_USERS);
+  }
+
+  private static void sweepDirectories(long seed, int users) throws Exception {
+    sweep("seed-" + seed, seed, users, fault -> fault.need() != Fault.Need.SERVERS, Optional.empty());
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("bucketSeeds")
   @Tag("measurement")
   void threeAgentsShareOnlyABucketAndVault(long seed, @TempDir Path files) throws Exception {
+    sweepBucket(seed, FaultPlan.ALL_USERS, files);
+  }
+
+  private static void sweepBucket(long seed, int users, Path files) throws Exception {
     try (S3Server s3 = S3Server.seaweed(files.resolve("s3"));
         VaultServer vault = VaultServer.start(files.resolve("vault"))) {
       sweep(
           "bucket-seed-" + seed,
-          seed,
+          seed, users,
           FaultSweepIT::suitsBucket,
           Optional.of(new RegionServers(s3, vault)));
     }
@@ -119,9 +129,9 @@ class FaultSweepIT {
   }
 
   private static void sweep(
-      String name, long seed, Predicate<Fault> suits, Optional<RegionServers> servers)
+      String name, long seed, int users, Predicate<Fault> suits, Optional<RegionServers> servers)
       throws Exception {
-    FaultPlan plan = FaultPlan.of(seed, suits.and(fault -> isChosen(fault) && isPossible(fault)));
+    FaultPlan plan = FaultPlan.of(seed, users, suits.and(fault -> isChosen(fault) && isPossible(fault)));
     String prefix = "sealift-faults-" + seed + "-";
     Path work =
         suits.test(Fault.POWER_CUT)

@@ -1,5 +1,6 @@
 package io.sealift.system.kafka;
 
+import io.sealift.system.log.ExpectedErrors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
+@ExpectedErrors({"handler failed on a record", "reader stopped"})
 class TopicReaderIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String AGENTS = Topics.agents(new RegionId("north"));

@@ -21,6 +21,10 @@ public final class ErrorLogCheck implements AfterEachCallback, AfterAllCallback 
           "( ERROR \\[[^]]*] |\"loggerName\":\")"
               + "(k(afka)?|o(rg)?\\.a(pache)?\\.k(afka)?|state\\.change)\\.");
 
+  /** These count also under Kafka's loggers, because no slow moment explains them. */
+  private static final Pattern DEFECT =
+      Pattern.compile("Uncaught exception|user-provided callback|OutOfMemoryError|StackOverflowError");
+
   @Override
   public void afterEach(ExtensionContext context) {
     check(context.getRequiredTestClass());
@@ -36,7 +40,7 @@ public final class ErrorLogCheck implements AfterEachCallback, AfterAllCallback 
     List<String> expected = annotation == null ? List.of() : List.of(annotation.value());
     List<String> unexpected =
         RoleLogs.takeErrors().stream()
-            .filter(KAFKA.asPredicate().negate())
+            .filter(KAFKA.asPredicate().negate().or(DEFECT.asPredicate()))
             .filter(error -> expected.stream().noneMatch(error::contains))
             .toList();
     if (!unexpected.isEmpty()) {

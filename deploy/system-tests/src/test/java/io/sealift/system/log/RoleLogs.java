@@ -17,9 +17,9 @@ import java.util.regex.Pattern;
  * Each harness passes its logs to this class. Thread-safe.
  */
 public final class RoleLogs {
-  /** The text format, the JSON format, and Java's own line for a thread that dies. */
+  /** A command's format, a role's text and JSON formats, and Java's own line for a thread that dies. A command names no logger's package, so there the lower case of Sealift's messages separates them from Kafka's. */
   private static final Pattern ERROR =
-      Pattern.compile("\\S ERROR \\[|\"level\":\"ERROR\"|Exception in thread \"");
+      Pattern.compile("^ERROR \\w+: [a-z]|\\S ERROR \\[|\"level\":\"ERROR\"|Exception in thread \"");
 
   private static final Set<Path> WATCHED = new HashSet<>();
 
