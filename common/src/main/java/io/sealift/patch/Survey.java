@@ -17,8 +17,10 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 
 /**
  * Learns the prints of an older version that only the receiver has. The sender asks once for the
@@ -66,8 +68,8 @@ public final class Survey implements AutoCloseable {
   private final int answerBytes;
   private final Deque<Blocks> wanted = new ArrayDeque<>();
 
-  /** The old blocks that are also in the newer disk, at the same place. */
-  private final List<Blocks> unchanged = new ArrayList<>();
+  /** The old blocks that are also in the newer disk, at the same place, by segment. */
+  private final Map<Integer, Blocks> unchanged = new TreeMap<>();
 
   private long wantedBytes;
   private long unchangedBytes;
@@ -109,6 +111,15 @@ public final class Survey implements AutoCloseable {
   /** The result of a complete survey. Empty if the receiver has no older version. */
   public Optional<PageTable> table() {
     return table;
+  }
+
+  /**
+   * Returns the blocks of a segment that the receiver has at the same place. A patch must leave
+   * them out: the {@link #table} may lack their prints, so their bytes would cross as new ones. Any
+   * thread may call this when the survey is complete.
+   */
+  public BitSet unchangedIn(int segment) {
+    return Optional.ofNullable(unchanged.get(segment)).map(Blocks::toBitSet).orElseGet(BitSet::new);
   }
 
   /** Takes the answer to the {@link #question}. After a failure, the question stays. */
@@ -197,7 +208,7 @@ public final class Survey implements AutoCloseable {
     return equal;
   }
 
-  /** Tells equal blocks from others well enough. A mistake costs only the prints of one block. */
+  /** Tells equal blocks from others well enough. After a mistake, one block crosses whole. */
   static int mark(Pages pages, BlockHashes hashes, int block) {
     return (int) pages.hash(hashes.of(block), 0, BlockHash.LENGTH);
   }
@@ -211,7 +222,7 @@ public final class Survey implements AutoCloseable {
       wantedBytes += replaced.bytes();
     }
     if (!equal.isEmpty()) {
-      unchanged.add(equal);
+      unchanged.put(equal.segment(), equal);
       unchangedBytes += equal.bytes();
     }
   }
@@ -219,12 +230,11 @@ public final class Survey implements AutoCloseable {
   private void choose() {
     long budget = OLD_BYTES_PER_CHANGED * (newerBytes - unchangedBytes);
     if (wantedBytes + unchangedBytes <= budget) {
-      wanted.addAll(unchanged);
+      wanted.addAll(unchanged.values());
     }
     while (!wanted.isEmpty() && wantedBytes - wanted.getLast().bytes() >= budget) {
       wantedBytes -= wanted.removeLast().bytes();
     }
-    unchanged.clear();
   }
 
   private List<Blocks> nextBlocks() {

@@ -137,7 +137,7 @@ final class PatchJob {
   private void indexAndMake(StopSignal stop) throws FailureException {
     DiskHashes newer = order.snapshots().hashes(order.newer());
     if (order.surveyed().isPresent()) {
-      PageTable table = order.surveyed().get();
+      PageTable table = order.surveyed().get().table().orElseThrow();
       freeMemory = tools.memory().take(table.dataBytes(), stop);
       makeAll(newer.dataBlocks(), table, stop);
       return;

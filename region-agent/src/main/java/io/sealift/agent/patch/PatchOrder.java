@@ -17,12 +17,13 @@ import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
 import io.sealift.patch.OlderPages;
 import io.sealift.patch.OlderVersion;
-import io.sealift.patch.PageTable;
+import io.sealift.patch.Survey;
 import io.sealift.patch.Unit;
 import io.sealift.patch.UnitMaker;
 import io.sealift.patch.UnitPool;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -33,7 +34,7 @@ import java.util.Optional;
  * @param older the older version's name in the patch's files
  * @param secret of the older version, for the patch's keys
  * @param held this region's copy of the older version
- * @param surveyed without such a copy, the prints that a site has sent. They stay the survey's
+ * @param surveyed without such a copy, a site's complete survey, with a table. Its owner closes it
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 record PatchOrder(
@@ -42,7 +43,7 @@ record PatchOrder(
     String older,
     byte[] secret,
     Optional<SnapshotId> held,
-    Optional<PageTable> surveyed) {
+    Optional<Survey> surveyed) {
   /** Opens the older version's bytes, if this region has them. */
   OlderVersion openOlder(SnapshotGeometry geometry) throws FailureException {
     return new OlderSnapshots(snapshots).open(held, geometry);
@@ -55,7 +56,11 @@ record PatchOrder(
     try (StoredDisk disk = snapshots.disk(opened);
         OlderVersion bytes = openOlder(disk.geometry())) {
       BlockHashes hashes = disk.hashes(segment);
-      Blocks changed = hashes.blocks().without(bytes.candidates(hashes).toBitSet());
+      BitSet unchanged =
+          surveyed.isPresent()
+              ? surveyed.get().unchangedIn(segment)
+              : bytes.candidates(hashes).toBitSet();
+      Blocks changed = hashes.blocks().without(unchanged);
       int headLength = PatchHead.length(disk.geometry(), segment);
       PatchKey.Source keys =
           new PatchKey.Source(opened.dataKey(), opened.manifest().context(), secret);

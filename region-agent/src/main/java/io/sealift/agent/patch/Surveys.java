@@ -131,12 +131,16 @@ final class Surveys implements AutoCloseable {
       throw new PatchPendingException(
           PatchPendingException.NEEDS_SURVEY, "the patch needs the prints of the older version");
     }
-    Optional<PageTable> table = entry.survey().table();
-    if (table.isEmpty()) {
+    if (entry.survey().table().isEmpty()) {
       throw new FailureException(FailureCode.UNSUPPORTED, "the site cannot read its older version");
     }
     return new PatchOrder(
-        snapshots, pair.newer(), pair.older(), entry.secret(), Optional.empty(), table);
+        snapshots,
+        pair.newer(),
+        pair.older(),
+        entry.secret(),
+        Optional.empty(),
+        Optional.of(entry.survey()));
   }
 
   /** Keeps a survey for as long as its patch is being made. */
