@@ -1,6 +1,7 @@
 package io.sealift.model;
 
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
@@ -17,17 +18,17 @@ public final class ReadableTime {
    * Returns {@code 2027-01-01 08:50 UTC}, for a text that is stored, or read on another machine.
    */
   public static String utc(Instant time) {
-    return format("yyyy-MM-dd HH:mm 'UTC'", time.atZone(ZoneOffset.UTC));
+    return format("yyyy-MM-dd HH:mm 'UTC'", time, ZoneOffset.UTC);
   }
 
   /** Like {@link #utc}, for events that may be less than a minute apart, such as backups. */
   public static String withSeconds(Instant time) {
-    return format("yyyy-MM-dd HH:mm:ss 'UTC'", time.atZone(ZoneOffset.UTC));
+    return format("yyyy-MM-dd HH:mm:ss 'UTC'", time, ZoneOffset.UTC);
   }
 
   /** Returns {@code 1 Jan 08:50 UTC}, for a chat, which dates its messages itself. */
   public static String withoutYear(Instant time) {
-    return format("d MMM HH:mm 'UTC'", time.atZone(ZoneOffset.UTC));
+    return format("d MMM HH:mm 'UTC'", time, ZoneOffset.UTC);
   }
 
   /** Returns {@code 08:50}, {@code tomorrow 08:50} or a date, in the time zone of this machine. */
@@ -36,14 +37,25 @@ public final class ReadableTime {
   }
 
   static String local(Instant time, Instant now, ZoneId zone) {
+    if (!hasDate(time)) {
+      return time.toString();
+    }
     ZonedDateTime local = time.atZone(zone);
     long days = ChronoUnit.DAYS.between(now.atZone(zone).toLocalDate(), local.toLocalDate());
     String day =
         Map.of(-1L, "'yesterday' ", 0L, "", 1L, "'tomorrow' ").getOrDefault(days, "yyyy-MM-dd ");
-    return format(day + "HH:mm", local);
+    return format(day + "HH:mm", time, zone);
   }
 
-  private static String format(String pattern, ZonedDateTime time) {
-    return DateTimeFormatter.ofPattern(pattern, Locale.ENGLISH).format(time);
+  private static String format(String pattern, Instant time, ZoneId zone) {
+    return hasDate(time)
+        ? DateTimeFormatter.ofPattern(pattern, Locale.ENGLISH).format(time.atZone(zone))
+        : time.toString();
+  }
+
+  /** Java's calendar ends a year before its instants do, and a site can report any instant. */
+  private static boolean hasDate(Instant time) {
+    return time.isAfter(LocalDateTime.MIN.toInstant(ZoneOffset.MIN))
+        && time.isBefore(LocalDateTime.MAX.toInstant(ZoneOffset.MAX));
   }
 }

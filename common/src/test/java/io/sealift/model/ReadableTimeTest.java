@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,5 +21,13 @@ class ReadableTimeTest {
     Instant now = Instant.parse("2027-01-01T12:00:00Z");
 
     assertThat(ReadableTime.local(time, now, ZoneId.of("Europe/Berlin"))).isEqualTo(words);
+  }
+
+  @Test
+  void anInstantBeyondTheCalendarIsShownAsItIs() {
+    for (Instant time : List.of(Instant.MIN, Instant.MAX)) {
+      assertThat(ReadableTime.utc(time)).isEqualTo(time.toString());
+      assertThat(ReadableTime.local(time, Instant.EPOCH)).isEqualTo(time.toString());
+    }
   }
 }

@@ -20,9 +20,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the targets of the fuzzer on fixed inputs. */
 class FuzzTargetTest {
-  /** A prime, so that the sample has other values in each field. */
-  private static final int SAMPLE_ONE_IN = 97;
-
   static List<FuzzTarget> targets() {
     return FuzzTarget.all();
   }
@@ -38,25 +35,12 @@ class FuzzTargetTest {
 
   @ParameterizedTest
   @MethodSource("targets")
+  @Tag("gate")
   void anOddValueInAFieldBreaksNothing(FuzzTarget target) throws Exception {
-    tryOddValues(target, SAMPLE_ONE_IN);
-  }
-
-  @ParameterizedTest
-  @MethodSource("targets")
-  @Tag("measurement")
-  void noOddValueInAnyFieldBreaksAnything(FuzzTarget target) throws Exception {
-    tryOddValues(target, 1);
-  }
-
-  private static void tryOddValues(FuzzTarget target, int oneIn) throws Exception {
-    int count = 0;
     for (byte[] seed : target.seeds().call()) {
       for (OddValues.Place place : OddValues.places(seed)) {
         for (String value : OddValues.ALL) {
-          if (count++ % oneIn == 0) {
-            boolean unused = target.accepts(OddValues.put(seed, place, value));
-          }
+          boolean unused = target.accepts(OddValues.put(seed, place, value));
         }
       }
     }

@@ -7,7 +7,6 @@ import io.sealift.model.RegionId;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -16,8 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Dsealift.simulation.large=N}; at full size: {@code -Dsealift.simulation.waiting=100000
  * -Dsealift.simulation.images=1000000}.
  */
-@Tag("gate")
-class LargeSimulationTest {
+class LargeSimulationIT {
   private static final List<RegionId> REGIONS =
       IntStream.range(0, 30).mapToObj(i -> new RegionId("region-" + i)).toList();
 

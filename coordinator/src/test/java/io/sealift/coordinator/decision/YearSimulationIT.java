@@ -23,12 +23,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A year of daily builds, with 30 sites that fail, return, and have different speeds. */
-@Tag("gate")
-class YearSimulationTest {
+class YearSimulationIT {
   private static final int DAYS = 365;
   private static final int STEPS_A_DAY = 3;
   private static final int SEGMENTS = 2;
