@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The command line reads the archive in pages of 100 jobs. */
+@Tag("gate")
 class ArchivedJobsTest extends WithCoordinator {
   private static final String SECOND_PAGE = "GET /v1/jobs.*offset=100&.*";
 
@@ -40,7 +41,6 @@ class ArchivedJobsTest extends WithCoordinator {
 
   /** Twelve tries take longer than a command waits before its work has begun. */
   @Test
-  @Tag("gate")
   void aPageThatIsRefusedForAWhileDoesNotEndTheList() {
     List<String> jobs = archive(101);
     proxy.refuse(SECOND_PAGE, 503, 12);

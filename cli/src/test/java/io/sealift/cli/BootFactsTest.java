@@ -13,12 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an import inherits, recognises and refuses. The partition tables are those of sfdisk. */
+@Tag("gate")
 class BootFactsTest extends WithTransfers {
   private static final String EFI = "label: gpt;,1M,U;,,L";
   private static final String LINUX = "label: dos;,,L";

@@ -14,6 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +24,7 @@ class ChosenClusterTest extends WithTransfers {
 
   /** A stranger could repeat a signed request after the next start. */
   @Test
+  @Tag("gate")
   void nothingIsSentToThePortOfAStoppedCluster() throws Exception {
     Path trial = Files.createDirectory(directory.resolve("trial"));
     Files.write(

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +56,7 @@ class ImageListTest extends WithCoordinator {
   }
 
   @Test
+  @Tag("gate")
   void thirtyRegionsAreSummedUp(@TempDir Path files) {
     List<String> sites = IntStream.range(0, 30).mapToObj(number -> "site-" + number).toList();
     startOver(files, sites);

@@ -24,10 +24,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** What people name as a disk: links, block devices, OVAs and standard input. */
+@Tag("gate")
 class ImportedFilesTest extends WithTransfers {
   private static final int SIZE = 3 << 20;
 

@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A VM reads from an agent that lies. */
+@Tag("gate")
 class LyingAgentVmTest extends WithLyingAgent {
   private final List<String> notes = new CopyOnWriteArrayList<>();
 

@@ -18,9 +18,11 @@ import java.time.Duration;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The commands that work with a seed key, and those that do not. */
+@Tag("gate")
 class SeedKeyCommandsTest extends WithTransfers {
   private static final String CREATE =
       "account key-create alice --allow seed --region a --image golden";

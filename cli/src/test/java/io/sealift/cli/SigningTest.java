@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Publishers sign with the real {@code ssh-keygen}, and readers check. The proxy is a hostile head
  * office.
  */
+@Tag("gate")
 class SigningTest extends WithTransfers {
   private static final String IMPORTS = "POST /v1/imports";
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code image import} with URLs, checksums and proxies. */
+@Tag("gate")
 class UrlImportTest extends WithTransfers {
   private static final String WRONG = "sha256:" + "0".repeat(64);
   private static final String TEXT = "a disk, ".repeat(BLOCK / 4);
@@ -220,7 +221,6 @@ class UrlImportTest extends WithTransfers {
 
   @ParameterizedTest
   @CsvSource({"se%40cret, Imported as image-a", "wrong, check the user and password"})
-  @Tag("gate")
   void httpsGoesThroughAProxyThatGetsThePasswordOnce(String password, String message)
       throws Exception {
     try (WebServer secure = secureServer()) {

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -329,6 +330,7 @@ class VersionCommandsTest extends WithCoordinator {
   }
 
   @Test
+  @Tag("gate")
   void singleRegionsJoinAndLeaveARule() {
     imported("web");
     json("image replicate web --to south");

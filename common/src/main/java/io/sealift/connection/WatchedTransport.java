@@ -13,12 +13,18 @@ import io.vertx.core.impl.transports.TransportInternal;
 import io.vertx.core.net.TcpConfig;
 import io.vertx.core.transport.Transport;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Reports each connection to a {@link ConnectionGuard} when it is accepted. Vert.x reports it only
  * after the handshake of TLS, so unfinished handshakes would have no limit.
  */
 public final class WatchedTransport {
+  private static final Logger LOGGER = LoggerFactory.getLogger(WatchedTransport.class);
+
   private WatchedTransport() {}
 
   /**
@@ -32,10 +38,22 @@ public final class WatchedTransport {
     Transport transport =
         new TransportInternal("watched", true, null, isNative ? epoll(guard) : nio(guard));
     Vertx vertx = Vertx.builder().withTransport(transport).with(options).build();
+    vertx.exceptionHandler(WatchedTransport::logUnhandled);
     vertx.setPeriodic(
         OwnSockets.PERIOD.toMillis(),
         timer -> vertx.executeBlocking(Executors.callable(OwnSockets::keepAlive), false));
     return vertx;
+  }
+
+  /**
+   * Vert.x stops its workers before its event loops. So while a role stops, a timer or a request
+   * can find no worker, which is no error. At other times, the workers' queue takes all work.
+   */
+  private static void logUnhandled(Throwable failure) {
+    LOGGER
+        .atLevel(failure instanceof RejectedExecutionException ? Level.DEBUG : Level.ERROR)
+        .setCause(failure)
+        .log("unhandled exception on an event loop");
   }
 
   private static NioTransport nio(ConnectionGuard guard) {

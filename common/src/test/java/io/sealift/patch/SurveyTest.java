@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The questions of a sender and the answers of a receiver. Either of them may be hostile. */
+@Tag("gate")
 class SurveyTest {
   private static final int SIZE = 8 * SEGMENT;
 
@@ -90,7 +91,6 @@ class SurveyTest {
    * The outline and the prints of these disks each need several answers. Each answer fails once.
    */
   @Test
-  @Tag("gate")
   void aSurveyContinuesAfterEachFailure() throws Exception {
     int size = 8000 * PAGE;
     MemoryDisk before = new MemoryDisk(size).divided(PAGE, PAGE).put(0, size, 1);

@@ -41,6 +41,7 @@ class UnitMakerTest {
   /** Disks of odd sizes, with holes, and with equal, moved, edited and new data. */
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("gate")
   void everyPairOfDisksIsPatchedInEveryWay(long seed) throws Exception {
     SplittableRandom random = new SplittableRandom(seed);
     int block = PAGE << random.nextInt(5);

@@ -49,6 +49,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Refusals of uploads, of downloads and of the management port, over real sockets. */
+@Tag("gate")
 class UserTransferTest {
   private static final SnapshotGeometry GEOMETRY = new SnapshotGeometry(40_000, 4096, 16_384);
   private static final SnapshotId SNAPSHOT = new SnapshotId("s-import");
@@ -228,7 +229,6 @@ class UserTransferTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Tag("gate")
   void aRunningDownloadEndsWhenItsTicketIsWithdrawn(boolean withItsSigner) throws Exception {
     int length = 48 << 20;
     SnapshotGeometry large = new SnapshotGeometry(length, 512 << 10, length);

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Disk files as other programs write them. Each is either read as the same disk, byte for byte, or
  * refused with the command that makes it readable.
  */
+@Tag("gate")
 class ForeignImagesTest {
   private static final long FOOTER = 3;
 

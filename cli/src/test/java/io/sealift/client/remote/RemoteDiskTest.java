@@ -25,8 +25,10 @@ import java.util.function.IntConsumer;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("gate")
 class RemoteDiskTest {
   private static final int BLOCK = 512 << 10;
   private static final int SIZE = 40 * BLOCK + 777;

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the engine refuses of access keys and resource groups. */
@@ -61,6 +62,7 @@ class AccountRulesTest {
   }
 
   @Test
+  @Tag("gate")
   void anAccountHasAtMost250Keys() {
     for (int i = 2; i <= 250; i++) {
       cluster.done(ACME, addAccessKey(ACME, new NewKey("ak-" + i, "sealed")));

@@ -28,9 +28,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A site that repeats valid or bad records adds little to the journal and the dead letters. */
+@Tag("gate")
 class HostileRecordsTest {
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
   private static final RegionId SHOP = new RegionId("shop");

@@ -14,6 +14,7 @@ import io.sealift.model.SnapshotGeometry;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -51,6 +52,7 @@ class TamperedSegmentTest {
   }
 
   @Test
+  @Tag("gate")
   void aFileWithAnyByteOfItAlteredDoesNotOpen() {
     byte[] bytes = file.bytes().clone();
     for (int at = 0; at < bytes.length; at++) {

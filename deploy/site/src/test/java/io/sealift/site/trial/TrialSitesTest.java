@@ -26,10 +26,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code up} writes, without starting a role. */
+@Tag("gate")
 class TrialSitesTest {
   private static final RegionId A = new RegionId("a");
   private static final RegionId B = new RegionId("b");

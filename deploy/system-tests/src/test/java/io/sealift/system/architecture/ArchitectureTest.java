@@ -31,9 +31,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rules of ARCHITECTURE.md's modules, on all classes of all modules. */
+@Tag("gate")
 class ArchitectureTest {
   static final JavaClasses ALL =
       new ClassFileImporter()

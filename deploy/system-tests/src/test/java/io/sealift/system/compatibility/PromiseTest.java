@@ -9,6 +9,7 @@ import io.sealift.system.process.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** If one of these tests fails, change the code, and never the recording. */
+@Tag("gate")
 class PromiseTest {
   static List<Recording> releases() throws IOException {
     return Recording.all();

@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** The program's own parser reads every command of every page. */
+@Tag("gate")
 class DocumentedCommandsTest {
   private static final Pattern WORD = Pattern.compile("'[^'\n]*'|\"[^\"\n]*\"|[^\\s'\"#|<>&;)]+");
 

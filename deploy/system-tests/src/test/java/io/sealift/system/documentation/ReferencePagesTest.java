@@ -10,9 +10,11 @@ import io.sealift.site.broker.BrokerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Run with {@code -Dsealift.pages.write=true} to write the pages again. */
+@Tag("gate")
 class ReferencePagesTest {
   private static final Path DOCS = Path.of("../../docs");
   private static final Path EXAMPLE =

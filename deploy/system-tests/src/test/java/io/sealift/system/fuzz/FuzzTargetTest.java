@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the targets of the fuzzer on fixed inputs. */
+@Tag("gate")
 class FuzzTargetTest {
   static List<FuzzTarget> targets() {
     return FuzzTarget.all();
@@ -35,7 +36,6 @@ class FuzzTargetTest {
 
   @ParameterizedTest
   @MethodSource("targets")
-  @Tag("gate")
   void anOddValueInAFieldBreaksNothing(FuzzTarget target) throws Exception {
     for (byte[] seed : target.seeds().call()) {
       for (OddValues.Place place : OddValues.places(seed)) {

@@ -1,10 +1,8 @@
 package io.sealift.system.log;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,9 +15,14 @@ import java.util.regex.Pattern;
  * Each harness passes its logs to this class. Thread-safe.
  */
 public final class RoleLogs {
-  /** A command's format, a role's text and JSON formats, and Java's own line for a thread that dies. A command names no logger's package, so there the lower case of Sealift's messages separates them from Kafka's. */
+  /**
+   * A command's format, a role's text and JSON formats, and Java's own line for a thread that dies.
+   * A command names no logger's package, so there the lower case of Sealift's messages separates
+   * them from Kafka's.
+   */
   private static final Pattern ERROR =
-      Pattern.compile("^ERROR \\w+: [a-z]|\\S ERROR \\[|\"level\":\"ERROR\"|Exception in thread \"");
+      Pattern.compile(
+          "^ERROR \\w+: [a-z]|\\S ERROR \\[|\"level\":\"ERROR\"|Exception in thread \"");
 
   private static final Set<Path> WATCHED = new HashSet<>();
 
@@ -37,8 +40,9 @@ public final class RoleLogs {
 
   /** Reads a file for the last time, because its writer has ended and a test may delete it. */
   public static synchronized void finish(Path file) {
-    WATCHED.remove(file);
-    read(file);
+    if (read(file)) {
+      WATCHED.remove(file);
+    }
   }
 
   /**
@@ -62,16 +66,16 @@ public final class RoleLogs {
     return taken;
   }
 
-  private static void read(Path file) {
+  /** Returns false if a test has cut the disk's power or deleted the file just now. */
+  private static boolean read(Path file) {
     try {
       if (Files.isRegularFile(file)) {
         // Unlike readString, this accepts a character that a killed process has only half written.
         add(file.toString(), new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
       }
-    } catch (NoSuchFileException e) {
-      // The log was rotated or deleted just now.
+      return true;
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      return false;
     }
   }
 }

@@ -18,12 +18,14 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Where the passwords of a ring come from, and which of them are stretched. */
+@Tag("gate")
 class RingPasswordsTest {
   private static final RegionId REGION = new RegionId("north");
 
