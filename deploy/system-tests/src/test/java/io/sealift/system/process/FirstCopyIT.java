@@ -9,12 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of the README, in a shell, with a real qcow2 file. */
-@Tag("gate")
 class FirstCopyIT {
   private static final Path REPOSITORY = Path.of("..", "..").toAbsolutePath().normalize();
 

@@ -1,14 +1,14 @@
 package io.sealift.system.process;
 
-import io.sealift.system.cluster.ClusterClient;
+import static io.sealift.testing.Prerequisites.assumeMachine;
+import static io.sealift.testing.Prerequisites.requirePrograms;
+
 import io.sealift.system.cluster.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,18 +27,19 @@ class HeadOfficeRestoreIT {
 
   @Test
   void theHeadOfficeReturnsFromTheFileThatABranchHasKept() throws Exception {
+    String[] anotherMachine = wrapperWithAnotherBootId();
     Path first = DiskImages.writeSparse(work.resolve("first.raw"), 2, 1, 1);
     Path second = DiskImages.writeSparse(work.resolve("second.raw"), 2, 1, 2);
     try (JoinedSites sites = new JoinedSites(work, "127.0.0.1", "365d")) {
       Terminal user = sites.terminal();
       sites.start(NORTH, "kafka", "coordinator", AGENT);
       user.here(sites.on(SHOP, sites.add(SHOP)));
-      sites.start(SHOP, AGENT);
+      sites.launch(SHOP, AGENT, anotherMachine).awaitLine(SealiftProcess.READY);
       user.here("image", "import", first.toString(), "--region", NORTH, "--name", "local");
       user.here("image", "import", first.toString(), "--region", NORTH, "--name", "web");
       user.here("image", "replicate", "web", "--to", SHOP);
       user.awaitExportIsSame("web:1", SHOP, first);
-      SavedBackup backup = awaitBackupAtTheShop(sites);
+      SavedBackup backup = backUpToTheShop(sites);
       String url = sites.login().endpoint().toString();
 
       destroyAllButTheStore(sites);
@@ -54,35 +55,27 @@ class HeadOfficeRestoreIT {
     }
   }
 
-  /** Returns the shop's file of a backup that contains all decisions so far. */
-  private static SavedBackup awaitBackupAtTheShop(JoinedSites sites) throws IOException {
-    List<Path> older = backupsIn(sites.directory(NORTH));
+  /**
+   * The head office sends no backup to a site on its own machine, which it knows by the boot id.
+   */
+  private String[] wrapperWithAnotherBootId() throws IOException {
+    requirePrograms("unshare", "mount");
+    Path id = Files.writeString(work.resolve("boot-id"), "the shop's machine");
+    String script = "mount --bind \"$0\" /proc/sys/kernel/random/boot_id && exec \"$@\"";
+    String[] wrapper = {"unshare", "--map-root-user", "--mount", "sh", "-c", script, id.toString()};
+    assumeMachine(Shell.exitCode(wrapper) == 0, "user namespaces are not allowed");
+    return wrapper;
+  }
+
+  /** Takes the shop's last file, as the guide does. The command waits until a site has it. */
+  private SavedBackup backUpToTheShop(JoinedSites sites) throws IOException {
     Path recoveryKey = sites.backUp().key();
-    // A newer backup may replace this one before the shop has it.
-    Path file =
-        Awaitility.await("a new backup at the shop")
-            .atMost(ClusterClient.TIMEOUT)
-            .ignoreException(NoSuchFileException.class)
-            .until(() -> newBackupAtTheShop(sites, older), Optional::isPresent)
+    Path last =
+        FileTree.files(sites.directory(SHOP))
+            .filter(file -> file.toString().endsWith(".backup"))
+            .max(Comparator.naturalOrder())
             .orElseThrow();
-    return new SavedBackup(
-        Files.copy(file, recoveryKey.resolveSibling("shop.backup")), recoveryKey);
-  }
-
-  private static Optional<Path> newBackupAtTheShop(JoinedSites sites, List<Path> older)
-      throws IOException {
-    for (Path made : backupsIn(sites.directory(NORTH).resolve("coordinator/backups/head-office"))) {
-      for (Path kept : backupsIn(sites.directory(SHOP))) {
-        if (!older.contains(made) && Files.mismatch(made, kept) < 0) {
-          return Optional.of(kept);
-        }
-      }
-    }
-    return Optional.empty();
-  }
-
-  private static List<Path> backupsIn(Path directory) {
-    return FileTree.files(directory).filter(file -> file.toString().endsWith(".backup")).toList();
+    return new SavedBackup(Files.copy(last, work.resolve("north.backup")), recoveryKey);
   }
 
   private void destroyAllButTheStore(JoinedSites sites) throws IOException {

@@ -276,5 +276,8 @@ public final class SealiftProcess implements AutoCloseable {
                     library(),
                     Path.of("..", "..").toAbsolutePath().normalize()));
     Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
+    // The launcher's first run archives classes. On a busy machine, that would use up a test's
+    // timeout.
+    Shell.run("flock", library().toString(), program.toString(), "--version");
   }
 }
