@@ -35,7 +35,9 @@ class ShortPathTest {
   @CsvSource({"bbr, cubic", "reno, reno", "cubic, cubic"})
   void onlyAPacedConnectionIsChanged(String accepted, String expected) throws Exception {
     requireSoftware(Epoll.isAvailable(), "no native transport");
-    assumeMachine(isAllowed(accepted) && isAllowed(expected), "the system allows it");
+    assumeMachine(
+        isAllowed(accepted) && isAllowed(expected),
+        "the kernel does not allow this congestion control");
 
     EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     try {

@@ -42,7 +42,7 @@ class KeptClusterIT {
       cluster.run(ADMINISTRATOR, "server init --host 127.0.0.1 --dir ./north");
       cluster.startHeadOffice();
       assertHeadOfficeServes(cluster);
-      assertNextVersionReachesTheBranch(cluster);
+      assertNextVersionReachesTheBranch(cluster, 3);
       assertThat(
               cluster
                   .run(ADMINISTRATOR, "image verify web:1 --region south")
@@ -83,7 +83,8 @@ class KeptClusterIT {
       cluster.await(ADMINISTRATOR, "confirm-restore --yes");
 
       assertHeadOfficeServes(cluster);
-      assertNextVersionReachesTheBranch(cluster);
+      // A restore leaves out 1,000 numbers, because a site may have versions that the backup lacks.
+      assertNextVersionReachesTheBranch(cluster, 1003);
     }
   }
 
@@ -105,15 +106,17 @@ class KeptClusterIT {
         .hasContent(cluster.run(HOST, "disk key ./vm.qcow2").required("passphrase").asText());
   }
 
-  private static void assertNextVersionReachesTheBranch(KeptCluster cluster) throws IOException {
+  private static void assertNextVersionReachesTheBranch(KeptCluster cluster, int version)
+      throws IOException {
     cluster.joinBranch("");
     cluster.launchBranch();
-    cluster.writeDisk(3);
-    cluster.await(ADMINISTRATOR, "image import ./web-3.raw --name web --region north");
-    cluster.assertExports(HOST, 3, "--region south");
+    cluster.writeDisk(version);
+    cluster.await(
+        ADMINISTRATOR, "image import ./web-%d.raw --name web --region north".formatted(version));
+    cluster.assertExports(HOST, version, "--region south");
     assertThat(
             cluster
-                .run(ADMINISTRATOR, "image show web:3 --region south")
+                .run(ADMINISTRATOR, "image show web:%d --region south".formatted(version))
                 .required("keyName")
                 .asText())
         .isEqualTo("prod");

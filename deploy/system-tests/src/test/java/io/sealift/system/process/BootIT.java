@@ -37,13 +37,9 @@ class BootIT {
   private Workplace host;
   private Guest guest;
 
-  private static void assumeInstalled(String... programs) {
-    requirePrograms(programs);
-  }
-
   @BeforeAll
   void start(@TempDir Path work) {
-    assumeInstalled("qemu-system-x86_64", "qemu-img", "jq");
+    requirePrograms("qemu-system-x86_64", "qemu-img", "jq");
     image = Debian.guestDisk();
     cluster = Optional.of(new RunningCluster(work.resolve("cluster"), work, "north,south"));
     terminal = cluster.get().terminal();
@@ -107,7 +103,7 @@ class BootIT {
 
   @Test
   void aVmOfLibvirtSurvivesItsServerAndItsImageAndBecomesAnImage() throws IOException {
-    assumeInstalled("virsh", "virt-install");
+    requirePrograms("virsh", "virt-install");
     terminal.here("image", "copy", "web", "--to", "south", "--wait");
     try (Libvirt libvirt = new Libvirt(host);
         SealiftProcess server = serve()) {
