@@ -36,6 +36,9 @@ function max(a, b) { return a > b ? a : b }
 
 function secondsOf(class) { return class in measured ? measured[class] : USUAL_SECONDS }
 
+# A class without a time is placed by its name, unless it belongs to a group, which is too large for that.
+function isBalanced(class) { return class in measured || group[class] != class }
+
 # Adds a class to a run. Serial classes run one after the other. The others share the forks.
 function add(run, class) {
   if (isSerial[class]) {
@@ -52,7 +55,7 @@ function duration(a, b) {
 }
 
 # Longest processing time first: each group goes into the shard that then ends first.
-function placeMeasuredGroups(    i, name, largest, shard, best) {
+function balanceGroups(    i, name, largest, shard, best) {
   for (;;) {
     largest = ""
     for (i = 1; i <= count; i++) {
@@ -94,12 +97,12 @@ function fit(    shard, budget) {
 
 END {
   if (isRefused) exit 1
-  for (class in file) if (!(class in tier) && class in measured) add(group[class], class)
-  placeMeasuredGroups()
+  for (class in file) if (!(class in tier) && isBalanced(class)) add(group[class], class)
+  balanceGroups()
   for (i = 1; i <= count; i++) {
     class = classes[i]
     if (!(group[class] in shardOf)) shardOf[group[class]] = shardByName(group[class])
-    if (!(class in tier) && !(class in measured)) add(shardOf[group[class]], class)
+    if (!(class in tier) && !isBalanced(class)) add(shardOf[group[class]], class)
     if (action == "list") print class, (class in tier ? tier[class] : shardOf[group[class]]), file[class]
   }
   if (action == "shards") for (i = 1; i <= SHARDS; i++) printf "%d %.0f\n", i, duration(i) / 60

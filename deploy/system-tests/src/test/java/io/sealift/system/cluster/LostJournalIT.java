@@ -1,6 +1,5 @@
 package io.sealift.system.cluster;
 
-import io.sealift.system.log.ExpectedErrors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import io.sealift.kafka.Topics;
 import io.sealift.model.RegionId;
 import io.sealift.site.broker.EmbeddedKafka;
 import io.sealift.system.kafka.TopicChanges;
+import io.sealift.system.log.ExpectedErrors;
 import io.sealift.telemetry.Telemetry;
 import java.io.IOException;
 import java.net.URI;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A coordinator whose journal is deleted, and made anew, under its hands. */
-@ExpectedErrors("the journal has lost")
+@ExpectedErrors("journal has lost")
 class LostJournalIT {
   private static final Set<RegionId> REGIONS = Set.of(new RegionId("north"));
 

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Checks {@code build/test-plan}, and the classes that {@code ./sealift test} takes from it. */
 @Tag("gate")
 class TestPlanTest {
-  /** What remains of CI's hour after the installation and the gate. */
-  private static final int MAX_SHARD_MINUTES = 20;
+  /** On the slow machine of {@code test-seconds.txt}. The gate needs the rest of CI's time. */
+  private static final int MAX_SHARD_MINUTES = 25;
 
   private final SampleProject project;
 
