@@ -1,6 +1,5 @@
 package io.sealift.system.cluster;
 
-import io.sealift.system.log.ExpectedErrors;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +10,7 @@ import io.sealift.model.RegionId;
 import io.sealift.signature.AccessKey;
 import io.sealift.signature.SignedRequest;
 import io.sealift.site.broker.EmbeddedKafka;
+import io.sealift.system.log.ExpectedErrors;
 import io.sealift.telemetry.Telemetry;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,11 +1,11 @@
 package io.sealift.system.cluster;
 
-import io.sealift.system.log.ExpectedErrors;
 import static io.sealift.system.cluster.InProcessCluster.NORTH;
 import static io.sealift.system.cluster.InProcessCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.system.log.ExpectedErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

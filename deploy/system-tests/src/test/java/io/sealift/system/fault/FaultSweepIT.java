@@ -1,12 +1,12 @@
 package io.sealift.system.fault;
 
-import io.sealift.system.log.ExpectedErrors;
 import static io.sealift.testing.Prerequisites.assumeMachine;
 import static io.sealift.testing.Prerequisites.requirePrograms;
 
 import io.sealift.agent.testing.RealDisk;
 import io.sealift.agent.testing.S3Server;
 import io.sealift.agent.testing.VaultServer;
+import io.sealift.system.log.ExpectedErrors;
 import io.sealift.system.process.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,11 +27,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Under any fault, accepted jobs end, copies equal their source, and no file is left over. The
- * rotation runs one seed with a single user. For the measurements, {@code
- * -Dsealift.sweep.seeds=N} runs N seeds, {@code -Dsealift.sweep.seed=S} runs one seed, {@code
- * -Dsealift.sweep.faults=A,B} uses only these kinds of faults.
+ * rotation runs one seed with a single user. For the measurements, {@code -Dsealift.sweep.seeds=N}
+ * runs N seeds, {@code -Dsealift.sweep.seed=S} runs one seed, {@code -Dsealift.sweep.faults=A,B}
+ * uses only these kinds of faults.
  */
-@ExpectedErrors({"key ring is missing or outdated", "region agent has lost its store", "decisions were lost", "kafka has stopped until its disk has free space", "kafka ends this process", "audit record not written to its file"})
+@ExpectedErrors({
+  "key ring is missing or outdated",
+  "region agent has lost its store",
+  "decisions were lost",
+  "kafka has stopped until its disk has free space",
+  "kafka ends this process",
+  "audit record not written to its file"
+})
 class FaultSweepIT {
   private static final List<String> SUMMARY = new ArrayList<>();
   private static final Path KEPT = Path.of("target", "faults").toAbsolutePath();
@@ -102,7 +109,8 @@ class FaultSweepIT {
   }
 
   private static void sweepDirectories(long seed, int users) throws Exception {
-    sweep("seed-" + seed, seed, users, fault -> fault.need() != Fault.Need.SERVERS, Optional.empty());
+    sweep(
+        "seed-" + seed, seed, users, fault -> fault.need() != Fault.Need.SERVERS, Optional.empty());
   }
 
   @ParameterizedTest(name = "seed {0}")
@@ -117,7 +125,8 @@ class FaultSweepIT {
         VaultServer vault = VaultServer.start(files.resolve("vault"))) {
       sweep(
           "bucket-seed-" + seed,
-          seed, users,
+          seed,
+          users,
           FaultSweepIT::suitsBucket,
           Optional.of(new RegionServers(s3, vault)));
     }
@@ -131,7 +140,8 @@ class FaultSweepIT {
   private static void sweep(
       String name, long seed, int users, Predicate<Fault> suits, Optional<RegionServers> servers)
       throws Exception {
-    FaultPlan plan = FaultPlan.of(seed, users, suits.and(fault -> isChosen(fault) && isPossible(fault)));
+    FaultPlan plan =
+        FaultPlan.of(seed, users, suits.and(fault -> isChosen(fault) && isPossible(fault)));
     String prefix = "sealift-faults-" + seed + "-";
     Path work =
         suits.test(Fault.POWER_CUT)

@@ -91,7 +91,12 @@ final class Lab implements AutoCloseable {
   }
 
   private void collectLog(String machine) {
-    RoleLogs.add(machine, command("run", machine, "journalctl --all --output cat; find /root /home -name sealift.log -exec cat {} +"));
+    RoleLogs.add(
+        machine,
+        command(
+            "run",
+            machine,
+            "journalctl --all --output cat; find /root /home -name sealift.log -exec cat {} +"));
   }
 
   /** Runs a command of the script, which must succeed, and returns its output. */

@@ -1,6 +1,5 @@
 package io.sealift.system.kafka;
 
-import io.sealift.system.log.ExpectedErrors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +15,7 @@ import io.sealift.kafka.TopicReader;
 import io.sealift.kafka.Topics;
 import io.sealift.model.RegionId;
 import io.sealift.site.broker.EmbeddedKafka;
+import io.sealift.system.log.ExpectedErrors;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -23,7 +23,8 @@ public final class ErrorLogCheck implements AfterEachCallback, AfterAllCallback 
 
   /** These count also under Kafka's loggers, because no slow moment explains them. */
   private static final Pattern DEFECT =
-      Pattern.compile("Uncaught exception|user-provided callback|OutOfMemoryError|StackOverflowError");
+      Pattern.compile(
+          "Uncaught exception|user-provided callback|OutOfMemoryError|StackOverflowError");
 
   @Override
   public void afterEach(ExtensionContext context) {

@@ -30,7 +30,7 @@ class ErrorLogCheckTest {
         "2026-01-01T00:00:00.000Z ERROR [main] io.vertx.core.Context failed [] kafka.Fault",
         "{\"level\":\"ERROR\",\"loggerName\":\"io.sealift.site.broker.EmbeddedKafka\"}",
         "ERROR NbdReply: an NBD request failed by a defect",
-"00:00:00 ERROR [network] o.a.k.c.utils.KafkaThread Uncaught exception in thread",
+        "00:00:00 ERROR [network] o.a.k.c.utils.KafkaThread Uncaught exception in thread",
         "Exception in thread \"backups\" java.lang.StackOverflowError"
       })
   void anErrorInAFileFailsOneTest(String line) throws IOException {
