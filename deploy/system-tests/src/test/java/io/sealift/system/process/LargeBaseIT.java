@@ -35,19 +35,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The memory of both agents' processes while a copy uses an older version with 100 GiB of data. */
+/** The memory of both agents' processes while a copy uses a large older version. */
 class LargeBaseIT {
-  private static final long BASE_BYTES = 100L << 30;
-
-  /**
-   * One in this number of segments has a file, which saves time. The index has its full size
-   * anyway, because the manifest lists all segments.
-   */
-  private static final int EVERY = Integer.getInteger("sealift.every", 16);
-
   /** In addition to those of the launcher. */
   private static final String JAVA_OPTIONS = System.getProperty("sealift.java", "");
 
@@ -58,6 +51,16 @@ class LargeBaseIT {
 
   @Test
   void aPatchUsesPagesOfTheWholeDiskWithLessThan400MiBInEachAgent() throws Exception {
+    copyWithAnOlderVersionOf(4L << 30);
+  }
+
+  @Test
+  @Tag("measurement")
+  void theSameMemoryIsEnoughFor100GiB() throws Exception {
+    copyWithAnOlderVersionOf(100L << 30);
+  }
+
+  private void copyWithAnOlderVersionOf(long baseBytes) throws Exception {
     try {
       ClusterLayout layout = ClusterLayout.separateRoles(work, work, AGENTS);
       for (String name : List.of("kafka", "coordinator-1")) {
@@ -72,10 +75,10 @@ class LargeBaseIT {
       agents.forEach(SealiftProcess::close);
       Path newer = work.resolve("newer.raw");
       try (OutputStream disk = Files.newOutputStream(newer)) {
-        enlargeOlderVersion("a", disk::write);
+        enlargeOlderVersion("a", baseBytes, disk::write);
       }
       try (DataInputStream disk = new DataInputStream(Files.newInputStream(newer))) {
-        enlargeOlderVersion("b", disk::readFully);
+        enlargeOlderVersion("b", baseBytes, disk::readFully);
       }
       agents = launchAgents();
       terminal.here("image", "import", "--region=a", "--name=web", newer.toString());
@@ -127,7 +130,8 @@ class LargeBaseIT {
   }
 
   /**
-   * The 800 MiB that both older versions and the newer disk have. The first region chooses them.
+   * The block of each segment that both older versions and the newer disk have. The first region
+   * chooses them.
    */
   @FunctionalInterface
   private interface CommonBlocks {
@@ -135,7 +139,8 @@ class LargeBaseIT {
   }
 
   /** Replaces the only snapshot of a region. */
-  private void enlargeOlderVersion(String region, CommonBlocks common) throws Exception {
+  private void enlargeOlderVersion(String region, long baseBytes, CommonBlocks common)
+      throws Exception {
     Path home = work.resolve("regions").resolve(region);
     Path directory;
     try (Stream<Path> snapshots = Files.list(home.resolve("store/snapshots"))) {
@@ -143,26 +148,15 @@ class LargeBaseIT {
     }
     Path file = directory.resolve("manifest.json");
     Manifest small = ManifestCodec.parse(Files.readAllBytes(file)).claims();
-    SealContext large = new SealContext(small.sealId(), SnapshotGeometry.ofSize(BASE_BYTES));
+    SealContext large = new SealContext(small.sealId(), SnapshotGeometry.ofSize(baseBytes));
     LocalKms kms = RegionKeys.open(home.resolve("keyring"), small.region());
     try (DataKey key = kms.unwrap(small.wrappedKey(), EncryptionContext.of(small))) {
       List<SegmentReceipt> receipts = new ArrayList<>();
       List<DiskHashes.Segment> hashes = new ArrayList<>();
       for (int segment = 0; segment < large.geometry().segmentCount(); segment++) {
         hashes.add(DiskHashes.Segment.of(anyHashes(large, segment)));
-        if (segment % EVERY == 0) {
-          receipts.add(writeSegment(directory, key, large, segment, common));
-        } else {
-          SegmentReceipt first = receipts.get(0);
-          receipts.add(
-              new SegmentReceipt(
-                  segment,
-                  first.attempt(),
-                  first.sealedBlocks(),
-                  first.plainBytes(),
-                  first.storedBytes(),
-                  "0".repeat(64)));
-        }
+        // Each segment needs its file, or the agent would report the version as damaged.
+        receipts.add(writeSegment(directory, key, large, segment, common));
       }
       Manifest manifest =
           new Manifest(
@@ -204,7 +198,7 @@ class LargeBaseIT {
         RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
       for (int block = 0; block < context.geometry().blocksIn(segment); block++) {
         stream.seal(block, zeros, plain.length, plain);
-        if (block < EVERY) {
+        if (block == 0) {
           common.exchange(plain);
         }
         sealer.seal(block, plain, plain.length, sealed);
