@@ -35,12 +35,7 @@ record Docker(Map<String, String> environment) {
   }
 
   private boolean succeeds(String... arguments) {
-    try {
-      return run(List.of(arguments)).exitCode() == 0;
-    } catch (UncheckedIOException e) {
-      // There is no such program.
-      return false;
-    }
+    return run(List.of(arguments)).exitCode() == 0;
   }
 
   /** Standard output of a command that must end well. */

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * Checks the tests that a page names, as {@code `ClassTest`} or {@code `ClassTest.method`}. It
- * reads sources, because no class path has the tests of all modules.
+ * reads sources, because no class path contains the tests of all modules.
  *
  * @param sources by the simple name of the class
  */

@@ -48,7 +48,7 @@ public final class RoleLogs {
   /**
    * Collects the errors in a log.
    *
-   * @param source the name of the file, machine or cluster that has the log
+   * @param source the log's file, machine or cluster, for the failure message
    */
   public static synchronized void add(String source, String log) {
     log.lines()

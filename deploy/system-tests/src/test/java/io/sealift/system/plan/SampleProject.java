@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A Git repository with the real scripts, whose first commit is a day old. Each of its eight shards
+ * A Git repository with the real scripts. Its first commit is a day old. Each of its eight shards
  * has one class of ten minutes that runs alone: {@code Long1IT} to {@code Long8IT}.
  */
 final class SampleProject {
