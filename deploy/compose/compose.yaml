@@ -222,7 +222,7 @@ services:
     command:
       - init
       - certificates
-      - --dir=/var/lib/sealift/tls
+      - --dir=/var/lib/sealift/authority
       - --regions=north,south,west
       - --host=broker-1=kafka-1,kafka-1.quorum
       - --host=broker-2=kafka-2,kafka-2.quorum
@@ -231,17 +231,17 @@ services:
       # Use --rotate=NAME for a new certificate.
       - ${SEALIFT_CERTIFICATES:---days=365}
     volumes:
-      - authority:/var/lib/sealift/tls
-      - tls-broker-1:/var/lib/sealift/tls/broker-1
-      - tls-broker-2:/var/lib/sealift/tls/broker-2
-      - tls-broker-3:/var/lib/sealift/tls/broker-3
-      - tls-coordinator:/var/lib/sealift/tls/coordinator
-      - tls-agent-north:/var/lib/sealift/tls/agent-north
-      - tls-agent-south:/var/lib/sealift/tls/agent-south
-      - tls-agent-west:/var/lib/sealift/tls/agent-west
-      - tls-producer:/var/lib/sealift/tls/producer
-      - tls-monitor:/var/lib/sealift/tls/monitor
-      - tls-admin:/var/lib/sealift/tls/admin
+      - authority:/var/lib/sealift/authority
+      - tls-broker-1:/var/lib/sealift/authority/broker-1
+      - tls-broker-2:/var/lib/sealift/authority/broker-2
+      - tls-broker-3:/var/lib/sealift/authority/broker-3
+      - tls-coordinator:/var/lib/sealift/authority/coordinator
+      - tls-agent-north:/var/lib/sealift/authority/agent-north
+      - tls-agent-south:/var/lib/sealift/authority/agent-south
+      - tls-agent-west:/var/lib/sealift/authority/agent-west
+      - tls-producer:/var/lib/sealift/authority/producer
+      - tls-monitor:/var/lib/sealift/authority/monitor
+      - tls-admin:/var/lib/sealift/authority/admin
 
   # Creates the topics and the access rules.
   init-kafka:

@@ -26,9 +26,10 @@ COPY --from=trained /tmp/sealift.jsa /opt/sealift/sealift.jsa
 # Not earlier, because the training creates the archive.
 RUN echo '-XX:SharedArchiveFile=/opt/sealift/sealift.jsa' >>/opt/sealift/java.args
 # The brokers' image uses the same user, so that brokers can read the files that the set-up creates for them.
-# A new volume gets the owner of the directory that it is mounted on, also in tls/monitor and tls/producer.
+# A new volume gets the owner of the directory that it is mounted on, and a copy of its contents. Docker fails if
+# two containers make that copy at once. So only "authority" has contents, which init-certificates mounts first.
 RUN install -d -o 1000 -g 1000 -m 700 /var/lib/sealift /var/lib/sealift/coordinator /var/lib/sealift/store /var/lib/sealift/keys /var/lib/sealift/audit \
-  && install -d -o 1000 -g 1000 -m 755 /var/lib/sealift/authority /var/lib/sealift/tls /var/lib/sealift/tls/monitor /var/lib/sealift/tls/producer
+  && install -d -o 1000 -g 1000 -m 755 /var/lib/sealift/authority /var/lib/sealift/tls /var/lib/sealift/authority/monitor /var/lib/sealift/authority/producer
 USER 1000:1000
 WORKDIR /var/lib/sealift
 ENTRYPOINT ["sealift"]
