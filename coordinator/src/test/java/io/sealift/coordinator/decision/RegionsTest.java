@@ -97,6 +97,16 @@ class RegionsTest {
   }
 
   @Test
+  void theMachineOfAStalledAgentIsNotReplaced() {
+    cluster.agents(NORTH, 1, 1);
+    cluster.pass(Duration.ofSeconds(20));
+
+    assertThat(web.administer(new RegionCommand.ReplaceMachine(NORTH, 1, true, Optional.empty())))
+        .contains("has a running agent");
+    assertThat(web.availableIn(NORTH)).containsExactly(1);
+  }
+
+  @Test
   void theMachineOfARunningOrUnknownRegionIsNotReplaced() {
     cluster.agents(NORTH, 1, 1);
 

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class AgentRoster {
   private static final Duration SILENCE = AgentMessage.SILENCE;
 
+  /** A busy machine or a bad link can keep a running agent silent for this much longer. */
+  private static final Duration STALL = Duration.ofSeconds(30);
+
   /** The largest region: as many agents as possible, each with 16 slots. */
   private static final int MOST_SLOTS = 16 * AgentRegistry.MOST_OF_REGION;
 
@@ -49,6 +52,9 @@ public final class AgentRoster {
     /** The last time when no slot was free. */
     Instant full = Instant.EPOCH;
 
+    /** When each agent fell silent without deregistering, for the last {@link #STALL}. */
+    final Map<AgentId, Instant> stalled = new HashMap<>();
+
     void add(Heard heard) {
       agents.put(heard.agent().id(), heard);
       byTime.add(heard.agent());
@@ -58,6 +64,7 @@ public final class AgentRoster {
 
     void leave(AgentId id) {
       moves += agents.containsKey(id) ? 1 : 0;
+      stalled.remove(id);
       remove(id);
     }
 
@@ -107,8 +114,11 @@ public final class AgentRoster {
   private Region at(RegionId id, Instant time) {
     Region region = regions.computeIfAbsent(id, key -> new Region());
     while (!region.byTime.isEmpty() && region.byTime.first().at().isBefore(time)) {
-      region.leave(region.byTime.first().id());
+      Timed<AgentId> silent = region.byTime.first();
+      region.leave(silent.id());
+      region.stalled.put(silent.id(), silent.at());
     }
+    region.stalled.values().removeIf(since -> since.plus(STALL).isBefore(time));
     return region;
   }
 
@@ -143,6 +153,14 @@ public final class AgentRoster {
 
   public boolean has(AgentName agent, Instant time) {
     return at(agent.region(), time).agents.containsKey(agent.agentId());
+  }
+
+  /**
+   * Whether an agent of the region runs, or has only just fallen silent. A decision that cannot be
+   * undone must not take a short stall for a dead machine.
+   */
+  public boolean mayRun(RegionId region, Instant time) {
+    return agents(region, time) > 0 || !at(region, time).stalled.isEmpty();
   }
 
   public int agents(RegionId region, Instant time) {

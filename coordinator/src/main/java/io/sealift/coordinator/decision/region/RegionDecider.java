@@ -114,7 +114,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
   private String replace(AccountId caller, RegionCommand.ReplaceMachine command) {
     RegionId region = FieldRules.region("region", command.region().value(), state().regions());
     Region record = Region.active(state(), region).orElseThrow();
-    if (hasAgent(region)) {
+    if (roster().mayRun(region, engineTime())) {
       throw RefusedException.conflict(
           "region",
           "%s has a running agent; check the name, or stop its agents first. An agent that has just died counts for up to 3 minutes"

@@ -49,7 +49,8 @@ class RegionScriptTest {
 
     for (String file : FILES) {
       // A new region joins by token, so the set-up of the first start does not know it.
-      String rest = text(file).replaceAll(".*(SEALIFT_REGIONS|--regions|tls/agent-).*west.*", "");
+      String rest =
+          text(file).replaceAll(".*(SEALIFT_REGIONS|--regions|authority/agent-).*west.*", "");
       assertThat(rest.split("\\beast\\b", -1)).as(file).hasSameSizeAs(rest.split("\\bwest\\b", -1));
     }
     assertThat(text("prometheus.yml")).contains("agent-west, agent-east]");

@@ -24,6 +24,14 @@ public final class Debian {
     return build("guest.raw");
   }
 
+  /**
+   * A directory with {@code older.raw}, and {@code rebuilt.raw}: a new build with more packages.
+   */
+  public static Path versions() {
+    requirePrograms("mke2fs");
+    return build("versions");
+  }
+
   /** The layers of a machine with only systemd and the base packages. */
   static String minimal() {
     return machines().resolve("base").toString();

@@ -8,11 +8,13 @@ import io.sealift.system.process.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -143,6 +145,25 @@ class TutorialIT {
             "sealift image copy web --region shop --to north --name back --wait --timeout 8s 2>&1 |"
                 + " grep 192.168.8.3:9102"));
     run(CLOSED, List.of("sealift image export web --output web.raw", "cmp web.raw /mnt/web.raw"));
+  }
+
+  @Test
+  @Order(1)
+  void theHeadOfficeNeedsAboutAGibibyte() {
+    String memory =
+        machine("north.example")
+            .run(
+                "for role in kafka coordinator region-agent; do grep ^Pss: /proc/$(systemctl show"
+                    + " -P MainPID sealift-$role)/smaps_rollup; done");
+    long[] kibibytes =
+        Pattern.compile("Pss: +(\\d+) kB")
+            .matcher(memory)
+            .results()
+            .mapToLong(found -> Long.parseLong(found.group(1)))
+            .toArray();
+
+    assertThat(kibibytes).hasSize(3);
+    assertThat(Arrays.stream(kibibytes).sum() >> 10).as("MiB of %s", memory).isLessThan(1280);
   }
 
   @Test

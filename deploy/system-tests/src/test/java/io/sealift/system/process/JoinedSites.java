@@ -121,6 +121,10 @@ public final class JoinedSites implements AutoCloseable {
     process.awaitExit();
   }
 
+  void signal(String machine, String role, String name) {
+    Objects.requireNonNull(running.get(machine + role)).signal(name);
+  }
+
   /** {@code kill -9}. */
   void kill(String machine, String role) {
     Objects.requireNonNull(running.remove(machine + role)).kill();

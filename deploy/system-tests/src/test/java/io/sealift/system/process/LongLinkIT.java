@@ -1,10 +1,9 @@
 package io.sealift.system.process;
 
-import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.nio.file.Files;
+import io.sealift.system.installation.Debian;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -64,9 +63,7 @@ class LongLinkIT {
   /** The relay of {@code sealift bench} hides the delay from TCP. This link has a real one. */
   @Test
   void aRebuiltDebianDiskSendsATenthAtMost() {
-    Path disks = Path.of(System.getProperty("sealift.disks", "none"));
-    assumeMachine(
-        Files.isDirectory(disks), "needs -Dsealift.disks=DIR, from bench --debian-disks DIR");
+    Path disks = Debian.versions();
     try (LongLink link = new LongLink(work, "-d 25 -b 6250000 -c 20000000", CONGESTION)) {
       Terminal terminal = startRoles(link);
       terminal.here("image", "import", "-r", "a", "-n", "far", disks + "/older.raw");

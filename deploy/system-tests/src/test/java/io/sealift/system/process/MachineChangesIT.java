@@ -54,8 +54,12 @@ class MachineChangesIT {
 
     user.here("image", "replicate", "local", "--to", NORTH);
     awaitImage("local:1", NORTH);
+    // An overloaded machine stalls like this. It must not count as dead.
+    sites.signal(SOUTH, AGENT, "STOP");
+    until(() -> user.get("/v1/agents").findValuesAsText("alive").contains("false"));
     assertThat(user.runHere("region", "add", SOUTH, "--replace", "--force").err())
         .contains("has a running agent");
+    sites.signal(SOUTH, AGENT, "CONT");
     sites.stop(SOUTH, AGENT);
     until(() -> user.runHere("region", "add", SOUTH, "--replace").exitCode() == 0);
     assertThat(user.runHere("account", "list").out()).contains("pull in south (disabled)");
