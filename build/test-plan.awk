@@ -1,13 +1,20 @@
 # The program of build/test-plan. Its input files are the sources of all integration tests.
 BEGIN {
-  SHARDS = 8
   # As tests.forks in the pom of the system tests.
   FORKS = 3
   # For a class that has not been measured.
   USUAL_SECONDS = 60
   # A run may exceed the longest shard by this time, so that a few changed classes displace nothing.
   SPARE_SECONDS = 120
-  while ((getline < "build/test-seconds.txt") > 0) if (/^[A-Z]/) measured[$1] = $2 + 0
+  # Building and starting the containers, once in each run that needs them.
+  CONTAINER_START_SECONDS = 480
+  # Their classes together are too long for one shard, so they form groups of at most this time.
+  CONTAINER_GROUP_SECONDS = 720
+  SHARDS = 8
+  while ((getline < "build/test-seconds.txt") > 0) {
+    if (/^[A-Z]/) measured[$1] = $2 + 0
+    if (/^# Shards: /) SHARDS = $3 + 0
+  }
 }
 
 FNR == 1 {
@@ -23,7 +30,7 @@ FNR == 1 {
 /^ +@Tag\("(quick|gate)"\)/ { refuse(FILENAME ":" FNR ": in an integration test, only the class can have this tag") }
 /^@Tag\("alone"\)/ { isSerial[class] = 1 }
 # These share a cluster, whose start would cost each shard again.
-/^@OnContainers/ { isSerial[class] = 1; group[class] = "containers" }
+/^@OnContainers/ { isSerial[class] = 1; needsContainers[class] = 1; group[class] = containerGroup(class) }
 /^@OnSharedCluster/ { isSerial[class] = 1; group[class] = "shared" }
 
 function refuse(problem) {
@@ -36,11 +43,19 @@ function max(a, b) { return a > b ? a : b }
 
 function secondsOf(class) { return class in measured ? measured[class] : USUAL_SECONDS }
 
+# Returns the first group that has room for the class.
+function containerGroup(class,    i) {
+  for (i = 1; filled[i] && filled[i] + secondsOf(class) > CONTAINER_GROUP_SECONDS; i++) continue
+  filled[i] += secondsOf(class)
+  return "containers " i
+}
+
 # A class without a time is placed by its name, unless it belongs to a group, which is too large for that.
 function isBalanced(class) { return class in measured || group[class] != class }
 
 # Adds a class to a run. Serial classes run one after the other. The others share the forks.
 function add(run, class) {
+  if (class in needsContainers) start[run] = CONTAINER_START_SECONDS
   if (isSerial[class]) {
     serial[run] += secondsOf(class)
   } else {
@@ -51,7 +66,8 @@ function add(run, class) {
 
 # Returns the seconds that two runs take together. The second may be absent.
 function duration(a, b) {
-  return serial[a] + serial[b] + max(max(longest[a], longest[b]), (parallel[a] + parallel[b]) / FORKS)
+  return max(start[a], start[b]) + serial[a] + serial[b] \
+    + max(max(longest[a], longest[b]), (parallel[a] + parallel[b]) / FORKS)
 }
 
 # Longest processing time first: each group goes into the shard that then ends first.
@@ -66,6 +82,7 @@ function balanceGroups(    i, name, largest, shard, best) {
     best = 1
     for (shard = 2; shard <= SHARDS; shard++) if (duration(shard, largest) < duration(best, largest)) best = shard
     shardOf[largest] = best
+    start[best] = max(start[best], start[largest])
     serial[best] += serial[largest]
     parallel[best] += parallel[largest]
     longest[best] = max(longest[best], longest[largest])

@@ -44,6 +44,5 @@ jobs:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
           persist-credentials: false
-      - uses: ./.github/actions/java
       - run: ./sealift compose up --s3-vault && ./sealift compose status && ./sealift compose down --volumes
       - run: sudo -E env "PATH=$PATH" deploy/compose/rehearse

@@ -1,4 +1,4 @@
-# A Sealift cluster of three regions on one machine: ./sealift compose up
+# A Sealift cluster of three regions on one machine: docker compose up --detach --wait
 name: sealift
 
 x-common: &common
@@ -48,7 +48,7 @@ x-broker-environment: &broker-environment
   KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
   KAFKA_INTER_BROKER_LISTENER_NAME: BROKER
   # Every client needs a certificate of the cluster's authority. The access rules decide its rights.
-  KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: CLIENT:SSL,CONTROLLER:SSL,BROKER:SSL
+  KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: CLIENT:SSL,CONTROLLER:SSL,BROKER:SSL,HOST:SSL
   KAFKA_SSL_ENABLED_PROTOCOLS: TLSv1.3
   KAFKA_SSL_KEYSTORE_TYPE: PEM
   KAFKA_SSL_KEYSTORE_LOCATION: /etc/kafka/secrets/kafka.pem
@@ -87,6 +87,7 @@ x-broker-environment: &broker-environment
   KAFKA_GROUP_SHARE_MAX_SHARE_SESSIONS: 30000
   # Limits for floods and hostile sites: docs/reference/kafka.md#floods.
   KAFKA_LISTENER_NAME_CLIENT_MAX_CONNECTIONS: 1500
+  KAFKA_LISTENER_NAME_HOST_MAX_CONNECTIONS: 200
   KAFKA_MAX_CONNECTIONS_PER_IP: 64
   KAFKA_SOCKET_REQUEST_MAX_BYTES: 9437184
   KAFKA_QUEUED_MAX_REQUEST_BYTES: 67108864
@@ -127,10 +128,6 @@ x-coordinator: &coordinator
   <<: *common
   image: sealift/coordinator:0.1.0
   pull_policy: never
-  build:
-    context: ../..
-    dockerfile: deploy/images/Dockerfile
-    target: coordinator
   mem_limit: 448m
   cpus: 2
   stop_grace_period: 30s
@@ -164,6 +161,8 @@ x-coordinator-environment: &coordinator-environment
   SEALIFT_COORDINATOR_TLS_CERTIFICATE: /var/lib/sealift/tls/tls.pem
   SEALIFT_COORDINATOR_TLS_KEY: /var/lib/sealift/tls/tls.key
   SEALIFT_AUTHORITY_DIRECTORY: /var/lib/sealift/authority
+  # For the settings of producers.
+  SEALIFT_AUTHORITY_JOIN_KAFKA: 127.0.0.1:${SEALIFT_KAFKA_PORT_1:-9092},127.0.0.1:${SEALIFT_KAFKA_PORT_2:-9093},127.0.0.1:${SEALIFT_KAFKA_PORT_3:-9094}
   # Not published: metrics need no login.
   SEALIFT_COORDINATOR_METRICS_PORT: 9104
   SEALIFT_COORDINATOR_DATA_DIRECTORY: /var/lib/sealift/coordinator
@@ -174,10 +173,6 @@ x-agent: &agent
   <<: *common
   image: sealift/region-agent:0.1.0
   pull_policy: never
-  build:
-    context: ../..
-    dockerfile: deploy/images/Dockerfile
-    target: region-agent
   deploy: { replicas: 2 }
   mem_limit: 448m
   cpus: 2
@@ -210,6 +205,17 @@ x-agent-environment: &agent-environment
   SEALIFT_LOG_AUDIT_FILE: /var/lib/sealift/audit/
 
 services:
+  # Only builds the agents' image, as init-certificates builds the other one. Two builds of one name can collide.
+  image-of-agents:
+    image: sealift/region-agent:0.1.0
+    pull_policy: never
+    build:
+      context: ../..
+      dockerfile: deploy/images/Dockerfile
+      target: region-agent
+    network_mode: none
+    deploy: { replicas: 0 }
+
   # Creates the cluster's authority, and a certificate for each role in its own volume.
   # Existing certificates stay.
   init-certificates:
@@ -224,9 +230,9 @@ services:
       - certificates
       - --dir=/var/lib/sealift/authority
       - --regions=north,south,west
-      - --host=broker-1=kafka-1,kafka-1.quorum
-      - --host=broker-2=kafka-2,kafka-2.quorum
-      - --host=broker-3=kafka-3,kafka-3.quorum
+      - --host=broker-1=kafka-1,kafka-1.quorum,localhost,127.0.0.1
+      - --host=broker-2=kafka-2,kafka-2.quorum,localhost,127.0.0.1
+      - --host=broker-3=kafka-3,kafka-3.quorum,localhost,127.0.0.1
       - --host=coordinator=coordinator-1.edge,coordinator-2.edge,localhost,127.0.0.1
       # Use --rotate=NAME for a new certificate.
       - ${SEALIFT_CERTIFICATES:---days=365}
@@ -266,9 +272,10 @@ services:
     environment:
       <<: *broker-environment
       KAFKA_NODE_ID: 1
-      # Brokers talk to each other in a separate network.
-      KAFKA_LISTENERS: CLIENT://:9092,CONTROLLER://kafka-1.quorum:9093,BROKER://kafka-1.quorum:9094
-      KAFKA_ADVERTISED_LISTENERS: CLIENT://kafka-1:9092,BROKER://kafka-1.quorum:9094
+      # Brokers talk to each other in a separate network. HOST is for the producers on this machine.
+      KAFKA_LISTENERS: CLIENT://:9092,CONTROLLER://kafka-1.quorum:9093,BROKER://kafka-1.quorum:9094,HOST://kafka-1.producers:9095
+      KAFKA_ADVERTISED_LISTENERS: CLIENT://kafka-1:9092,BROKER://kafka-1.quorum:9094,HOST://127.0.0.1:${SEALIFT_KAFKA_PORT_1:-9092}
+    ports: ["127.0.0.1:${SEALIFT_KAFKA_PORT_1:-9092}:9095"]
     volumes:
       - kafka-1:/var/lib/kafka/data
       - tls-broker-1:/etc/kafka/secrets:ro
@@ -276,6 +283,7 @@ services:
       - ./kafka-log4j2.yaml:/mnt/shared/config/log4j2.yaml:ro
     networks:
       quorum: { aliases: [kafka-1.quorum] }
+      producers: { aliases: [kafka-1.producers] }
       region-north:
       region-south:
       region-west:
@@ -285,8 +293,9 @@ services:
     environment:
       <<: *broker-environment
       KAFKA_NODE_ID: 2
-      KAFKA_LISTENERS: CLIENT://:9092,CONTROLLER://kafka-2.quorum:9093,BROKER://kafka-2.quorum:9094
-      KAFKA_ADVERTISED_LISTENERS: CLIENT://kafka-2:9092,BROKER://kafka-2.quorum:9094
+      KAFKA_LISTENERS: CLIENT://:9092,CONTROLLER://kafka-2.quorum:9093,BROKER://kafka-2.quorum:9094,HOST://kafka-2.producers:9095
+      KAFKA_ADVERTISED_LISTENERS: CLIENT://kafka-2:9092,BROKER://kafka-2.quorum:9094,HOST://127.0.0.1:${SEALIFT_KAFKA_PORT_2:-9093}
+    ports: ["127.0.0.1:${SEALIFT_KAFKA_PORT_2:-9093}:9095"]
     volumes:
       - kafka-2:/var/lib/kafka/data
       - tls-broker-2:/etc/kafka/secrets:ro
@@ -294,6 +303,7 @@ services:
       - ./kafka-log4j2.yaml:/mnt/shared/config/log4j2.yaml:ro
     networks:
       quorum: { aliases: [kafka-2.quorum] }
+      producers: { aliases: [kafka-2.producers] }
       region-north:
       region-south:
       region-west:
@@ -303,8 +313,9 @@ services:
     environment:
       <<: *broker-environment
       KAFKA_NODE_ID: 3
-      KAFKA_LISTENERS: CLIENT://:9092,CONTROLLER://kafka-3.quorum:9093,BROKER://kafka-3.quorum:9094
-      KAFKA_ADVERTISED_LISTENERS: CLIENT://kafka-3:9092,BROKER://kafka-3.quorum:9094
+      KAFKA_LISTENERS: CLIENT://:9092,CONTROLLER://kafka-3.quorum:9093,BROKER://kafka-3.quorum:9094,HOST://kafka-3.producers:9095
+      KAFKA_ADVERTISED_LISTENERS: CLIENT://kafka-3:9092,BROKER://kafka-3.quorum:9094,HOST://127.0.0.1:${SEALIFT_KAFKA_PORT_3:-9094}
+    ports: ["127.0.0.1:${SEALIFT_KAFKA_PORT_3:-9094}:9095"]
     volumes:
       - kafka-3:/var/lib/kafka/data
       - tls-broker-3:/etc/kafka/secrets:ro
@@ -312,6 +323,7 @@ services:
       - ./kafka-log4j2.yaml:/mnt/shared/config/log4j2.yaml:ro
     networks:
       quorum: { aliases: [kafka-3.quorum] }
+      producers: { aliases: [kafka-3.producers] }
       region-north:
       region-south:
       region-west:
@@ -424,6 +436,7 @@ services:
     environment:
       SEALIFT_PROMETHEUS_URL: http://prometheus.dashboards:9090
       SEALIFT_DASHBOARDS: /etc/sealift/dashboards
+      GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/sealift/dashboards/cluster-overview.json
       GF_ANALYTICS_REPORTING_ENABLED: "false"
       GF_ANALYTICS_CHECK_FOR_UPDATES: "false"
       GF_ANALYTICS_CHECK_FOR_PLUGIN_UPDATES: "false"
@@ -446,13 +459,17 @@ services:
       retries: 6
       start_period: 300s
 
-  # The command line: ./sealift compose image list. It runs as the owner of ./files.
+  # The command line: docker compose run --rm sealift image list.
   sealift:
     <<: *common
     image: sealift/coordinator:0.1.0
     pull_policy: never
     profiles: [command-line]
-    user: ${SEALIFT_USER:-1000:1000}
+    # The script takes the login, gives up these rights, and becomes the owner of ./files.
+    entrypoint: ["bash", "/etc/sealift/start-command-line"]
+    command: [help]
+    user: "0:0"
+    cap_add: [DAC_OVERRIDE, SETGID, SETPCAP, SETUID]
     restart: "no"
     mem_limit: 512m
     cpus: 2
@@ -460,13 +477,19 @@ services:
       # With the second compiler: TLS encrypts whole disks, and only this compiler uses the processor's AES instructions.
       JVM_OPTIONS: -Xmx256m -XX:+UseSerialGC
       SEALIFT_ENDPOINT: ${SEALIFT_COORDINATOR:-https://coordinator-1.edge:8080}
-      SEALIFT_CA: /client/ca.pem
-      SEALIFT_DIR: /client
+      SEALIFT_COMMAND: ${SEALIFT_COMMAND:-docker compose run --rm sealift}
+      # Those of the caller. Without them, the command acts as the administrator.
+      SEALIFT_LOGIN:
+      SEALIFT_ACCESS_KEY_ID:
+      SEALIFT_ACCESS_KEY_SECRET:
       # The next container continues an interrupted download.
       XDG_CACHE_HOME: /files/.cache
     working_dir: /files
     volumes:
-      - ${SEALIFT_CLIENT:-./client}:/client:ro
+      - ./start-command-line:/etc/sealift/start-command-line:ro
+      # Only root can enter /root, and only user 1000 this volume. So after the script, nobody can read it.
+      - coordinator:/root/coordinator:ro
+      - tls-monitor:/root/tls:ro
       - ${SEALIFT_FILES:-./files}:/files
       # Unpacked and converted disks do not fit into memory. "run --rm" deletes this volume.
       - /tmp
@@ -485,6 +508,7 @@ networks:
   backbone: { internal: true }
   dashboards:
   edge:
+  producers:
 
 volumes:
   kafka-1:

@@ -104,13 +104,15 @@ groups:
             Two machines run the same agent
           runbook: docs/reference/alerts.md#sealiftagentcloned
       - alert: SealiftHostLate
-        expr: max(sealift_problems{code=~"HOST_LATE|HOST_SILENT|HOST_WITHDRAWN",severity="NEEDS_PERSON"}) > 0
+        expr: >-
+          max by (message) (sealift_problem_age_seconds{code=~"HOST_LATE|HOST_SILENT|HOST_WITHDRAWN",severity="NEEDS_PERSON"})
+          or on () max(sealift_problems{code=~"HOST_LATE|HOST_SILENT|HOST_WITHDRAWN",severity="NEEDS_PERSON"}) > 0
         for: 15m
         labels:
           severity: warning
         annotations:
           summary: >-
-            A host may lack the latest version of an image
+            {{ or $labels.message "A host may lack the latest version of an image" }}
           runbook: docs/reference/alerts.md#sealifthostlate
       # Compares with the last hour, so that an agent that never returns causes only one alert.
       - alert: SealiftAgentSilent
@@ -124,6 +126,18 @@ groups:
           summary: >-
             An agent of region {{ $labels.region }} has stopped reporting without deregistering
           runbook: docs/reference/alerts.md#sealiftagentsilent
+      # Prometheus forgets a stopped container, so SealiftTargetDown misses it. The median ignores a replacement.
+      - alert: SealiftAgentStopped
+        expr: >-
+          (max by (region) (sum by (region, instance) (sealift_agents)) > 0) < floor(max by (region)
+          (quantile_over_time(0.5, sealift_agents{state="alive"}[2h] offset 10m)))
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Region {{ $labels.region }} has fewer agents than usual
+          runbook: docs/reference/alerts.md#sealiftagentstopped
       - alert: SealiftAttemptStuck
         expr: max by (instance, region) (sealift_attempts_stuck) > 0
         for: 1m
@@ -225,6 +239,7 @@ groups:
         expr: >-
           histogram_quantile(0.99, sum by (region, le)
           (rate(sealift_kms_calls_seconds_bucket[5m]))) > 2
+          unless on () max(process_uptime_seconds{job="sealift-coordinator"}) < 900
         for: 10m
         labels:
           severity: warning
@@ -309,8 +324,11 @@ groups:
             Only {{ $value | humanizePercentage }} of the store of region {{
             $labels.region }} is free
           runbook: docs/reference/alerts.md#sealiftstorefull
+      # A new machine has a day for its first backup, because that needs a recovery key and a second machine.
       - alert: SealiftKeysNotBackedUp
-        expr: max by (machine) (sealift_backup_safe) == 0
+        expr: >-
+          max by (machine) (sealift_backup_safe) == 0 and on (machine)
+          (max_over_time(sealift_backup_safe[1d]) == 1 or last_over_time(sealift_backup_safe[1d] offset 1d))
         for: 2h
         labels:
           severity: warning
@@ -406,8 +424,11 @@ groups:
           summary: >-
             Only {{ $value | humanizePercentage }} of the blocks are sent by sendfile
           runbook: docs/reference/alerts.md#sealiftsendfilesharefallen
+      # Right after a start, Java has not compiled the code yet, and a few decisions make the percentile.
       - alert: SealiftDecisionsSlow
-        expr: cluster:sealift_decision_latency_seconds:p99_5m > 1
+        expr: >-
+          cluster:sealift_decision_latency_seconds:p99_5m > 1
+          unless on () max(process_uptime_seconds{job="sealift-coordinator"}) < 900
         for: 10m
         labels:
           severity: warning

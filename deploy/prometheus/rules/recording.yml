@@ -23,8 +23,8 @@ groups:
       - record: region:sealift_store_free:ratio
         expr: min by (region) (sealift_store_free_bytes / sealift_store_size_bytes)
       # Bytes sent by sendfile, divided by the bytes that other agents received. It is 1
-      # or slightly more if the source copied no other byte in memory.
+      # if the source copied no other byte in memory. Senders count earlier, so it needs a cap.
       - record: cluster:sealift_sendfile:ratio_rate5m
         expr: >-
-          sum(rate(sealift_bytes_total{path="sendfile"}[5m]))
-          / sum(rate(sealift_bytes_total{path="user-copy"}[5m]))
+          clamp_max(sum(rate(sealift_bytes_total{path="sendfile"}[5m]))
+          / sum(rate(sealift_bytes_total{path="user-copy"}[5m])), 1)

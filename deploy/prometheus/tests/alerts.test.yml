@@ -717,7 +717,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'sealift_backup_safe{machine="north",instance="c:1"}'
-        values: '0x130'
+        values: '1 0x130'
     alert_rule_test:
       - eval_time: 125m
         alertname: SealiftKeysNotBackedUp
@@ -1058,3 +1058,66 @@ tests:
     alert_rule_test:
       - eval_time: 30m
         alertname: SealiftDecisionsSlow
+  - name: SealiftAgentStopped
+    interval: 1m
+    input_series:
+      - series: 'sealift_agents{region="west",state="alive"}'
+        values: '2x20 1x20'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: SealiftAgentStopped
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              region: "west"
+            exp_annotations:
+              summary: "Region west has fewer agents than usual"
+              runbook: "docs/reference/alerts.md#sealiftagentstopped"
+  - name: SealiftAgentStopped is quiet
+    interval: 1m
+    input_series:
+      - series: 'sealift_agents{region="west",state="alive"}'
+        values: '2x20 3x3 2x20'
+    alert_rule_test:
+      - eval_time: 40m
+        alertname: SealiftAgentStopped
+  - name: A new machine has a day for its first backup
+    interval: 4m
+    input_series:
+      - series: 'sealift_backup_safe{machine="north"}'
+        values: '0x420'
+    alert_rule_test:
+      - eval_time: 5h
+        alertname: SealiftKeysNotBackedUp
+  - name: A machine never had a backup
+    interval: 4m
+    input_series:
+      - series: 'sealift_backup_safe{machine="north"}'
+        values: '0x420'
+    alert_rule_test:
+      - eval_time: 27h
+        alertname: SealiftKeysNotBackedUp
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              machine: "north"
+            exp_annotations:
+              summary: "No other machine has a current backup of north"
+              runbook: "docs/reference/alerts.md#sealiftkeysnotbackedup"
+  - name: A late host is named
+    interval: 1m
+    input_series:
+      - series: 'sealift_problems{code="HOST_LATE",severity="NEEDS_PERSON"}'
+        values: '1x30'
+      - series: 'sealift_problem_age_seconds{code="HOST_LATE",severity="NEEDS_PERSON",message="web is outdated on host pve1"}'
+        values: '60+60x30'
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: SealiftHostLate
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              message: "web is outdated on host pve1"
+            exp_annotations:
+              summary: "web is outdated on host pve1"
+              runbook: "docs/reference/alerts.md#sealifthostlate"

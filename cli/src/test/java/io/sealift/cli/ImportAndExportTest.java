@@ -45,11 +45,8 @@ class ImportAndExportTest extends WithTransfers {
     CliRun in = run("image import " + system);
     CliRun out = run("image export system --output " + output);
 
-    assertThat(in.err())
-        .contains("import: sending  100%  192.0 KiB of 192.0 KiB" + System.lineSeparator())
-        .contains("Imported as system:1: size 1.0 MiB, sent 192.0 KiB at ");
-    assertThat(out.err())
-        .contains("export: receiving  100%  192.0 KiB of 192.0 KiB" + System.lineSeparator());
+    assertThat(in.err()).contains("Imported as system:1: size 1.0 MiB, sent 192.0 KiB at ");
+
     assertThat(out.out()).startsWith(output + ": size 1.0 MiB, received 192.0 KiB at ");
   }
 

@@ -73,6 +73,7 @@ public final class AccountApi {
   /**
    * @param scope absent if the key has all rights of its account
    * @param lastUsedAt up to an hour before the last use; absent if it was never used
+   * @param kafka true if the key has a certificate for Kafka
    */
   public record AccessKeyJson(
       String accessKeyId,
@@ -80,7 +81,8 @@ public final class AccountApi {
       Optional<AccessScopeJson> scope,
       Optional<Instant> expiresAt,
       Optional<String> description,
-      Optional<Instant> lastUsedAt) {}
+      Optional<Instant> lastUsedAt,
+      Optional<Boolean> kafka) {}
 
   /**
    * @param allow by default, the key has all rights of its account
@@ -88,13 +90,16 @@ public final class AccountApi {
    * @param images limits allow to these names, as {@code web} or {@code ACCOUNT/web}
    * @param expiresInSeconds by default, the key does not expire
    * @param description up to 64 characters, such as the name of the key's host
+   * @param kafka true for a Kafka producer: the key gets a certificate, and the account a topic
+   *     with its events. Excludes allow
    */
   public record AccessKeyRequest(
       Optional<KeyPermission> allow,
       Optional<List<RegionId>> regions,
       Optional<List<String>> images,
       Optional<Integer> expiresInSeconds,
-      Optional<String> description) {}
+      Optional<String> description,
+      Optional<Boolean> kafka) {}
 
   /**
    * @param successor the key that replaces this one and inherits its holds. Without one, the key
@@ -124,12 +129,39 @@ public final class AccountApi {
    * @param accessKeySecret returned only in this response
    * @param login the address, the cluster's certificate and this key as one secret, for
    *     SEALIFT_LOGIN; absent without the setting authority.join-url
+   * @param kafka only for a Kafka producer
    */
   public record NewAccessKey(
-      String accountId, String accessKeyId, String accessKeySecret, Optional<String> login) {
+      String accountId,
+      String accessKeyId,
+      String accessKeySecret,
+      Optional<String> login,
+      Optional<KafkaCredentials> kafka) {
     @Override
     public String toString() {
       return "NewAccessKey[" + accessKeyId + "]";
+    }
+  }
+
+  /**
+   * All that a producer needs to connect to Kafka. It works while its access key does.
+   *
+   * @param eventTopics the topics that it may read; the first one has the account's events
+   * @param groupPrefix the names of its consumer groups must start with this
+   * @param authorities the certificates to trust, in PEM
+   * @param certificate in PEM
+   * @param privateKey in PEM and PKCS#8; returned only in this response
+   */
+  public record KafkaCredentials(
+      String bootstrapServers,
+      List<String> eventTopics,
+      String groupPrefix,
+      String authorities,
+      String certificate,
+      String privateKey) {
+    @Override
+    public String toString() {
+      return "KafkaCredentials[" + bootstrapServers + "]";
     }
   }
 

@@ -42,9 +42,34 @@ final class AccessRules {
     AccessRules access = new AccessRules();
     users.forEach(access::agent);
     access.coordinator(regions);
-    access.producer();
+    access.producer(Principals.PRODUCER, Topics.USER_GROUPS, Topics.JOB_EVENTS);
     access.monitor();
     return Set.copyOf(access.rules);
+  }
+
+  /** Returns the rules of these producers, and those with which coordinators answer them. */
+  static Set<AclBinding> of(Producers producers) {
+    AccessRules access = new AccessRules();
+    producers
+        .users()
+        .forEach(
+            (user, account) ->
+                access.producer(
+                    user,
+                    Topics.accountGroups(account),
+                    Topics.jobEvents(account),
+                    Topics.UNAUTHENTICATED));
+    producers
+        .topics()
+        .forEach(topic -> access.topics(Principals.COORDINATOR, AclOperation.WRITE, topic));
+    return Set.copyOf(access.rules);
+  }
+
+  /** Whether coordinators need this rule while some account has a producer. */
+  static boolean answersProducers(AclBinding rule) {
+    String topic = rule.pattern().name();
+    return rule.entry().principal().equals(user(Principals.COORDINATOR))
+        && (topic.equals(Topics.UNAUTHENTICATED) || topic.startsWith(Topics.JOB_EVENTS + "."));
   }
 
   /** Returns the topics that a role uses by name, and whether it reads or writes them. */
@@ -121,12 +146,12 @@ final class AccessRules {
         .forEach(topic -> topics(coordinator, AclOperation.DESCRIBE_CONFIGS, topic.name()));
   }
 
-  private void producer() {
-    topics(Principals.PRODUCER, AclOperation.WRITE, Topics.COPY_REQUESTS);
-    topics(Principals.PRODUCER, AclOperation.READ, Topics.JOB_EVENTS);
+  private void producer(String producer, String groups, String... events) {
+    topics(producer, AclOperation.WRITE, Topics.COPY_REQUESTS);
+    topics(producer, AclOperation.READ, events);
     allow(
-        Principals.PRODUCER,
-        new ResourcePattern(ResourceType.GROUP, Topics.USER_GROUPS, PatternType.PREFIXED),
+        producer,
+        new ResourcePattern(ResourceType.GROUP, groups, PatternType.PREFIXED),
         AclOperation.READ);
   }
 

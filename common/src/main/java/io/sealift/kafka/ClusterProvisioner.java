@@ -71,8 +71,31 @@ public record ClusterProvisioner(KafkaSettings kafka) {
             admin, topics, regions, agents, ShareGroupLimits.problems(admin, regions.size()));
       }
     } catch (KafkaException | TopicMismatchException e) {
-      throw new IOException("cannot prepare Kafka: " + e.getMessage(), e);
+      throw notPrepared(e);
     }
+  }
+
+  /** The same for the producers of accounts. Takes no access away: {@link #revoke} does that. */
+  public void provision(Producers producers, short replicationFactor)
+      throws IOException, InterruptedException {
+    if (producers.accounts().isEmpty()) {
+      return;
+    }
+    List<TopicDescription> topics =
+        producers.topics().stream()
+            .map(name -> TopicDescription.ofProducers(name, replicationFactor))
+            .toList();
+    try (Admin admin = Admin.create(kafka.admin())) {
+      TopicProvisioner.createMissing(admin, topics, replicationFactor);
+      WriteQuotas.provision(admin, producers.users().keySet(), List.of());
+      createRules(admin, AccessRules.of(producers), present(admin));
+    } catch (KafkaException | TopicMismatchException e) {
+      throw notPrepared(e);
+    }
+  }
+
+  static IOException notPrepared(RuntimeException cause) {
+    return new IOException("cannot prepare Kafka: " + cause.getMessage(), cause);
   }
 
   /**
@@ -111,6 +134,9 @@ public record ClusterProvisioner(KafkaSettings kafka) {
    */
   public List<String> revoke(Predicate<String> isRevoked) throws IOException, InterruptedException {
     List<AclBinding> rules = deleteRules(rule -> isRevoked.test(userOf(rule)));
+    if (rules.isEmpty()) {
+      return List.of();
+    }
     try (Admin admin = Admin.create(kafka.admin())) {
       WriteQuotas.remove(admin, rules.stream().map(ClusterProvisioner::userOf).distinct().toList());
       return words(rules);
@@ -223,9 +249,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
       throws InterruptedException, IOException {
     Set<AclBinding> wanted = AccessRules.of(regions, agents);
     Collection<AclBinding> present = present(admin);
-    List<AclBinding> missing = wanted.stream().filter(rule -> !present.contains(rule)).toList();
-    AdminAnswers.value(admin.createAcls(missing).all());
-    awaitBrokers(RULES_CHANGED, () -> present(admin).containsAll(missing));
+    List<AclBinding> missing = createRules(admin, wanted, present);
     Set<String> users = new HashSet<>();
     wanted.forEach(rule -> users.add(rule.entry().principal()));
     List<AclBinding> others = new ArrayList<>(present);
@@ -241,10 +265,21 @@ public record ClusterProvisioner(KafkaSettings kafka) {
         rule ->
             wanted.contains(rule)
                 || ofAll.contains(rule)
+                || AccessRules.answersProducers(rule)
                 || !users.contains(rule.entry().principal()));
     List<String> made = new ArrayList<>(words(missing));
-    made.addAll(WriteQuotas.provision(admin, agents.values()));
+    made.addAll(WriteQuotas.provision(admin, List.of(Principals.PRODUCER), agents.values()));
     return new Outcome(topics, made, words(others), warnings);
+  }
+
+  /** Returns the rules that were missing. */
+  private static List<AclBinding> createRules(
+      Admin admin, Set<AclBinding> wanted, Collection<AclBinding> present)
+      throws InterruptedException, IOException {
+    List<AclBinding> missing = wanted.stream().filter(rule -> !present.contains(rule)).toList();
+    AdminAnswers.value(admin.createAcls(missing).all());
+    awaitBrokers(RULES_CHANGED, () -> present(admin).containsAll(missing));
+    return missing;
   }
 
   private static Collection<AclBinding> present(Admin admin)

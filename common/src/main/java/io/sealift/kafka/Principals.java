@@ -15,7 +15,7 @@ public final class Principals {
 
   public static final String COORDINATOR = "coordinator";
 
-  /** Users that send requests through Kafka and follow their jobs there. */
+  /** The shared user that sends requests through Kafka, and reads the events of all accounts. */
   public static final String PRODUCER = "producer";
 
   public static final String MONITOR = "monitor";
@@ -52,6 +52,16 @@ public final class Principals {
   /** Whether the name is that of the region's agents, in any generation. */
   public static boolean isAgent(String principal, RegionId region) {
     return principal.matches(agent(region) + "(\\.\\d+)?");
+  }
+
+  /** The producer with this access key. It reads only the events of the key's account. */
+  public static String producer(String accessKeyId) {
+    return PRODUCER + "-" + accessKeyId;
+  }
+
+  /** Whether {@link #producer} has made this name. Other users of a shared Kafka are not ours. */
+  static boolean isOfAccessKey(String principal) {
+    return principal.matches(producer("ak-[a-z0-9]{20}"));
   }
 
   /** One broker. All brokers are in {@code super.users}. */

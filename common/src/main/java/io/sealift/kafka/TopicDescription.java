@@ -65,6 +65,14 @@ record TopicDescription(String name, Map<String, String> config) {
         .toList();
   }
 
+  /** A topic for producers. It is small, because each account can fill one. */
+  static TopicDescription ofProducers(String name, short replicationFactor) {
+    return timed(kept(name, MONTH))
+        .with(TopicConfig.SEGMENT_BYTES_CONFIG, SMALL_SEGMENT)
+        .with(TopicConfig.RETENTION_BYTES_CONFIG, 256 << 20)
+        .durable(replicationFactor);
+  }
+
   private static TopicDescription kept(String name, Duration retention) {
     return new TopicDescription(name, Map.of())
         .with(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE)

@@ -49,15 +49,14 @@ public final class TopicProvisioner {
    *
    * @return the names of the created topics
    * @throws TopicMismatchException if an existing topic is not as required
-   * @throws KafkaException if Kafka refuses or does not answer
+   * @throws KafkaException if Kafka is too old, refuses or does not answer
    */
   public List<String> provision(Collection<RegionId> regions, short replicationFactor)
       throws InterruptedException {
     List<TopicDescription> topics = TopicDescription.all(regions, replicationFactor);
     try (Admin admin = Admin.create(clientProperties)) {
-      Set<String> present = new HashSet<>(AdminAnswers.value(admin.listTopics().names()));
-      List<TopicDescription> missing =
-          topics.stream().filter(topic -> !present.contains(topic.name())).toList();
+      KafkaVersion.require(admin);
+      List<TopicDescription> missing = missing(admin, topics);
       Set<String> created = create(admin, missing, replicationFactor);
       verify(admin, topics);
       setStartOffsets(
@@ -66,6 +65,20 @@ public final class TopicProvisioner {
       ShareGroupLimits.log(admin, regions.size());
       return missing.stream().map(TopicDescription::name).toList();
     }
+  }
+
+  /** Creates those of the topics that are missing, and returns when a broker knows them. */
+  static void createMissing(Admin admin, List<TopicDescription> topics, short replicationFactor)
+      throws InterruptedException {
+    List<TopicDescription> missing = missing(admin, topics);
+    create(admin, missing, replicationFactor);
+    verify(admin, missing);
+  }
+
+  private static List<TopicDescription> missing(Admin admin, List<TopicDescription> topics)
+      throws InterruptedException {
+    Set<String> present = AdminAnswers.value(admin.listTopics().names());
+    return topics.stream().filter(topic -> !present.contains(topic.name())).toList();
   }
 
   /** Returns the topics that this process has created. */

@@ -1,5 +1,6 @@
 package io.sealift.kafka;
 
+import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import java.util.stream.Stream;
 
@@ -36,7 +37,13 @@ public final class Topics {
   /** Jobs and operations that ended long ago; one partition. */
   public static final String ARCHIVE = "sealift.archive";
 
-  /** Events for users, as CloudEvents. */
+  /**
+   * The refusals of records without a valid signature. Nobody knows their account, so all producers
+   * read them.
+   */
+  public static final String UNAUTHENTICATED = "sealift.unauthenticated";
+
+  /** The events of all accounts, as CloudEvents. */
   public static final String JOB_EVENTS = "sealift.job-events";
 
   /**
@@ -52,6 +59,16 @@ public final class Topics {
   public static final String USER_GROUPS = "sealift.users.";
 
   private Topics() {}
+
+  /** The events of one account. It exists once the account has a producer. */
+  public static String jobEvents(AccountId account) {
+    return JOB_EVENTS + "." + account;
+  }
+
+  /** The prefix of an account's consumer groups. An account's id has no dot, so none overlap. */
+  public static String accountGroups(AccountId account) {
+    return "sealift.accounts." + account + ".";
+  }
 
   public static String copyTasks(RegionId region) {
     return "sealift.copy-tasks." + region;

@@ -31,11 +31,13 @@ final class WriteQuotas {
    *
    * @return the new limits, in words
    */
-  static List<String> provision(Admin admin, Collection<String> agents)
+  static List<String> provision(
+      Admin admin, Collection<String> producers, Collection<String> agents)
       throws InterruptedException {
     Map<ClientQuotaEntity, Map<String, Double>> present =
         AdminAnswers.value(admin.describeClientQuotas(ClientQuotaFilter.all()).entities());
-    Map<String, Double> limits = new TreeMap<>(Map.of(Principals.PRODUCER, PRODUCER));
+    Map<String, Double> limits = new TreeMap<>();
+    producers.forEach(producer -> limits.put(producer, PRODUCER));
     agents.forEach(agent -> limits.put(agent, AGENTS));
     limits
         .keySet()

@@ -1,6 +1,7 @@
 package io.sealift.protocol;
 
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -27,6 +28,12 @@ public record JobEventMessage(
   /** The type of the event about a damaged snapshot. */
   public static final String DAMAGE = "io.sealift.snapshot.damaged";
 
+  /** The type of the events with the bytes of a running target. */
+  public static final String PROGRESS = "io.sealift.target.progress";
+
+  /** The type of the answer to a request that has changed nothing. */
+  public static final String REFUSAL = "io.sealift.job.refused";
+
   public JobEventMessage {
     data = Map.copyOf(data);
   }
@@ -36,5 +43,12 @@ public record JobEventMessage(
       String id, String type, String subject, Instant time, Map<String, Object> data) {
     return new JobEventMessage(
         "1.0", id, "/sealift/coordinator", type, subject, time, "application/json", data);
+  }
+
+  /** Returns the same event with additional data. */
+  public JobEventMessage with(Map<String, Object> more) {
+    Map<String, Object> all = new HashMap<>(data);
+    all.putAll(more);
+    return of(id, type, subject, time, all);
   }
 }

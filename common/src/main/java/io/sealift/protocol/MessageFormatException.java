@@ -4,7 +4,7 @@ import io.sealift.release.NewerReleaseException;
 import java.util.Optional;
 
 /** A message that is malformed, out of range, or of an unknown type or version. */
-public final class MessageFormatException extends Exception {
+public class MessageFormatException extends Exception {
   /** Takes a one-line reason, which must not quote the whole message. */
   public MessageFormatException(String reason) {
     super(reason);

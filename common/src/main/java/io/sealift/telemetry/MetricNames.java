@@ -186,20 +186,6 @@ public final class MetricNames {
 
   @Metric(
       kind = GAUGE,
-      tags = "region",
-      meaning =
-          "Names of which the region lacks a version that their replication rule wants there.")
-  public static final String REPLICATION_BEHIND = "sealift.replication.behind";
-
-  @Metric(
-      kind = GAUGE,
-      unit = "seconds",
-      tags = "region",
-      meaning = "Age of the oldest version that a rule wants in the region, and that it lacks.")
-  public static final String REPLICATION_LAG = "sealift.replication.lag";
-
-  @Metric(
-      kind = GAUGE,
       unit = "seconds",
       tags = "account",
       meaning =

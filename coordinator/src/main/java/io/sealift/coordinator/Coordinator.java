@@ -3,6 +3,8 @@ package io.sealift.coordinator;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.audit.AuditReader;
 import io.sealift.audit.AuditTrail;
+import io.sealift.coordinator.access.ManagedKafkaAccess;
+import io.sealift.coordinator.access.RemovedRegions;
 import io.sealift.coordinator.account.AccessKeyMint;
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.account.CoordinatorFiles;
@@ -31,6 +33,7 @@ import io.sealift.coordinator.engine.KafkaCommandSender;
 import io.sealift.coordinator.engine.RoomForCommands;
 import io.sealift.coordinator.engine.TaskLag;
 import io.sealift.coordinator.engine.TicketKeyAnnouncer;
+import io.sealift.coordinator.engine.UserEvents;
 import io.sealift.coordinator.problem.CoordinatorHealth;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
@@ -38,8 +41,6 @@ import io.sealift.coordinator.progress.ProgressFeed;
 import io.sealift.coordinator.query.Archive;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.query.OperationWatch;
-import io.sealift.coordinator.region.KafkaRegionTopics;
-import io.sealift.coordinator.region.RemovedRegions;
 import io.sealift.coordinator.request.KafkaNonceLog;
 import io.sealift.coordinator.site.KafkaViews;
 import io.sealift.coordinator.state.Account;
@@ -108,7 +109,7 @@ public final class Coordinator implements AutoCloseable {
   private final Telemetry telemetry;
   private final CoordinatorAudit audits;
   private final Policy policy;
-  private final KafkaRegionTopics regionTopics;
+  private final ManagedKafkaAccess kafkaAccess;
   private final ClusterCertificates certificates;
   private final ClusterBackups backups;
   private final CountDownLatch accounts = new CountDownLatch(1);
@@ -138,9 +139,9 @@ public final class Coordinator implements AutoCloseable {
             settings.catalog(),
             removals.before(settings.regions()));
     String servers = settings.kafka().bootstrapServers();
-    this.regionTopics =
+    this.kafkaAccess =
         opened(
-            new KafkaRegionTopics(
+            new ManagedKafkaAccess(
                 settings.kafka(),
                 settings.authority().flatMap(own -> own.kafkaAdmin(servers)),
                 (short) settings.replicationFactor(),
@@ -159,7 +160,7 @@ public final class Coordinator implements AutoCloseable {
     KafkaHealth health = new KafkaHealth(telemetry.registry());
     certificates.watchKafka(kafka, telemetry.registry());
     new KafkaWait(kafka, waits).untilReachable();
-    regionTopics.prepare(List.of());
+    kafkaAccess.prepare(List.of());
     KafkaCommandSender sender = opened(new KafkaCommandSender(kafka, ids));
     TicketSigner tickets = new TicketSigner(coordinatorId);
     JournalFollower followed = new JournalFollower(view, entity -> seen(entity, sender));
@@ -169,7 +170,7 @@ public final class Coordinator implements AutoCloseable {
     checks.run();
     isCaughtUp = true;
     Supplier<Set<RegionId>> regions = () -> followed.regionsWith(policy.knownRegions());
-    regionTopics.prepare(regions.get());
+    kafkaAccess.prepare(regions.get());
     // The engine and the API sign tickets, so agents need the ticket key before they start.
     Duration interval = TicketKeyAnnouncer.INTERVAL;
     var announcer = opened(TicketKeyAnnouncer.start(kafka, tickets, view, health, clock, interval));
@@ -207,7 +208,7 @@ public final class Coordinator implements AutoCloseable {
                 .or(engine::failure)
                 .or(engine::standstill);
     checks.awaitAccounts(accounts, engine, regions.get());
-    regionTopics.start();
+    kafkaAccess.start();
     certificates.start(announcer::publish);
     views.start(policy.catalog(), sealer, agents, clock);
     opened(backups).start(views.forBackups(agents, clock));
@@ -307,12 +308,13 @@ public final class Coordinator implements AutoCloseable {
 
   private JobEngine startEngine(
       KafkaSettings kafka, TicketSigner tickets, KafkaHealth health, JournalFollower followed) {
+    UserEvents events = new UserEvents(progress::of, ids, kafkaAccess.servesProducers());
     return JobEngine.start(
         kafka,
         new JobEngine.Member(coordinatorId, CoordinatorSettings.SESSION_TIMEOUT),
         () -> new JobDecider(policy, ids, sealer.signer().verifier()),
         new RecordAuthenticator(sealer, Topics.COPY_REQUESTS, lastUses),
-        new EffectMessages(tickets, sealer.signer(), administrator),
+        new EffectMessages(events, tickets, sealer.signer(), administrator),
         new JobEngine.EngineEnvironment(
             clock, telemetry.registry(), followed, mark, health, audits));
   }
@@ -349,7 +351,7 @@ public final class Coordinator implements AutoCloseable {
             audits,
             AuditReader.of(settings.audit()),
             health,
-            regionTopics,
+            kafkaAccess,
             certificates,
             backups,
             ids,

@@ -34,7 +34,8 @@ final class Examples {
               List.of(
                   "account key-create images --allow pull --image web --region south",
                   "account key-create images --allow push --image web --region north",
-                  "account key-create images --allow seed --image web --region shop-1")),
+                  "account key-create images --allow seed --image web --region shop-1",
+                  "account key-create images --kafka producer")),
           Map.entry(
               "account quota",
               List.of(

@@ -11,13 +11,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Prints progress as plain lines, for logs: at each change of state, regularly during a transfer,
- * and at its end. The longer a transfer takes, the longer are the pauses between lines.
+ * Prints progress as plain lines, for logs. A task that ends within ten seconds prints none,
+ * because its command prints the result. A longer one prints a line each time its age has doubled,
+ * at each change of state, and at its end.
  */
 public final class ProgressLines implements ProgressDisplay {
-  private static final long LINES_PER_DOUBLING = 4;
-  private static final Duration SHORTEST = Duration.ofSeconds(1);
-  private static final Duration LONGEST = Duration.ofSeconds(15);
+  private static final Duration SHORTEST = Duration.ofSeconds(10);
+
+  /** Some CI systems end a job after ten minutes without output. */
+  private static final Duration LONGEST = Duration.ofMinutes(5);
 
   private final Map<String, Shown> shown = new LinkedHashMap<>();
   private final PrintWriter out;
@@ -38,19 +40,17 @@ public final class ProgressLines implements ProgressDisplay {
     Instant now = clock.instant();
     Shown last = shown.get(work);
     boolean complete = bytesDone == bytesTotal;
-    if (last == null || !last.state.equals(state)) {
+    if (last == null) {
       shown.put(work, new Shown(state, now, now, bytesDone, complete));
-      print(work, state, bytesDone, bytesTotal, "");
       return;
     }
-    boolean moved = bytesDone > last.bytesDone && !now.isBefore(last.nextLine());
-    if (complete ? last.complete : !moved) {
+    if (!last.isOutdatedBy(state, bytesDone, complete, now)) {
       return;
     }
     shown.put(work, new Shown(state, last.since, now, bytesDone, complete));
     String rate = "";
     // The command prints the rate of the whole transfer at its end.
-    if (!complete) {
+    if (!complete && bytesDone > last.bytesDone) {
       long bytesPerSecond = perSecond(bytesDone - last.bytesDone, Duration.between(last.at, now));
       rate =
           bytesTotal == 0
@@ -82,14 +82,15 @@ public final class ProgressLines implements ProgressDisplay {
     out.flush();
   }
 
-  /** The last line of a task, and the start of its state. */
+  /** The last line of a task, or else its first report; and the start of the task. */
   private record Shown(String state, Instant since, Instant at, long bytesDone, boolean complete) {
-    Instant nextLine() {
-      Duration pause = Duration.between(since, at).dividedBy(LINES_PER_DOUBLING);
-      return at.plus(
-          pause.compareTo(SHORTEST) < 0
-              ? SHORTEST
-              : pause.compareTo(LONGEST) > 0 ? LONGEST : pause);
+    boolean isOutdatedBy(String newState, long newBytes, boolean isComplete, Instant now) {
+      Duration age = Duration.between(since, at);
+      if (age.isZero()) {
+        return !now.isBefore(since.plus(SHORTEST)) && !(isComplete && newBytes > 0);
+      }
+      Instant next = at.plus(age.compareTo(LONGEST) > 0 ? LONGEST : age);
+      return !newState.equals(state) || (isComplete ? !complete : !now.isBefore(next));
     }
   }
 }

@@ -1,15 +1,20 @@
 package io.sealift.coordinator.account;
 
+import io.sealift.api.JobApi;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Credentials.Credential;
 import io.sealift.coordinator.engine.RequestAuthenticator;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.model.AccountId;
+import io.sealift.model.CopyJobId;
+import io.sealift.protocol.CancelRequest;
 import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.RequestOutline;
 import io.sealift.signature.RecordSignature;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Checks the signatures of records on {@code sealift.copy-requests}. A record may wait up to a day
@@ -50,7 +55,25 @@ public final class RecordAuthenticator implements RequestAuthenticator {
     Identity identity = credential.identity().get();
     lastUses.used(identity, now);
     try {
-      Permissions.requireAction(identity, "kafka:" + topic, now);
+      requireRights(
+          state, identity, RequestOutline.cancelIn(value).map(CancelRequest::cancel), now);
+      requireInTime(date, now);
+    } catch (MessageFormatException e) {
+      throw new Denied(identity.account(), e);
+    }
+    return identity.account();
+  }
+
+  /** A cancel has the rights of its REST endpoint. */
+  private void requireRights(
+      ClusterState state, Identity identity, Optional<CopyJobId> cancelledJob, Instant now)
+      throws MessageFormatException {
+    try {
+      String action = cancelledJob.isPresent() ? JobApi.CANCEL_JOB.toString() : "kafka:" + topic;
+      Permissions.requireAction(identity, action, now);
+      if (cancelledJob.isPresent() && identity.scope().isPresent()) {
+        Permissions.requireObjects(state, identity, Map.of("jobId", cancelledJob.get().value()));
+      }
     } catch (RefusedException e) {
       throw new MessageFormatException(e.refusal().message());
     }
@@ -58,8 +81,6 @@ public final class RecordAuthenticator implements RequestAuthenticator {
       throw new MessageFormatException(
           RecordSignature.ACCESS_KEY_ID + ": the account is read-only");
     }
-    requireInTime(date, now);
-    return identity.account();
   }
 
   private static String required(Map<String, String> headers, String name)

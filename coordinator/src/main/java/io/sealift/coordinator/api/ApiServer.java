@@ -215,14 +215,14 @@ public final class ApiServer implements AutoCloseable {
             commands,
             services.accessKeys(),
             services.authenticator().lastUses(),
-            services.certificates().authority(),
-            services.clock())
+            services.certificates(),
+            services.kafkaAccess())
         .addTo(routes);
     new ResourceGroupsResource(services.ids()).addTo(routes);
     new WebhooksResource(services.webhooks()).addTo(routes);
     new AuditResource(services.auditLog()).addTo(routes);
     new RegionsResource(regions, services.maxTargets(), problems, signingKeys).addTo(routes);
-    new RegionChangesResource(services.regionTopics()).addTo(routes);
+    new RegionChangesResource(services.kafkaAccess()).addTo(routes);
     new JoinResource(
             services.certificates(),
             regions,

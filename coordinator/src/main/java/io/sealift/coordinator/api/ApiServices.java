@@ -1,6 +1,7 @@
 package io.sealift.coordinator.api;
 
 import io.sealift.audit.AuditReader;
+import io.sealift.coordinator.access.KafkaAccess;
 import io.sealift.coordinator.account.AccessKeyMint;
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.api.rest.DryRun;
@@ -17,7 +18,6 @@ import io.sealift.coordinator.query.Archive;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.query.OperationWatch;
 import io.sealift.coordinator.query.RegionReader;
-import io.sealift.coordinator.region.RegionTopics;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.model.IdSource;
 import io.sealift.telemetry.Telemetry;
@@ -48,7 +48,7 @@ public record ApiServices(
     CoordinatorAudit audits,
     Optional<AuditReader> auditLog,
     CoordinatorHealth health,
-    RegionTopics regionTopics,
+    KafkaAccess kafkaAccess,
     ClusterCertificates certificates,
     ClusterBackups backups,
     IdSource ids,

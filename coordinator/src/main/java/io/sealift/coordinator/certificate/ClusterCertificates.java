@@ -1,6 +1,7 @@
 package io.sealift.coordinator.certificate;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.api.AccountApi.KafkaCredentials;
 import io.sealift.api.CertificateJson;
 import io.sealift.api.RefusedException;
 import io.sealift.authority.CertificateAuthority;
@@ -9,7 +10,10 @@ import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.state.Region;
 import io.sealift.kafka.BrokerCertificates;
 import io.sealift.kafka.KafkaSettings;
+import io.sealift.kafka.Principals;
 import io.sealift.kafka.SiteBudget;
+import io.sealift.kafka.Topics;
+import io.sealift.model.AccountId;
 import io.sealift.model.AgentName;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.AgentMessage;
@@ -22,6 +26,7 @@ import io.sealift.tls.OwnCertificate;
 import io.sealift.tls.Pem;
 import io.sealift.tls.TlsCertificate;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,6 +50,9 @@ public final class ClusterCertificates implements AutoCloseable {
   private static final Duration LONGEST_CHECK = Duration.ofMinutes(1);
   private static final int CHECKS_PER_LIFETIME = 30;
   private static final int RENEWAL_BYTES = 1 << 10;
+
+  /** Nothing could renew a producer's certificate. Its access key decides how long it works. */
+  private static final Duration PRODUCER_LIFETIME = Duration.ofDays(36_500);
 
   /** Sends a message to all agents. */
   @FunctionalInterface
@@ -89,6 +97,27 @@ public final class ClusterCertificates implements AutoCloseable {
 
   public String kafka() {
     return kafka;
+  }
+
+  /** Creates the certificate of a producer. Refuses like {@link #requireAuthority}. */
+  public KafkaCredentials forProducer(AccountId account, String accessKeyId) {
+    Instant now = clock.instant();
+    CertificateDirectory directory = requireAuthority().at(now);
+    try {
+      TlsCertificate issued =
+          directory
+              .authority()
+              .issue(Principals.producer(accessKeyId), List.of(), now, PRODUCER_LIFETIME);
+      return new KafkaCredentials(
+          kafka,
+          List.of(Topics.jobEvents(account), Topics.UNAUTHENTICATED),
+          Topics.accountGroups(account),
+          Pem.of(directory.authorities()),
+          Pem.of(issued.chain()),
+          Pem.of(issued.key()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /**

@@ -20,7 +20,8 @@ public sealed interface AccountCommand extends Command {
       NewKey key,
       Optional<AccessScope> scope,
       Optional<Instant> expiresAt,
-      Optional<String> description)
+      Optional<String> description,
+      Optional<Boolean> kafka)
       implements AccountCommand {}
 
   /** Records when access keys were last used, by their ids. A coordinator sends it by itself. */

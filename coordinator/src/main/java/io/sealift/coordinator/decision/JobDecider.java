@@ -2,8 +2,6 @@ package io.sealift.coordinator.decision;
 
 import io.sealift.api.Reason;
 import io.sealift.api.Refusal;
-import io.sealift.api.RefusedException;
-import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.decision.batch.AgentRoster;
@@ -26,11 +24,8 @@ import io.sealift.coordinator.decision.scrub.Scrubs;
 import io.sealift.coordinator.decision.scrub.SnapshotChecks;
 import io.sealift.coordinator.decision.version.NameVisits;
 import io.sealift.coordinator.decision.version.Replicator;
-import io.sealift.coordinator.rules.FieldRules;
-import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
-import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NameRecord;
@@ -39,10 +34,10 @@ import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentName;
-import io.sealift.model.CopyJobId;
 import io.sealift.model.IdSource;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.AgentMessage;
+import io.sealift.protocol.CancelRequest;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.JournalPosition;
 import io.sealift.protocol.ReportMessage;
@@ -125,18 +120,6 @@ public final class JobDecider {
     new JobEvents(ids, now).keyRings(changes, before);
   }
 
-  /** The result of a copy request from Kafka. */
-  public sealed interface RequestVerdict {
-    /**
-     * The request has this job: a new one, or the one that an earlier request with its token
-     * created.
-     */
-    record Accepted(CopyJob job) implements RequestVerdict {}
-
-    /** The request was refused, with the reason. */
-    record Refused(Refusal refusal) implements RequestVerdict {}
-  }
-
   /**
    * Decides a copy request from Kafka. The caller has verified the account's signature. An event
    * carries the answer.
@@ -147,33 +130,17 @@ public final class JobDecider {
       CopyRequest request,
       RefusedRequest.Sent sent,
       Instant now) {
-    Changes.Mark mark = changes.mark();
-    try {
-      CommandDecider decider = new CommandDecider(context(changes, now));
-      boolean before = changes.state().find(requestKey(account, request)).isPresent();
-      CopyJobId id = decider.copy(account, new Command.SubmitCopy(request));
-      CopyJob job = changes.state().job(id).orElseThrow();
-      if (before) {
-        // A repeated request is answered again.
-        changes.tell(new JobEvents(ids, now).accepted(job, job.digest(changes.state())));
-      }
-      return new RequestVerdict.Accepted(job);
-    } catch (RefusedException e) {
-      changes.undo(mark);
-      refuse(
-          changes,
-          new RefusedRequest(
-              sent,
-              Optional.of(account),
-              RefusedRequest.token(request.requestToken()),
-              e.refusal()),
-          now);
-      return new RequestVerdict.Refused(e.refusal());
-    }
+    return new RequestDecider(context(changes, now), account, sent).copy(request);
   }
 
-  private static String requestKey(AccountId account, CopyRequest request) {
-    return AcceptedRequest.key(account, FieldRules.token(request.requestToken()));
+  /** The same for a cancel. The caller has also checked the scope of the access key. */
+  public RequestVerdict cancel(
+      Changes changes,
+      AccountId account,
+      CancelRequest request,
+      RefusedRequest.Sent sent,
+      Instant now) {
+    return new RequestDecider(context(changes, now), account, sent).cancel(request);
   }
 
   public void refuse(Changes changes, RefusedRequest request, Instant now) {

@@ -5,14 +5,17 @@ import io.sealift.api.Refusal;
 import io.sealift.coordinator.audit.CoordinatorAudit;
 import io.sealift.coordinator.audit.RequestAudit;
 import io.sealift.coordinator.decision.JobDecider;
-import io.sealift.coordinator.decision.JobDecider.RequestVerdict;
+import io.sealift.coordinator.decision.RequestVerdict;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.RefusedRequest;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.model.AccountId;
+import io.sealift.model.RequestToken;
+import io.sealift.protocol.CancelRequest;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.RequestOutline;
 import io.sealift.signature.RecordSignature;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -28,13 +31,11 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads users' copy requests from Kafka. Anyone with a producer's certificate can write to the
- * topic, so only requests with the signature of an account are decided. Every request is answered
- * with an event and recorded in the audit log. Confined to the engine's thread.
+ * Reads users' copy requests and cancels from Kafka. Anyone with a producer's certificate can write
+ * to the topic, so only requests with the signature of an account are decided. Every request is
+ * answered with an event and recorded in the audit log. Confined to the engine's thread.
  */
 final class CopyRequests {
-  /** Same limit as in the API. */
-  private static final int MAX_BYTES = 64 << 10;
 
   private final JsonMessageCodec<CopyRequest> codec = JsonMessageCodec.of(CopyRequest.class);
   private final JobDecider decider;
@@ -65,12 +66,22 @@ final class CopyRequests {
       AccountId signer = authenticator.authenticate(changes.state(), headers, value, now);
       account = Optional.of(signer);
       audit.by(signer.value(), role(changes.state(), signer));
-      CopyRequest request = codec.decode(value);
-      audit.answers(request);
-      record(audit, decider.request(changes, signer, request, sent(record), now));
+      requireSize(value);
+      Optional<CancelRequest> cancel = RequestOutline.cancelIn(value);
+      if (cancel.isPresent()) {
+        audit.sets("cancel", cancel.get().cancel());
+        record(audit, decider.cancel(changes, signer, cancel.get(), sent(record), now));
+      } else {
+        CopyRequest request = codec.decode(value);
+        audit.answers(request);
+        record(audit, decider.request(changes, signer, request, sent(record), now));
+      }
     } catch (MessageFormatException e) {
       if (account.isEmpty()) {
         audit.deny();
+      }
+      if (e instanceof RequestAuthenticator.Denied denied) {
+        account = Optional.of(denied.account());
       }
       Refusal refusal = Refusal.of(Reason.INVALID, "", String.valueOf(e.getMessage()));
       refuse(record, changes, account, refusal, now);
@@ -93,8 +104,10 @@ final class CopyRequests {
       Optional<AccountId> account,
       Refusal refusal,
       Instant now) {
-    decider.refuse(
-        changes, new RefusedRequest(sent(record), account, Optional.empty(), refusal), now);
+    // Without a signature, anybody could make another sender's token look refused.
+    Optional<RequestToken> token =
+        account.flatMap(signer -> RequestOutline.of(record.value()).token());
+    decider.refuse(changes, new RefusedRequest(sent(record), account, token, refusal), now);
   }
 
   private static RefusedRequest.Sent sent(ConsumerRecord<String, byte[]> record) {
@@ -142,11 +155,15 @@ final class CopyRequests {
     if (value == null) {
       throw new MessageFormatException("record has no value");
     }
-    if (value.length > MAX_BYTES) {
-      throw new MessageFormatException(
-          "request has %d bytes, the limit is %d".formatted(value.length, MAX_BYTES));
-    }
     return value;
+  }
+
+  private static void requireSize(byte[] value) throws MessageFormatException {
+    if (value.length > RequestOutline.MAX_BYTES) {
+      throw new MessageFormatException(
+          "request has %d bytes, the limit is %d"
+              .formatted(value.length, RequestOutline.MAX_BYTES));
+    }
   }
 
   /** Writes the requests of the batch to the audit log, after the journal has stored the batch. */

@@ -3,6 +3,7 @@ package io.sealift.coordinator.engine;
 import io.sealift.coordinator.decision.JobDecider;
 import io.sealift.coordinator.decision.batch.AgentRoster;
 import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.Decision;
 import io.sealift.coordinator.decision.batch.Policy;
 import io.sealift.coordinator.decision.key.KeyDirectives;
 import io.sealift.coordinator.decision.message.Directives;
@@ -27,9 +28,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.Right;
 import io.sealift.protocol.DirectiveMessage;
 import io.sealift.protocol.DirectiveMessage.RightWithdrawn;
-import io.sealift.protocol.JobEventMessage;
 import io.sealift.protocol.JsonMessageCodec;
-import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.TaskMessage;
 import io.sealift.ticket.TextSigner;
 import io.sealift.ticket.TicketSigner;
@@ -56,8 +55,11 @@ public final class EffectMessages {
   private final TicketSigner tickets;
   private final TextSigner entries;
   private final Administrator administrator;
+  private final UserEvents events;
 
-  public EffectMessages(TicketSigner tickets, TextSigner entries, Administrator administrator) {
+  public EffectMessages(
+      UserEvents events, TicketSigner tickets, TextSigner entries, Administrator administrator) {
+    this.events = events;
     this.entries = entries;
     this.tickets = tickets;
     this.administrator = administrator;
@@ -195,15 +197,16 @@ public final class EffectMessages {
         .map(store -> accepted((RegionStore) store))
         .forEach(messages::add);
     changes.rights().forEach((right, status) -> messages.add(told(right, status)));
-    for (JobEventMessage event : changes.events()) {
-      // CloudEvents have their own version field, so the codec's version is left out.
-      byte[] value = StrictJson.bytes(event);
-      messages.add(new ProducerRecord<>(Topics.JOB_EVENTS, event.subject(), value));
-    }
+    messages.addAll(events.records(changes));
     for (ArchivedWork work : changes.archived()) {
       messages.add(new ProducerRecord<>(Topics.ARCHIVE, work.key(), archive.encode(work)));
     }
     return messages;
+  }
+
+  /** Progress is in the transactions of the other events, so none follows the end of its target. */
+  Decision progress(Changes changes, Instant now) {
+    return Decision.repeated("progress events", () -> events.addProgress(changes, now));
   }
 
   List<ProducerRecord<String, byte[]>> tasks(Changes changes) {

@@ -202,6 +202,7 @@ final class EngineOwnership implements AutoCloseable {
       // After changes, there may be more to do at once: a turn hands out a limited number of tasks.
       boolean isDone = changes.isEmpty() && !decider.hasDueRegions();
       advancedAtNanos = batch.start() - (isDone ? 0 : ADVANCE_INTERVAL.toNanos());
+      decide(effects.progress(changes, batch.now()), changes);
     }
     try {
       boolean appended = append(batch);

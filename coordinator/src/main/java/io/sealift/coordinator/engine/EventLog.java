@@ -19,9 +19,12 @@ final class EventLog {
 
   private EventLog() {}
 
-  /** Logs each event of a batch, after the journal has stored the batch. */
+  /** Logs each event of a batch except progress, after the journal has stored the batch. */
   static void write(Changes changes) {
     for (JobEventMessage event : changes.events()) {
+      if (event.type().equals(JobEventMessage.PROGRESS)) {
+        continue;
+      }
       Optional<TraceParent> trace =
           JobTraces.of(changes.state(), event.subject()).or(() -> changes.causeOf(event));
       trace.ifPresentOrElse(its -> TraceScope.run(its, () -> write(event)), () -> write(event));

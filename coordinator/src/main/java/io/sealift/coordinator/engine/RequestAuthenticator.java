@@ -13,8 +13,23 @@ public interface RequestAuthenticator {
    * Returns the account that signed the request.
    *
    * @param headers the record's headers as UTF-8 text
-   * @throws MessageFormatException with the reason if the signature is missing or invalid
+   * @throws MessageFormatException with the reason if the signature is missing or invalid; a {@link
+   *     Denied} if the signer is known
    */
   AccountId authenticate(ClusterState state, Map<String, String> headers, byte[] value, Instant now)
       throws MessageFormatException;
+
+  /** The signature is right, but the access key may not do this now. */
+  final class Denied extends MessageFormatException {
+    private final String account;
+
+    public Denied(AccountId account, Exception reason) {
+      super(String.valueOf(reason.getMessage()), reason);
+      this.account = account.value();
+    }
+
+    AccountId account() {
+      return new AccountId(account);
+    }
+  }
 }

@@ -11,44 +11,40 @@ import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.coordinator.query.RuleScan;
-import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.HeldName;
-import io.sealift.coordinator.state.NamedVersions;
-import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.RegionTraffic;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
-import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.index.ImageIndex;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.StrictJson;
 import io.sealift.telemetry.MetricNames;
+import io.sealift.telemetry.SiteMetricNames;
 import io.sealift.telemetry.TargetMetricNames;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.YearMonth;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** The gauges that are computed from the cluster's state for each scrape. */
 public final class ClusterGauges {
-  /** For each name that a region lacks: when the oldest missing version was created. */
-  private final RuleScan<Map<RegionId, Instant>> scan = new RuleScan<>();
+  private static final int MAX_PROBLEMS = 100;
 
   private final ClusterView view;
   private final MeterRegistry registry;
   private final GaugeRows rows;
   private final RegionGauges regions;
   private final TargetGauges targets;
+  private final VersionGauges versions;
 
   /** The gauges are empty until the first {@link #refresh}. */
   public ClusterGauges(
@@ -57,6 +53,7 @@ public final class ClusterGauges {
     this.registry = registry;
     this.rows = new GaugeRows(registry);
     this.regions = new RegionGauges(view, agents, rows);
+    this.versions = new VersionGauges(view, rows);
     this.targets = new TargetGauges(view, progress, rows);
   }
 
@@ -71,8 +68,13 @@ public final class ClusterGauges {
 
   private void add(Instant now, List<Problem> problems) {
     view.visit(state -> addJobs(state, now));
+    view.visit(state -> addTraffic(state, RegionTraffic.monthOf(now)));
     view.visit(this::addRestore);
     addProblems(problems);
+    problems.stream()
+        .sorted(Comparator.comparing(problem -> !problem.needsPerson()))
+        .limit(MAX_PROBLEMS)
+        .forEach(problem -> addAge(problem, now));
     for (RegionId region : view.regions()) {
       // The engine counts. Without a zero before it, monitoring would miss the first increase.
       registry.counter(MetricNames.DAMAGE_FOUND, "region", region.value());
@@ -92,7 +94,7 @@ public final class ClusterGauges {
       regions.add(region, now);
     }
     addAccounts(now);
-    addRules(now);
+    versions.add(now);
     targets.add(now);
   }
 
@@ -121,6 +123,29 @@ public final class ClusterGauges {
     }
   }
 
+  private void addTraffic(ClusterState state, YearMonth month) {
+    Map<RegionId, Long> running = new HashMap<>();
+    for (TargetCopy target : state.work().openTargets()) {
+      target
+          .snapshots()
+          .forEach(
+              disk ->
+                  running.merge(target.region(), RegionTraffic.uncounted(state, disk), Long::sum));
+    }
+    for (RegionId region : state.regions()) {
+      RegionTraffic ended = RegionTraffic.of(state, region);
+      Tags tags = Tags.of("region", region.value());
+      rows.bytes(
+          SiteMetricNames.RECEIVED,
+          tags.and("month", "current"),
+          ended.bytesIn(month) + running.getOrDefault(region, 0L));
+      rows.bytes(
+          SiteMetricNames.RECEIVED,
+          tags.and("month", "previous"),
+          ended.bytesIn(month.minusMonths(1)));
+    }
+  }
+
   private void addRestore(ClusterState state) {
     long held = state.regions().stream().filter(region -> Restore.holds(state, region)).count();
     boolean unconfirmed = HeldName.waitingSince(state).isPresent();
@@ -132,6 +157,15 @@ public final class ClusterGauges {
     Tags tags = Tags.of("machine", backup.machine());
     backup.lastAt().ifPresent(at -> rows.between(MetricNames.BACKUP_AGE, tags, at, now));
     rows.flag(MetricNames.BACKUP_SAFE, tags, backup.state().is(BackupApi.BackupState.SAFE));
+  }
+
+  private void addAge(Problem problem, Instant now) {
+    Tags tags =
+        Tags.of("code", problem.code(), "severity", problem.severity().text())
+            .and("subject", problem.subject())
+            .and("region", problem.region().map(RegionId::value).orElse(""))
+            .and("message", problem.message());
+    rows.between(SiteMetricNames.PROBLEM_AGE, tags, problem.since(), now);
   }
 
   /** A code without problems has a zero, so that an alert can end. */
@@ -177,37 +211,5 @@ public final class ClusterGauges {
         rows.count(MetricNames.SHARED_IMAGES, tags.and("region", region.value()), count);
       }
     }
-  }
-
-  /** Gauges of the regions that lack a version that a rule wants there. */
-  private void addRules(Instant now) {
-    List<Map<RegionId, Instant>> missing =
-        view.read(state -> scan.next(state, ClusterGauges::missing));
-
-    for (RegionId region : view.regions()) {
-      List<Instant> since =
-          missing.stream().flatMap(of -> Stream.ofNullable(of.get(region))).toList();
-      Instant oldest = since.stream().min(Comparator.naturalOrder()).orElse(now);
-      Tags tags = Tags.of("region", region.value());
-      rows.count(MetricNames.REPLICATION_BEHIND, tags, since.size());
-      rows.between(MetricNames.REPLICATION_LAG, tags, oldest, now);
-    }
-  }
-
-  private static Optional<Map<RegionId, Instant>> missing(NamedVersions named, KeptVersions kept) {
-
-    Map<RegionId, Instant> oldest = new HashMap<>();
-    for (VersionId version : kept.wanted()) {
-      for (RegionId region : named.lacking(version, kept.regions(version))) {
-        if (Region.unjoinedOnRouteTo(named.state(), region).isPresent()) {
-          continue;
-        }
-        named
-            .images(version)
-            .forEach(
-                image -> oldest.merge(region, image.createdAt(), (a, b) -> a.isBefore(b) ? a : b));
-      }
-    }
-    return oldest.isEmpty() ? Optional.empty() : Optional.of(oldest);
   }
 }

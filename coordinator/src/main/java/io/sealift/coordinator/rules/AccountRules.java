@@ -75,12 +75,13 @@ public record AccountRules(ClusterState state, AccountId caller) {
     List<StoredAccessKey> keys = new ArrayList<>(account.accessKeys());
     keys.add(
         new StoredAccessKey(
-            request.key().id(),
-            request.key().sealedSecret(),
-            true,
-            request.scope(),
-            request.expiresAt(),
-            request.description()));
+                request.key().id(),
+                request.key().sealedSecret(),
+                true,
+                request.scope(),
+                request.expiresAt(),
+                request.description())
+            .withKafka(request.kafka()));
     return CatalogChange.of(request.key().id(), account.withAccessKeys(keys));
   }
 
@@ -226,7 +227,8 @@ public record AccountRules(ClusterState state, AccountId caller) {
     }
   }
 
-  private Account account(String id) {
+  /** Refuses an unknown id. */
+  public Account account(String id) {
     return state
         .account(id)
         .orElseThrow(

@@ -106,7 +106,8 @@ public record JoinedKeys(ClusterState state, RegionId region) {
             Optional.of(new AccessScope(KeyPermission.PULL, List.of(region), List.of())),
             expiresAt,
             Optional.of("joined machine of " + region),
-            Optional.of(region)));
+            Optional.of(region),
+            Optional.empty()));
     return CatalogChange.of(login.key().id(), account.withAccessKeys(keys));
   }
 

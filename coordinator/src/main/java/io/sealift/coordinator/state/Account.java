@@ -53,6 +53,7 @@ public record Account(
    * An access key. Its secret is encrypted under the coordinators' own key and stored in base64.
    *
    * @param joinedRegion present if a machine got the key by joining this region
+   * @param kafka true for the key of a Kafka producer; otherwise absent
    */
   @RecordBuilder
   public record StoredAccessKey(
@@ -62,7 +63,8 @@ public record Account(
       Optional<AccessScope> scope,
       Optional<Instant> expiresAt,
       Optional<String> description,
-      Optional<RegionId> joinedRegion)
+      Optional<RegionId> joinedRegion,
+      Optional<Boolean> kafka)
       implements AccountStoredAccessKeyBuilder.With {
     /** A key that an administrator has created. */
     public StoredAccessKey(
@@ -72,12 +74,25 @@ public record Account(
         Optional<AccessScope> scope,
         Optional<Instant> expiresAt,
         Optional<String> description) {
-      this(id, sealedSecret, enabled, scope, expiresAt, description, Optional.empty());
+      this(
+          id,
+          sealedSecret,
+          enabled,
+          scope,
+          expiresAt,
+          description,
+          Optional.empty(),
+          Optional.empty());
     }
 
     /** A key with all rights of its account, which does not expire. */
     public StoredAccessKey(String id, String sealedSecret, boolean enabled) {
       this(id, sealedSecret, enabled, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    /** Whether it has a certificate for Kafka. */
+    public boolean produces() {
+      return kafka.orElse(false);
     }
 
     /** Whether it is enabled, and may read images in the region. It may have expired. */

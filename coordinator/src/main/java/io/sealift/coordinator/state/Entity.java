@@ -41,6 +41,7 @@ public sealed interface Entity
         RegionSettings,
         RegionAbsence,
         RegionRate,
+        RegionTraffic,
         JoinTokens,
         RegionStore,
         KeyRingRecord,

@@ -92,7 +92,7 @@ final class ApiFixture implements AutoCloseable {
   final FakeJournal cluster = new FakeJournal(view);
   final OperationWatch ends = new OperationWatch(view);
   final FakeEngine engine = new FakeEngine();
-  final NoRegionTopics topics = new NoRegionTopics();
+  final NoKafkaAccess topics = new NoKafkaAccess();
   final FakeArchive archive = new FakeArchive();
   final LiveAgents agents = new LiveAgents();
   final ProgressAggregator progress = new ProgressAggregator();

@@ -79,6 +79,7 @@ class AccountRulesTest {
         new NewKey("ak-host", "sealed"),
         Optional.of(new AccessScope(KeyPermission.PULL, List.of(), List.of(image))),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

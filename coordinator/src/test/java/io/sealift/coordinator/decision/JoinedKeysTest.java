@@ -92,6 +92,7 @@ class JoinedKeysTest {
               new AccountCommand.NewKey(id, "sealed"),
               owner().accessKey("first").orElseThrow().scope(),
               Optional.empty(),
+              Optional.empty(),
               Optional.empty()));
     }
     web.administer(

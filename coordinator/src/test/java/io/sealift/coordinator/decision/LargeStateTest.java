@@ -16,6 +16,7 @@ import io.sealift.coordinator.decision.lifecycle.CommitBatch;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.RegionTraffic;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
@@ -131,21 +132,23 @@ class LargeStateTest {
     assertThat(most).isPositive();
   }
 
-  /** A region has one such record, however many images it has. */
-  private int entitiesWithoutScrubs() {
-    return cluster.state.size() - cluster.state.byPrefix(Scrub.KIND).size();
+  /** A region has one record for its scrub and one for its traffic, however many images it has. */
+  private int entitiesOfImages() {
+    return cluster.state.size()
+        - cluster.state.byPrefix(Scrub.KIND).size()
+        - cluster.state.byPrefix(RegionTraffic.KIND).size();
   }
 
   /** How many entities of a copy the journal has after a week, and after a month. */
   private List<Integer> entitiesOfACopy(Image image) {
     cluster.pass(Duration.ofDays(31));
-    int before = entitiesWithoutScrubs();
+    int before = entitiesOfImages();
     cluster.agents(SOUTH, 1, 1);
     recordsOfACopy(image);
     List<Integer> entities = new ArrayList<>();
     for (int days : List.of(8, 23)) {
       cluster.pass(Duration.ofDays(days));
-      entities.add(entitiesWithoutScrubs() - before);
+      entities.add(entitiesOfImages() - before);
     }
     return entities;
   }
@@ -233,5 +236,19 @@ class LargeStateTest {
     assertThat(cluster.state.byPrefix(SealedSegment.KIND)).isEmpty();
     assertThat(cluster.again(target).state()).isInstanceOf(TargetState.Available.class);
     assertThat(cluster.snapshot(target).status()).isEqualTo(Snapshot.Status.AVAILABLE);
+  }
+
+  @Test
+  void aRegionsTrafficCountsEachCopyOnce() {
+    cluster.agents(SOUTH, 1, 1);
+    CopyJobId job =
+        cluster.accepted(ACME, new Command.SubmitCopy(copy("t", cluster.image(0, 1), to(SOUTH))));
+    cluster.work();
+
+    long received = ((TargetState.Available) cluster.target(job, SOUTH).state()).transferredBytes();
+    assertThat(cluster.state.all(RegionTraffic.class, RegionTraffic.KIND))
+        .singleElement()
+        .satisfies(
+            traffic -> assertThat(traffic.bytesByMonth().values()).containsExactly(received));
   }
 }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.api.AccountRole;
+import io.sealift.api.JobKind;
+import io.sealift.api.JobState;
+import io.sealift.api.KeyPermission;
 import io.sealift.coordinator.account.LastUses;
 import io.sealift.coordinator.account.RecordAuthenticator;
 import io.sealift.coordinator.account.SecretSealer;
@@ -12,15 +15,20 @@ import io.sealift.coordinator.audit.RecordedAudits;
 import io.sealift.coordinator.decision.JobDecider;
 import io.sealift.coordinator.decision.TestPolicies;
 import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.CopyJobBuilder;
 import io.sealift.coordinator.state.TestRegions;
 import io.sealift.coordinator.state.TestSigner;
 import io.sealift.kafka.Topics;
 import io.sealift.model.AccountId;
+import io.sealift.model.CopyJobId;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
+import io.sealift.model.RequestToken;
 import io.sealift.protocol.JobEventMessage;
 import io.sealift.signature.Hashes;
 import io.sealift.signature.RecordSignature;
@@ -29,9 +37,11 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -268,5 +278,55 @@ final class BadRequestRecordTest {
         new ConsumerRecord<>(Topics.COPY_REQUESTS, 0, 7, "t-1", other);
     from.headers().forEach(header -> record.headers().add(header));
     requireDeadLetter(record, WRONG);
+  }
+
+  /** Returns the answer to a cancel of a job that Alice has cancelled before. */
+  private JobEventMessage cancelWith(String keyId) {
+    CopyJob job =
+        CopyJobBuilder.builder()
+            .jobId(new CopyJobId("j-1"))
+            .account(new AccountId("alice"))
+            .kind(JobKind.COPY)
+            .state(JobState.CANCELLED)
+            .requestToken(new RequestToken("t-1"))
+            .sourceSnapshots(List.of())
+            .targets(List.of())
+            .createdAt(NOW)
+            .finishedAt(Optional.of(NOW))
+            .build();
+    state.apply(job.key(), job);
+    Changes changes = new Changes(state, NOW);
+    inputs
+        .decision(signed(keyId, "{\"version\":1,\"cancel\":\"j-1\"}".getBytes(UTF_8)), changes, NOW)
+        .work()
+        .run();
+    assertThat(changes.events()).hasSize(1);
+    return changes.events().get(0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "alice, OPERATOR, , cancel.accepted",
+    "root, ADMINISTRATOR, , cancel.accepted",
+    "bob, OPERATOR, , job.refused",
+    "alice, VIEWER, , job.refused",
+    "alice, OPERATOR, PULL, job.refused",
+    "alice, OPERATOR, PUSH, job.refused",
+    "root, ADMINISTRATOR, PUSH, job.refused"
+  })
+  void aCancelHasTheRightsOfRestAndItsAnswerGoesToItsSender(
+      String sender, AccountRole role, @Nullable KeyPermission allow, String type) {
+    StoredAccessKey key =
+        new StoredAccessKey("ak-new", sealer.seal("ak-new", SECRET), true)
+            .withScope(
+                Optional.ofNullable(allow)
+                    .map(only -> new AccessScope(only, List.of(), List.of())));
+    Account account = new Account(new AccountId(sender), role, List.of(key), NOW);
+    state.apply(account.key(), account);
+
+    JobEventMessage answer = cancelWith(key.id());
+
+    assertThat(answer.type()).isEqualTo("io.sealift." + type);
+    assertThat(answer.data()).containsEntry("account", sender).containsEntry("offset", 7L);
   }
 }

@@ -15,6 +15,7 @@ import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.decision.JobDecider;
 import io.sealift.coordinator.decision.TestPolicies;
 import io.sealift.coordinator.engine.JobJournal.Claimed;
+import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
@@ -115,6 +116,7 @@ class EngineOwnershipTest {
         };
     EffectMessages effects =
         new EffectMessages(
+            new UserEvents(new ProgressAggregator()::of, new RandomIdSource(), true),
             new TicketSigner("tk-1"),
             TestSigner.SIGNER,
             new EffectMessages.Administrator() {

@@ -12,6 +12,7 @@ import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.decision.JobDecider;
 import io.sealift.coordinator.decision.TestPolicies;
 import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
@@ -56,6 +57,7 @@ class EngineTracesTest {
   private final ClusterState state = TestRegions.state(new RegionId("south"));
   private final EffectMessages effects =
       new EffectMessages(
+          new UserEvents(new ProgressAggregator()::of, new RandomIdSource(), true),
           new TicketSigner("tk-1"),
           TestSigner.SIGNER,
           new EffectMessages.Administrator() {

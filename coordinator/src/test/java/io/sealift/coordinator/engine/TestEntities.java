@@ -21,6 +21,7 @@ import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.RegionTraffic;
 import io.sealift.coordinator.state.ResourceGroup;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
@@ -79,6 +80,7 @@ final class TestEntities {
 
   static Map<String, Entity> all() {
     Map<String, Entity> all = new LinkedHashMap<>();
+    all.put("region-traffic", new RegionTraffic(SOUTH, Map.of("2027-01", 4096L)));
     all.put("clock-reading", new ClockReading(AT, AT.plusSeconds(600), AT.plusSeconds(60), 300));
     all.put("engine-claim", new EngineClaim(new Generation(7), "coordinator-1", AT));
     all.put(

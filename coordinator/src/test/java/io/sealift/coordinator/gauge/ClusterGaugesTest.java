@@ -12,6 +12,7 @@ import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.RegionTraffic;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetHistory;
@@ -36,10 +37,12 @@ import io.sealift.protocol.StageTimes;
 import io.sealift.protocol.TaskHead;
 import io.sealift.protocol.Transfer;
 import io.sealift.telemetry.MetricNames;
+import io.sealift.telemetry.SiteMetricNames;
 import io.sealift.telemetry.TargetMetricNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -273,5 +276,23 @@ class ClusterGaugesTest {
     assertThat(registry.get(TargetMetricNames.DURATION).tag("region", "west").timers())
         .extracting(timer -> timer.getId().getTag("outcome"))
         .containsExactlyInAnyOrder("available", "create-failed", "cancelled");
+  }
+
+  @Test
+  void trafficStartsAgainEachMonthAndSurvivesAWrongClock() {
+    RegionTraffic traffic = new RegionTraffic(WEST, Map.of());
+    for (int days = 400; days >= 0; days--) {
+      traffic = traffic.plus(10, NOW.minus(Duration.ofDays(days)));
+    }
+    traffic = traffic.plus(1, Instant.EPOCH).plus(1, NOW.plus(Duration.ofDays(999)));
+    view.apply(traffic.key(), traffic);
+
+    gauges.refresh(NOW, List.of(), List.of());
+
+    assertThat(traffic.bytesByMonth()).hasSize(6);
+    assertThat(value(SiteMetricNames.RECEIVED, "region", "west", "month", "current")).isEqualTo(10);
+    assertThat(value(SiteMetricNames.RECEIVED, "region", "west", "month", "previous"))
+        .isEqualTo(280);
+    assertThat(value(SiteMetricNames.RECEIVED, "region", "east", "month", "current")).isZero();
   }
 }

@@ -3,11 +3,13 @@ package io.sealift.coordinator.gauge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.api.FollowApi;
 import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.query.RuleScan;
+import io.sealift.coordinator.state.Follower;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NameRecord;
@@ -19,11 +21,13 @@ import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
-import io.sealift.telemetry.MetricNames;
+import io.sealift.protocol.StrictJson;
+import io.sealift.telemetry.SiteMetricNames;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -77,7 +81,7 @@ class RuleGaugesTest {
   }
 
   private List<Double> behindAndLag(RegionId region) {
-    return Stream.of(MetricNames.REPLICATION_BEHIND, MetricNames.REPLICATION_LAG)
+    return Stream.of(SiteMetricNames.REPLICATION_BEHIND, SiteMetricNames.REPLICATION_LAG)
         .map(name -> registry.get(name).tags("region", region.value()).gauge().value())
         .toList();
   }
@@ -124,5 +128,70 @@ class RuleGaugesTest {
 
     gauges.refresh(NOW, List.of(), List.of());
     assertThat(behindAndLag(WEST).get(0)).isEqualTo(RuleScan.AT_ONCE);
+    assertThat(missing()).as("the named cases").hasSize(200);
+  }
+
+  private List<String> missing() {
+    gauges.refresh(NOW, List.of(), List.of());
+    return registry.find(SiteMetricNames.VERSION_MISSING).gauges().stream()
+        .map(
+            gauge ->
+                Stream.of("region", "host", "image", "version")
+                    .map(gauge.getId()::getTag)
+                    .collect(Collectors.joining("/", "", " " + (long) gauge.value())))
+        .toList();
+  }
+
+  @Test
+  void aRegionIsNamedSinceTheFirstVersionThatItMissedAndUntilItHasTheLatest() {
+    NameId web = rule("web", Optional.of(KEEP_TWO));
+    image(web.version(1), EAST, 900);
+    image(web.version(2), EAST, 600);
+    assertThat(missing()).containsExactly("west//web/2 900");
+
+    image(web.version(2), WEST, 0);
+    assertThat(missing()).isEmpty();
+  }
+
+  @Test
+  void aHostIsNamedOnceAlsoWithoutARuleAndAfterARollback() {
+    NameId web = rule("web", Optional.empty());
+    image(web.version(1), EAST, 900);
+    image(web.version(2), EAST, 600);
+    NameRecord rolledBack =
+        view.read(state -> NameRecord.of(state, web)).afterDecision(NOW.minusSeconds(60), 3);
+    view.apply(rolledBack.key(), rolledBack);
+    host(web, "old", "one", 1);
+    host(web, "old", "two", 1);
+    host(web, "current", "one", 2);
+    host(web, "ahead", "one", 3);
+
+    assertThat(missing()).containsExactlyInAnyOrder("east/old/web/2 600", "east/ahead/web/2 60");
+    assertThat(registry.get(SiteMetricNames.HOSTS_BEHIND).tags("region", "east").gauge().value())
+        .isEqualTo(2);
+  }
+
+  private void host(NameId image, String name, String entry, int version) {
+    Map<String, Object> report =
+        Map.of(
+            "image",
+            image.name(),
+            "region",
+            "east",
+            "host",
+            name,
+            "entry",
+            entry,
+            "version",
+            version,
+            "hasTimer",
+            true);
+    Follower host =
+        new Follower(
+            image,
+            image.account(),
+            StrictJson.mapper().convertValue(report, FollowApi.HostReport.class),
+            NOW);
+    view.apply(host.key(), host);
   }
 }

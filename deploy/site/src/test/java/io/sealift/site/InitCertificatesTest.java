@@ -246,4 +246,13 @@ class InitCertificatesTest {
     assertThat(made.json().path("done").path(0).asText()).isEqualTo("created ca");
     assertThat(made.json().path("expiresAt").path("agent-b").asText()).isNotEmpty();
   }
+
+  @Test
+  void loopbackNamesAreAddedWithoutARotation() throws Exception {
+    initDone("--host", "broker-1=kafka-1");
+
+    assertThat(init("--host", "broker-1=kafka-1,other").exitCode()).isEqualTo(4);
+    assertThat(init("--host", "broker-1=kafka-1,localhost,127.0.0.1").out())
+        .contains("replaced broker-1");
+  }
 }

@@ -189,20 +189,13 @@ class LauncherTest {
         .hasLineCount(1);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void composeBuildsIfTheListOfLibrariesIsMissing(boolean isMissing) throws Exception {
+  @Test
+  void composeNeedsNoJava() throws Exception {
     Path cluster = Files.createDirectories(directory.resolve("deploy/compose")).resolve("cluster");
-    Files.createSymbolicLink(cluster, Path.of("/bin/true"));
-    if (!isMissing) {
-      Files.createFile(directory.resolve("deploy/site/target/bom.json"));
-    }
-    program("javac", "");
-    program("mvn", "echo \"$*\" >arguments; mkdir -p deploy/site/target/lib");
+    Files.writeString(cluster, "#!/bin/sh\necho cluster $1\n");
+    assertThat(cluster.toFile().setExecutable(true)).isTrue();
 
-    String arguments =
-        printed("C.UTF-8", "bash \"$0\" compose build; cat \"${0%/*}/arguments\" || true");
-
-    assertThat(arguments.contains("-Dcyclonedx.skip=false")).isEqualTo(isMissing);
+    assertThat(printed("C.UTF-8", "JAVA_HOME=/none bash \"$0\" compose build"))
+        .contains("cluster build");
   }
 }

@@ -54,6 +54,7 @@ public final class AccessKeyCreate extends ClientCommand {
   private List<String> images = List.of();
 
   @Mixin private ExpiryOption expiry = new ExpiryOption();
+  @Mixin private ProducerFiles producer = new ProducerFiles();
 
   @Option(
       names = "--description",
@@ -77,9 +78,10 @@ public final class AccessKeyCreate extends ClientCommand {
             unlessEmpty(ids),
             unlessEmpty(images),
             expiry.seconds(),
-            Optional.ofNullable(description));
+            Optional.ofNullable(description),
+            producer.request());
     var made = client.call(AccountApi.CREATE_ACCESS_KEY.of(account), request);
-    printout.result(made, NewLogin.print(made, client.settings(), printout, notes()));
+    printout.result(made, producer.handOut(made, client.settings(), printout, notes()));
     sites().await();
   }
 

@@ -30,13 +30,14 @@ import picocli.CommandLine.Mixin;
             + " new login is shown only once. Administrators only.")
 public final class AccessKeyRotate extends AccessKeyAction {
   @Mixin private ExpiryOption expiry = new ExpiryOption();
+  @Mixin private ProducerFiles producer = new ProducerFiles();
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     var disabling = AccountApi.DISABLE_ACCESS_KEY.of(account(), key());
     AccessKeyRequest successor = successor(client);
     NewAccessKey made = client.call(AccountApi.CREATE_ACCESS_KEY.of(account()), successor);
-    Map<String, String> login = NewLogin.print(made, client.settings(), printout, notes());
+    Map<String, String> login = producer.handOut(made, client.settings(), printout, notes());
     Map<String, Object> behind = Map.of();
     try {
       client.call(disabling, new DisableRequest(Optional.of(made.accessKeyId())));
@@ -60,13 +61,18 @@ public final class AccessKeyRotate extends AccessKeyAction {
       throw CommandFailure.usage(
           "the old key has an expiry; give one for the new key, as --expires 90d");
     }
+    if (old.kafka().orElse(false) && !producer.isWanted()) {
+      throw CommandFailure.usage(
+          "the old key is for a Kafka producer; name a directory for the new one, as --kafka DIR");
+    }
     Optional<AccessScopeJson> scope = old.scope();
     return new AccessKeyRequest(
         scope.isPresent() ? Optional.of(permission(scope.get())) : Optional.empty(),
         scope.map(AccessScopeJson::regions).flatMap(AccessKeyCreate::unlessEmpty),
         scope.map(AccessScopeJson::images).flatMap(AccessKeyCreate::unlessEmpty),
         expiry.seconds(),
-        old.description());
+        old.description(),
+        producer.request());
   }
 
   /** Refuses a scope with unknown parts, because the new key would get more rights without them. */

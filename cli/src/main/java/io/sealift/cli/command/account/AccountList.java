@@ -54,7 +54,10 @@ public final class AccountList extends ClientCommand {
     return List.of(
         account,
         key.accessKeyId(),
-        key.scope().map(Wording::scope).orElse("all") + (key.enabled() ? "" : " (disabled)"),
+        key.scope()
+                .map(Wording::scope)
+                .orElse(key.kafka().orElse(false) ? "all, with Kafka" : "all")
+            + (key.enabled() ? "" : " (disabled)"),
         key.expiresAt().map(at -> Wording.expiry(at, now)).orElse("never"),
         key.lastUsedAt().map(at -> lastUse(at, now)).orElse("never"),
         key.description().orElse("-"));

@@ -33,7 +33,7 @@ final class NewLogin {
             .formatted(made.accessKeyId(), login.endpoint().replaceFirst("/$", "")));
     printout.line(login.text());
     notes.accept("Set it as SEALIFT_LOGIN in CI, or paste it into 'sealift login' on a host.");
-    notes.accept("SDKs and Kafka producers need an id and a secret: create their key with --json.");
+    notes.accept("For an SDK, create a key with --json. For a Kafka producer, use --kafka DIR.");
     if (isLocal(login.endpoint())) {
       notes.accept("No other machine can reach this address.");
     }

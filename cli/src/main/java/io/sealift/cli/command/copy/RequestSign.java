@@ -4,9 +4,11 @@ import io.sealift.cli.command.ClientOptions;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.kafka.Topics;
+import io.sealift.protocol.CancelRequest;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.RequestOutline;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.AccessKey;
 import io.sealift.signature.RecordSignature;
@@ -19,6 +21,7 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -33,8 +36,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "sign",
     description =
-        "Sign a copy request for Kafka: prints 'headers TAB value' for kafka-console-producer's"
-            + " parse.headers=true.")
+        "Sign a copy request or a cancel for Kafka: prints 'headers TAB value' for"
+            + " kafka-console-producer's parse.headers=true.")
 public final class RequestSign extends Subcommand {
   /** The fields of {@code --json}. */
   private record Result(String topic, String key, Map<String, String> headers, String value) {}
@@ -75,7 +78,7 @@ public final class RequestSign extends Subcommand {
   protected void run() throws IOException, InterruptedException, CommandFailure {
     AccessKey key = options.accessKey(environment());
     byte[] given = read();
-    CopyRequest request = check(given);
+    String recordKey = check(given);
     byte[] value = headersOnly ? given : oneLine(given);
     String date = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
     String signature = RecordSignature.sign(key.secret(), topic, key.id(), date, value);
@@ -88,10 +91,9 @@ public final class RequestSign extends Subcommand {
             .map(field -> field.getKey() + ":" + field.getValue())
             .collect(Collectors.joining(","));
     String text = new String(value, StandardCharsets.UTF_8);
-    printout.result(new Result(topic, request.requestToken(), fields, text));
+    printout.result(new Result(topic, recordKey, fields, text));
     if (!printout.asJson()) {
-      String line =
-          withKey ? headers + "\t" + request.requestToken() + "\t" + text : headers + "\t" + text;
+      String line = withKey ? headers + "\t" + recordKey + "\t" + text : headers + "\t" + text;
       spec().commandLine().getOut().println(headersOnly ? headers : line);
       spec().commandLine().getOut().flush();
     }
@@ -112,9 +114,13 @@ public final class RequestSign extends Subcommand {
     return given;
   }
 
-  private static CopyRequest check(byte[] given) throws CommandFailure {
+  /** Returns the key for the record. */
+  private static String check(byte[] given) throws CommandFailure {
     try {
-      return JsonMessageCodec.of(CopyRequest.class).decode(given);
+      Optional<CancelRequest> cancel = RequestOutline.cancelIn(given);
+      return cancel.isPresent()
+          ? cancel.get().cancel().value()
+          : JsonMessageCodec.of(CopyRequest.class).decode(given).requestToken();
     } catch (MessageFormatException e) {
       throw CommandFailure.refused("request: " + e.getMessage(), e);
     }

@@ -119,7 +119,9 @@ class NewLoginTest extends WithCoordinator {
 
   @Test
   void theAddressIsOneForOtherMachines() throws IOException {
-    var made = new NewAccessKey("alice", key.id(), key.secret(), Optional.of(whole.text()));
+    var made =
+        new NewAccessKey(
+            "alice", key.id(), key.secret(), Optional.of(whole.text()), Optional.empty());
     var local = new ClientSettings(URI.create("https://localhost:8080/"), key);
     var proxied = new ClientSettings(URI.create("https://proxy.example/"), key);
 

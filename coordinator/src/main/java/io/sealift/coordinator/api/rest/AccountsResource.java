@@ -15,6 +15,7 @@ import io.sealift.api.KeyPermission;
 import io.sealift.api.Open;
 import io.sealift.api.RefusedException;
 import io.sealift.authority.LoginString;
+import io.sealift.coordinator.access.KafkaAccess;
 import io.sealift.coordinator.account.AccessKeyMint;
 import io.sealift.coordinator.account.LastUses;
 import io.sealift.coordinator.account.Permissions;
@@ -23,7 +24,7 @@ import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.RouteHandler;
 import io.sealift.coordinator.api.http.Routes;
-import io.sealift.coordinator.certificate.AuthoritySettings;
+import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.command.AccountCommand.AddAccessKey;
 import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
 import io.sealift.coordinator.command.AccountCommand.CreateAccount;
@@ -31,6 +32,7 @@ import io.sealift.coordinator.command.AccountCommand.KeyChange;
 import io.sealift.coordinator.command.AccountCommand.NewKey;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.rules.AccessKeyLegacy;
+import io.sealift.coordinator.rules.AccountRules;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
@@ -41,13 +43,13 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
 import io.sealift.signature.AccessKey;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** {@code /v1/accounts}, for administrators. A secret is returned only when it is created. */
@@ -56,8 +58,8 @@ public record AccountsResource(
     Commands commands,
     AccessKeyMint mint,
     LastUses lastUses,
-    Optional<AuthoritySettings> authority,
-    InstantSource clock) {
+    ClusterCertificates certificates,
+    KafkaAccess kafka) {
   private static final String ACCOUNT = "accountId";
   private static final String KEY = "accessKeyId";
 
@@ -96,7 +98,8 @@ public record AccountsResource(
                         key.scope().map(AccessScope::json),
                         key.expiresAt(),
                         key.description(),
-                        lastUses.of(state, key.id())))
+                        lastUses.of(state, key.id()),
+                        key.kafka()))
             .toList());
   }
 
@@ -106,7 +109,7 @@ public record AccountsResource(
     Permissions.requireNoLater(call.identity(), Optional.empty());
     NewAccount body = call.body(NewAccount.class);
     AccessKeyMint.Minted minted = mint.mint();
-    NewAccessKey shown = shown(body.accountId(), minted.key());
+    NewAccessKey shown = shown(call, body.accountId(), minted.key(), Optional.empty());
     return commands.send(
         call,
         new CreateAccount(
@@ -117,19 +120,21 @@ public record AccountsResource(
   }
 
   /** Runs before the key is saved, so that a failure cannot leave a key with a lost secret. */
-  private NewAccessKey shown(String account, AccessKey key) {
+  private NewAccessKey shown(
+      Call call, String account, AccessKey key, Optional<AccountId> producer) {
     return new NewAccessKey(
         account,
         key.id(),
         key.secret(),
-        authority.flatMap(own -> own.login(key, clock.instant())).map(LoginString::text));
+        certificates.authority().flatMap(own -> own.login(key, call.now())).map(LoginString::text),
+        producer.map(id -> certificates.forProducer(id, key.id())));
   }
 
   private CompletionStage<Response> createAccessKey(Call call) {
     call.requireAdministrator();
     AccessKeyRequest body = call.body(AccessKeyRequest.class);
     Optional<Instant> expiresAt =
-        body.expiresInSeconds().map(clock.instant().truncatedTo(ChronoUnit.SECONDS)::plusSeconds);
+        body.expiresInSeconds().map(call.now().truncatedTo(ChronoUnit.SECONDS)::plusSeconds);
     if (body.expiresInSeconds().filter(seconds -> seconds < 1).isPresent()) {
       throw RefusedException.invalid("expiresInSeconds", "must be at least 1");
     }
@@ -141,16 +146,51 @@ public record AccountsResource(
     expiresAt.ifPresent(at -> call.audit().sets("expires", at));
     String account = call.id(ACCOUNT, text -> text);
     AccessKeyMint.Minted minted = mint.mint();
-    NewAccessKey shown = shown(account, minted.key());
-    return commands.send(
-        call,
+    Optional<Boolean> produces = body.kafka().filter(wanted -> wanted);
+    Optional<AccountId> producer = produces.map(wanted -> producer(call, account, body));
+    NewAccessKey shown = shown(call, account, minted.key(), producer);
+    AddAccessKey command =
         new AddAccessKey(
             account,
             new NewKey(minted.key().id(), minted.sealedSecret()),
             scope(body),
             expiresAt,
-            body.description()),
-        key -> Response.ok(shown));
+            body.description(),
+            produces);
+    if (producer.isEmpty()) {
+      return commands.send(call, command, key -> Response.ok(shown));
+    }
+    // A refused request must leave no topic behind.
+    var unused = view.read(state -> new AccountRules(state, call.account()).addKey(command));
+    return kafka
+        .createTopic(producer.get())
+        .thenCompose(created -> commands.send(call, command, key -> key))
+        // No failure may hide the secret now. Each coordinator tries the rules again by itself.
+        .thenCompose(key -> kafka.updateAccess().handle((done, failure) -> Response.ok(shown)));
+  }
+
+  private AccountId producer(Call call, String account, AccessKeyRequest body) {
+    call.audit().sets("kafka", true);
+    if (body.allow().isPresent()) {
+      throw RefusedException.invalid(
+          "allow",
+          "a Kafka producer reads all events of its account, so its key can have no scope");
+    }
+    return view.read(state -> new AccountRules(state, call.account()).account(account)).accountId();
+  }
+
+  /** For a producer's key, answers only when Kafka knows the change, too. */
+  private CompletionStage<Response> change(
+      Call call, ChangeAccessKey command, Function<String, Response> answer) {
+    boolean produces =
+        view.read(state -> state.account(command.accountId()))
+            .flatMap(account -> account.accessKey(command.accessKeyId()))
+            .filter(Account.StoredAccessKey::produces)
+            .isPresent();
+    CompletionStage<Response> changed = commands.send(call, command, answer);
+    return produces
+        ? changed.thenCompose(response -> kafka.updateAccess().thenApply(done -> response))
+        : changed;
   }
 
   private static Optional<AccessScope> scope(AccessKeyRequest body) {
@@ -175,7 +215,7 @@ public record AccountsResource(
     call.requireAdministrator();
     String account = call.id(ACCOUNT, text -> text);
     Optional<String> successor = call.body(DisableRequest.class).successor();
-    return commands.send(
+    return change(
         call,
         new ChangeAccessKey(account, call.id(KEY, text -> text), KeyChange.DISABLE, successor),
         key ->
@@ -206,7 +246,7 @@ public record AccountsResource(
     return call -> {
       call.requireAdministrator();
       call.requireNoBody();
-      return commands.send(
+      return change(
           call,
           new ChangeAccessKey(call.id(ACCOUNT, text -> text), call.id(KEY, text -> text), change),
           key -> Response.empty());

@@ -8,11 +8,11 @@ import io.sealift.api.RegionApi.RegionsChange;
 import io.sealift.api.RegionApi.RemovalQuery;
 import io.sealift.api.RegionApi.RemovedRegion;
 import io.sealift.api.RegionApi.Replacement;
+import io.sealift.coordinator.access.KafkaAccess;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.RegionCommand;
-import io.sealift.coordinator.region.RegionTopics;
 import io.sealift.coordinator.rules.RegionRemoval;
 import io.sealift.coordinator.rules.RegionRules;
 import io.sealift.coordinator.state.Region;
@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Adds, changes and removes regions. Only for administrators. */
-public record RegionChangesResource(RegionTopics topics) {
+public record RegionChangesResource(KafkaAccess topics) {
 
   public void addTo(Routes routes) {
     routes

@@ -219,6 +219,11 @@ public final class Changes {
     cause.ifPresent(trace -> eventCauses.put(event.id(), trace));
   }
 
+  /** Adds data to the first event since the mark, which must exist. */
+  public void addToFirstEvent(Mark since, Map<String, Object> data) {
+    events.set(since.events(), events.get(since.events()).with(data));
+  }
+
   /**
    * Tells agents that the entity's rights hold. They may remember a withdrawal that the journal
    * does not know any more.

@@ -24,6 +24,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.IdSource;
 import io.sealift.model.RegionId;
 import io.sealift.model.RequestToken;
+import io.sealift.protocol.CancelRequest;
 import io.sealift.protocol.JobEventMessage;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -43,10 +44,7 @@ public record JobEvents(IdSource ids, Instant now) {
 
   public JobEventMessage refused(RefusedRequest request) {
     RefusedRequest.Sent sent = request.sent();
-    Map<String, Object> data = new LinkedHashMap<>();
-    data.put("partition", sent.partition());
-    data.put("offset", sent.offset());
-    sent.keySha256().ifPresent(hash -> data.put("keySha256", hash));
+    Map<String, Object> data = new LinkedHashMap<>(sent.data());
     request.token().ifPresent(token -> data.put("requestToken", token.value()));
     request.account().ifPresent(account -> data.put("account", account.value()));
     data.put("code", request.refusal().code().name());
@@ -57,6 +55,17 @@ public record JobEvents(IdSource ids, Instant now) {
             .map(RequestToken::value)
             .orElseGet(() -> "%d@%d".formatted(sent.partition(), sent.offset()));
     return event("job.refused", subject, data);
+  }
+
+  /** Answers a cancel. It belongs to the sender's account, which may be an administrator's. */
+  public JobEventMessage cancelAccepted(AccountId sender, CancelRequest request, CopyJob job) {
+    Map<String, Object> data = new LinkedHashMap<>();
+    data.put("jobId", job.jobId().value());
+    data.put("account", sender.value());
+    data.put("state", word(job.state()));
+    request.region().ifPresent(region -> data.put("region", region.value()));
+    request.requestToken().ifPresent(token -> data.put("requestToken", token.value()));
+    return event("cancel.accepted", job.jobId().value(), data);
   }
 
   public JobEventMessage ended(CopyJob job, Optional<ImageDigest> digest) {
@@ -72,6 +81,8 @@ public record JobEvents(IdSource ids, Instant now) {
     target.digest(state).ifPresent(digest -> data.put("digest", digest.value()));
     data.put("snapshotIds", target.snapshots().stream().map(Object::toString).toList());
     if (target.state() instanceof TargetState.Available available) {
+      data.put("percent", 100);
+      data.put("bytesDone", plainBytes);
       data.put("bytesTotal", plainBytes);
       data.put("bytesTransferred", available.transferredBytes());
     } else if (target.state() instanceof TargetState.CreateFailed failed) {
@@ -237,6 +248,7 @@ public record JobEvents(IdSource ids, Instant now) {
     data.put("account", job.account().value());
     data.put("requestToken", job.requestToken().value());
     data.put("kind", job.kind().name());
+    data.put("state", word(job.state()));
     digest.ifPresent(known -> data.put("digest", known.value()));
     data.put("regions", job.targets().stream().map(Object::toString).toList());
     return data;

@@ -3,6 +3,8 @@ package io.sealift.coordinator.decision.batch;
 import io.sealift.api.Refusal;
 import io.sealift.model.AccountId;
 import io.sealift.model.RequestToken;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -17,14 +19,12 @@ public record RefusedRequest(
    * The position and key of the request on Kafka. The producer knows them, and finds the event
    * about its request with them.
    */
-  public record Sent(int partition, long offset, Optional<String> keySha256) {}
-
-  /** Returns the token if it is valid. An event must not repeat arbitrary text from a request. */
-  public static Optional<RequestToken> token(String text) {
-    try {
-      return Optional.of(new RequestToken(text));
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
+  public record Sent(int partition, long offset, Optional<String> keySha256) {
+    /** Returns the fields that each answer has. */
+    public Map<String, Object> data() {
+      Map<String, Object> data = new HashMap<>(Map.of("partition", partition, "offset", offset));
+      keySha256.ifPresent(hash -> data.put("keySha256", hash));
+      return data;
     }
   }
 }

@@ -9,6 +9,7 @@ import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RegionTraffic;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.SealedSegment;
@@ -270,7 +271,13 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     }
   }
 
+  /** Counts the segments' traffic only now, so that it costs one record for each disk. */
   private void removeSegments(SnapshotId snapshotId) {
+    long received = RegionTraffic.uncounted(state(), snapshotId);
+    if (received > 0) {
+      RegionId region = state().snapshot(snapshotId).orElseThrow().region();
+      changes().put(RegionTraffic.of(state(), region).plus(received, now()));
+    }
     List.copyOf(state().segments().of(snapshotId).keySet())
         .forEach(segment -> changes().remove(SealedSegment.key(snapshotId, segment)));
   }

@@ -34,6 +34,7 @@ import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.RegionRate;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.RegionStore;
+import io.sealift.coordinator.state.RegionTraffic;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Suspended;
@@ -61,6 +62,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
           JoinTokens.KIND,
           RegionSettings.KIND,
           RegionRate.KIND,
+          RegionTraffic.KIND,
           RegionAbsence.KIND,
           Suspended.OfRegion.PREFIX);
 

@@ -6,6 +6,7 @@ import io.sealift.authority.RoleCertificate;
 import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.config.Loopback;
 import io.sealift.kafka.Principals;
 import io.sealift.model.RegionId;
 import io.sealift.tls.Expiry;
@@ -144,6 +145,18 @@ public final class InitCertificates extends Subcommand {
     return role.isPresent() ? role.hosts() : Principals.hosts(name, name);
   }
 
+  /**
+   * Whether {@code --host} only adds loopback names. That needs no {@code --rotate}, so the
+   * containers of 0.1.0 start with a later compose file, which publishes the brokers there.
+   */
+  private static boolean gainsLoopback(
+      RoleCertificate role, String name, Map<String, Set<String>> given) throws IOException {
+    Set<String> added = new TreeSet<>(given.getOrDefault(name, Set.of()));
+    boolean keepsAll = added.containsAll(role.hosts());
+    added.removeAll(role.hosts());
+    return keepsAll && !added.isEmpty() && added.stream().allMatch(Loopback::isLoopback);
+  }
+
   /** Checks all existing certificates before any is changed, and reports all problems at once. */
   private void requireValid(
       CertificateDirectory certificates,
@@ -157,7 +170,8 @@ public final class InitCertificates extends Subcommand {
       if (!role.isPresent() || rotate.contains(name)) {
         continue;
       }
-      if (!role.hosts().equals(hostsOf(certificates, name, given))) {
+      if (!role.hosts().equals(hostsOf(certificates, name, given))
+          && !gainsLoopback(role, name, given)) {
         problems.add(
             "%s: its certificate is for %s, not for %s; --rotate %s replaces it"
                 .formatted(
@@ -198,7 +212,9 @@ public final class InitCertificates extends Subcommand {
       certificates.createAuthority();
     }
     for (String name : names) {
-      if (!certificates.role(name).isPresent() || rotate.contains(name)) {
+      if (!certificates.role(name).isPresent()
+          || rotate.contains(name)
+          || gainsLoopback(certificates.role(name), name, given)) {
         certificates.issue(name, hostsOf(certificates, name, given));
       }
     }

@@ -4,6 +4,7 @@ import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.kafka.ClusterProvisioner;
+import io.sealift.kafka.KafkaVersion;
 import io.sealift.kafka.Principals;
 import io.sealift.model.RegionId;
 import io.sealift.site.broker.KafkaOptions;
@@ -79,6 +80,7 @@ public final class InitKafka extends Subcommand {
     if (!Collections.disjoint(kept, deletedRegions)) {
       throw CommandFailure.usage("--remove and --regions must not name the same region");
     }
+    KafkaVersion.require(options.kafka());
     ClusterProvisioner provisioner = new ClusterProvisioner(options.kafka());
     for (RegionId region : kept) {
       if (users.contains(agents.get(region))) {

@@ -8,11 +8,16 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** Runs commands in this process as a user would type them, and prints them. */
 final class ClientLine {
+  /** The story needs neither the ids that scripts take, nor the cluster's address at each step. */
+  private static final Pattern DETAIL = Pattern.compile("(m|key)-[a-z0-9]+|Cluster http.*|");
+
   private final Function<Map<String, String>, CommandLine> commands;
   private final Map<String, String> environment;
   private final PrintWriter out;
@@ -25,8 +30,19 @@ final class ClientLine {
       PrintWriter err) {
     this.commands = commands;
     this.environment = Map.copyOf(environment);
-    this.out = out;
-    this.err = err;
+    this.out = withoutDetails(out);
+    this.err = withoutDetails(err);
+  }
+
+  private static PrintWriter withoutDetails(PrintWriter all) {
+    return new PrintWriter(all, true) {
+      @Override
+      public void println(String line) {
+        if (!DETAIL.matcher(line).matches()) {
+          super.println(line);
+        }
+      }
+    };
   }
 
   /**
@@ -35,20 +51,29 @@ final class ClientLine {
    * @throws CommandFailure if the command fails
    */
   <T> T ask(Class<T> type, String... arguments) throws IOException, CommandFailure {
+    return ApiJson.decode(runQuietly(arguments).getBytes(StandardCharsets.UTF_8), type);
+  }
+
+  /** Runs one command, and prints only its progress. Returns its result in JSON. */
+  String runQuietly(String... arguments) throws CommandFailure {
     StringWriter result = new StringWriter();
     execute(
         new PrintWriter(result),
         Stream.concat(Stream.of(arguments), Stream.of("--json")).toArray(String[]::new));
-    return ApiJson.decode(result.toString().getBytes(StandardCharsets.UTF_8), type);
+    return result.toString();
   }
 
   /**
-   * Runs one command and prints its output.
+   * Runs one command and prints its output. Files are shown without their directories.
    *
    * @throws CommandFailure if the command fails
    */
   void show(String... arguments) throws CommandFailure {
-    out.println("$ sealift " + String.join(" ", arguments));
+    out.println(
+        "$ sealift "
+            + Stream.of(arguments)
+                .map(word -> word.substring(word.lastIndexOf('/') + 1))
+                .collect(Collectors.joining(" ")));
     out.flush();
     execute(out, arguments);
     out.flush();

@@ -84,7 +84,6 @@ final class DemoStory {
     importDisk(second, format.map(stated -> ImageFormat.RAW), "--wait");
     VersionJson newest =
         line.ask(Listed.class, "image", "list", NAME).names().get(0).versions().get(0);
-    line.show("image", "list");
     export(WEST, exported, 2, new RawDisk(second, first.sizeBytes()));
 
     heading("Version 2 has a bug. A rollback moves no byte");
@@ -137,7 +136,7 @@ final class DemoStory {
     if (disks.size() > 1) {
       command.addAll(List.of("--disk", "0"));
     }
-    line.show(command.toArray(String[]::new));
+    line.runQuietly(command.toArray(String[]::new));
     // A fixed VHD has a footer after the disk.
     long differs = Files.mismatch(source.file(), output);
     if (Files.size(output) != source.sizeBytes()
@@ -146,7 +145,7 @@ final class DemoStory {
           "the export from region %s differs from its source".formatted(region));
     }
     exports.add(new Export(region, version));
-    say("The export is identical to the source of version %d.".formatted(version));
+    say("An export from %s is identical to the source of version %d.".formatted(region, version));
   }
 
   private void heading(String text) {

@@ -9,6 +9,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.config.ByteSize;
 import io.sealift.kafka.KafkaRoute;
 import io.sealift.kafka.KafkaSettings;
+import io.sealift.kafka.KafkaVersion;
 import io.sealift.model.RegionId;
 import io.sealift.site.layout.Role;
 import io.sealift.site.layout.TrialAccess;
@@ -58,7 +59,10 @@ public final class UpCommand extends Subcommand {
   @Option(
       names = "--kafka",
       paramLabel = "HOST:PORT",
-      description = "Use this Kafka, 4.2 or newer; by default the cluster starts its own.")
+      description =
+          "Use this Kafka, "
+              + KafkaVersion.NEEDED
+              + " or newer; by default the cluster starts its own.")
   private @Nullable String kafka;
 
   @Option(
@@ -114,6 +118,10 @@ public final class UpCommand extends Subcommand {
             "--kafka: the connection to %s would not be encrypted: allow it with --kafka-clear-text,"
                     .formatted(kafka)
                 + " or run the roles separately with TLS");
+      }
+      // An existing trial may have credentials in its settings. Its coordinator checks the version.
+      if (layout.server().isEmpty()) {
+        KafkaVersion.require(KafkaSettings.of(kafka));
       }
     }
 

@@ -66,7 +66,7 @@ class ArchitectureTest {
     "io.sealift.coordinator.backup..",
     "io.sealift.coordinator.engine..",
     "io.sealift.coordinator.progress..",
-    "io.sealift.coordinator.region..",
+    "io.sealift.coordinator.access..",
     "io.sealift.coordinator.request..",
     "io.sealift.coordinator.site..",
     "io.sealift.agent.intake..",

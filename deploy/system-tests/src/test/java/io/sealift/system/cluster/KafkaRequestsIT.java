@@ -10,8 +10,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.kafka.Principals;
 import io.sealift.kafka.Topics;
+import io.sealift.protocol.JobEventMessage;
 import io.sealift.protocol.StrictJson;
 import io.sealift.system.installation.PageCommands;
+import io.sealift.system.kafka.AsyncApi;
 import io.sealift.system.process.Terminal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -147,6 +149,7 @@ class KafkaRequestsIT {
     awaitEvent("io.sealift.job.succeeded", "signed-1");
     assertThat(events().stream().filter(e -> e.path("subject").asText().equals(jobId)))
         .extracting(e -> e.path("type").asText())
+        .filteredOn(type -> !type.equals(JobEventMessage.PROGRESS))
         .containsExactly(
             "io.sealift.job.accepted",
             "io.sealift.target.preflight",
@@ -154,6 +157,14 @@ class KafkaRequestsIT {
             "io.sealift.target.committing",
             "io.sealift.target.available",
             "io.sealift.job.succeeded");
+    AsyncApi contract = new AsyncApi();
+    for (var record : cluster.records(Topics.JOB_EVENTS).records()) {
+      if (record.key().equals(jobId)) {
+        assertThat(contract.messagesOf(record))
+            .as(new String(record.value(), StandardCharsets.UTF_8))
+            .hasSize(1);
+      }
+    }
   }
 
   @Test

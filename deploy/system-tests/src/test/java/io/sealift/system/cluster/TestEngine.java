@@ -11,6 +11,8 @@ import io.sealift.coordinator.engine.JobEngine;
 import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.engine.JournalMark;
 import io.sealift.coordinator.engine.RequestAuthenticator;
+import io.sealift.coordinator.engine.UserEvents;
+import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.TestSigner;
@@ -95,7 +97,10 @@ record TestEngine(TopicReader reader, JobEngine engine) implements AutoCloseable
             deciders,
             authenticator,
             new EffectMessages(
-                new TicketSigner("tk" + ids.next()), TestSigner.SIGNER, ADMINISTRATOR),
+                new UserEvents(new ProgressAggregator()::of, new RandomIdSource(), true),
+                new TicketSigner("tk" + ids.next()),
+                TestSigner.SIGNER,
+                ADMINISTRATOR),
             new JobEngine.EngineEnvironment(
                 Clock.systemUTC(),
                 new SimpleMeterRegistry(),

@@ -19,10 +19,10 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** Everything that one topic holds now, as its readers see it: committed records alone. */
-record TopicRecords(List<ConsumerRecord<String, byte[]>> records) {
+public record TopicRecords(List<ConsumerRecord<String, byte[]>> records) {
   private static final Duration POLL = Duration.ofMillis(200);
 
-  static TopicRecords read(KafkaSettings kafka, String topic) {
+  public static TopicRecords read(KafkaSettings kafka, String topic) {
     TopicPartition partition = new TopicPartition(topic, 0);
     Map<String, Object> settings = kafka.consumer();
     settings.put("fetch.max.wait.ms", 10);
@@ -40,7 +40,7 @@ record TopicRecords(List<ConsumerRecord<String, byte[]>> records) {
   }
 
   /** The values as JSON, without tombstones. */
-  List<JsonNode> json() {
+  public List<JsonNode> json() {
     return records.stream().filter(r -> r.value() != null).map(TopicRecords::json).toList();
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.client.ClientSettings;
 import io.sealift.signature.AccessKey;
+import io.sealift.site.broker.FreePort;
 import io.sealift.system.log.RoleLogs;
 import io.sealift.system.process.QuickStart;
 import java.io.IOException;
@@ -50,15 +51,13 @@ final class ComposeCluster implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    this.docker =
-        new Docker(
+    Map<String, String> environment =
+        new HashMap<>(
             Map.of(
                 "SEALIFT_FILES",
                 absolute(files),
                 "SEALIFT_CLIENT",
                 absolute(client),
-                "SEALIFT_USER",
-                owner(files),
                 "COMPOSE_PROJECT_NAME",
                 project,
                 "COMPOSE_FILE",
@@ -73,6 +72,11 @@ final class ComposeCluster implements AutoCloseable {
                 "0",
                 "SEALIFT_GRAFANA_PORT",
                 "0"));
+    // Brokers advertise their ports, so Docker cannot choose these.
+    for (int broker = 1; broker <= 3; broker++) {
+      environment.put("SEALIFT_KAFKA_PORT_" + broker, freePort());
+    }
+    this.docker = new Docker(environment);
   }
 
   /** Builds the images, starts everything, and returns when every health check is content. */
@@ -80,12 +84,26 @@ final class ComposeCluster implements AutoCloseable {
     ComposeCluster cluster = new ComposeCluster();
     boolean started = false;
     try {
-      String printed = cluster.script("cluster", "up");
+      cluster.compose("up", "--build", "--detach", "--wait");
+      String printed = cluster.script("cluster", "up", "--no-build");
       cluster.learnPorts();
       assertThat(printed)
           .contains(
               cluster.endpoints.get("coordinator-1") + "/console/",
               cluster.published("http", "grafana", 3000).toString());
+      // Only now is the cluster new. The tests then break it in many ways.
+      ComposePrometheus prometheus = new ComposePrometheus(cluster);
+      Awaitility.await("a new cluster without alerts")
+          .atMost(TIMEOUT)
+          .pollInterval(Duration.ofSeconds(2))
+          .untilAsserted(
+              () -> {
+                assertThat(prometheus.answers("count_over_time(sealift_backup_safe[1m]) > 2"))
+                    .isTrue();
+                // The disk is that of the test's machine.
+                assertThat(prometheus.ask("alerts").findValuesAsText("alertname"))
+                    .allMatch(name -> name.endsWith("Full"));
+              });
       started = true;
       return cluster;
     } finally {
@@ -95,11 +113,9 @@ final class ComposeCluster implements AutoCloseable {
     }
   }
 
-  private static String owner(Path directory) {
+  private static String freePort() {
     try {
-      return "%s:%s"
-          .formatted(
-              Files.getAttribute(directory, "unix:uid"), Files.getAttribute(directory, "unix:gid"));
+      return Integer.toString(FreePort.any());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -284,9 +300,8 @@ final class ComposeCluster implements AutoCloseable {
         """
         cd "$0"
         if [ ! -e sealift ]; then
-          mkdir deploy files && ln -s .. deploy/compose && ln -s "$1" . && cp -r "$SEALIFT_CLIENT" client
+          mkdir deploy files && ln -s .. deploy/compose && ln -s "$1" . && ln -s "${1%/*}/deploy/producers" deploy && cp -r "$SEALIFT_CLIENT" client
         fi
-        unset SEALIFT_USER
         export SEALIFT_FILES=$PWD/files SEALIFT_CLIENT=$PWD/client
         """;
     return succeed(

@@ -3,22 +3,16 @@ package io.sealift.system.container;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.api.FollowApi;
 import io.sealift.protocol.StrictJson;
+import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.observability.ObservabilityFiles;
 import io.sealift.system.process.DiskImages;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.StreamSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,14 +22,15 @@ import org.junit.jupiter.api.Test;
 class ComposeDashboardsIT {
   private static final int MEBIBYTES = 80;
   private static final long RATE = 512 << 10;
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   private ComposeCluster cluster;
+  private ComposePrometheus prometheus;
 
   // Not in a constructor: JUnit makes instances of tests that it skips.
   @BeforeEach
   void start(ComposeCluster shared) {
     cluster = shared;
+    prometheus = new ComposePrometheus(shared);
   }
 
   @Test
@@ -51,13 +46,25 @@ class ComposeDashboardsIT {
     user.json("image", "share", imageId, "watcher");
     String jobId = user.copy(imageId, RATE, "south=alias/acs/ecs", "west");
 
+    // So the table of missing versions has a row.
+    var host =
+        ClusterClient.object()
+            .put("image", "watched.raw")
+            .put("region", "south")
+            .put("host", "pve1")
+            .put("entry", "proxmox")
+            .put("hasTimer", false);
+    user.client()
+        .call(
+            FollowApi.REPORT_HOST,
+            StrictJson.mapper().convertValue(host, FollowApi.HostReport.class));
     List<String> silent = new ArrayList<>(queries(jobId));
     Awaitility.await()
         .atMost(ComposeCluster.TIMEOUT)
         .pollInterval(Duration.ofSeconds(2))
         .untilAsserted(
             () -> {
-              silent.removeIf(this::answers);
+              silent.removeIf(prometheus::answers);
               assertThat(silent).as("queries without an answer").isEmpty();
             });
     user.json("job", "cancel", jobId);
@@ -92,13 +99,14 @@ class ComposeDashboardsIT {
         .atMost(ComposeCluster.TIMEOUT)
         .untilAsserted(
             () -> {
-              JsonNode targets = ask("targets?state=active").path("data").path("activeTargets");
+              JsonNode targets =
+                  prometheus.ask("targets?state=active").path("data").path("activeTargets");
               // Two coordinators, and two agents in each of three regions.
               assertThat(targets).hasSize(8);
               assertThat(targets)
                   .allSatisfy(target -> assertThat(target.path("health").asText()).isEqualTo("up"));
             });
-    for (JsonNode group : ask("rules").path("data").path("groups")) {
+    for (JsonNode group : prometheus.ask("rules").path("data").path("groups")) {
       assertThat(group.path("rules")).isNotEmpty();
       for (JsonNode rule : group.path("rules")) {
         assertThat(rule.path("health").asText()).as(rule.toString()).isEqualTo("ok");
@@ -119,32 +127,5 @@ class ComposeDashboardsIT {
           .forEach(queries::add);
     }
     return queries;
-  }
-
-  private boolean answers(String query) {
-    try {
-      String encoded = URLEncoder.encode(query, StandardCharsets.UTF_8);
-      JsonNode series = ask("query?query=" + encoded).path("data").path("result");
-      return StreamSupport.stream(series.spliterator(), false)
-          .anyMatch(each -> !each.path("value").path(1).asText().equals("NaN"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private JsonNode ask(String what) throws IOException {
-    URI prometheus = cluster.published("http", "prometheus", 9090);
-    HttpRequest request =
-        HttpRequest.newBuilder(prometheus.resolve("/api/v1/" + what))
-            .timeout(Duration.ofSeconds(20))
-            .build();
-    try {
-      HttpResponse<String> answer = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
-      assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-      return StrictJson.mapper().readTree(answer.body());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", e);
-    }
   }
 }

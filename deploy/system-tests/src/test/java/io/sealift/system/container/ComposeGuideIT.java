@@ -68,12 +68,23 @@ class ComposeGuideIT {
   }
 
   @Test
-  void thePrintedCommandsWork(ComposeCluster cluster) throws IOException {
+  void aDiskMayBeLargerThanTheContainersMemory(ComposeCluster cluster) throws IOException {
     Path disk = DiskImages.write(directory.resolve("disk.raw"), MEBIBYTES, 42);
-    cluster.shell(directory, "qemu-img convert -f raw -O qcow2 disk.raw web.qcow2");
+    cluster.shell(directory, "qemu-img convert -f raw -O qcow2 disk.raw files/large.qcow2");
     String config = cluster.compose("--profile", "command-line", "config", "--format", "json");
     assertThat(StrictJson.mapper().readTree(config).at("/services/sealift/mem_limit").asLong())
-        .isBetween(1L, Files.size(directory.resolve("web.qcow2")));
+        .isBetween(1L, Files.size(directory.resolve("files/large.qcow2")));
+
+    cluster.shell(directory, "./sealift compose image import large.qcow2 --region north");
+    cluster.shell(directory, "./sealift compose image export large --output large.raw");
+
+    DiskImages.assertSame(directory.resolve("files/large.raw"), disk);
+  }
+
+  @Test
+  void thePrintedCommandsWork(ComposeCluster cluster) throws IOException {
+    Path disk = DiskImages.write(directory.resolve("disk.raw"), 12, 41);
+    cluster.shell(directory, "qemu-img convert -f raw -O qcow2 disk.raw web.qcow2");
 
     Docker.Ended ended = cluster.shell(directory, printedCommands());
 
@@ -126,7 +137,6 @@ class ComposeGuideIT {
       cluster.shell(
           directory,
           """
-          export SEALIFT_USER=$(stat -c %%u:%%g files)
           sealift() { ./sealift compose "$@" --region north; }
           sealift image import disk.ova --data-disk=disk.{vmdk,vhd,vhdx,vdi,qcow2.{xz,zst,bz2}} --name formats
           sealift image import http://%s:%d/disk.qcow2.gz --checksum sha256:%s --name fetched

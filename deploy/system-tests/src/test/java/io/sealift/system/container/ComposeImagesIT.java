@@ -3,6 +3,7 @@ package io.sealift.system.container;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.system.log.ExpectedErrors;
 import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +15,7 @@ import org.testcontainers.containers.startupcheck.OneShotStartupCheckStrategy;
 
 /** Each image alone, without the settings and volumes of the cluster that has built it. */
 @OnContainers
+@ExpectedErrors(" tc.sealift/")
 class ComposeImagesIT {
   @ParameterizedTest
   @CsvSource({"coordinator, SEALIFT_REGIONS", "region-agent, SEALIFT_AGENT_REGION"})

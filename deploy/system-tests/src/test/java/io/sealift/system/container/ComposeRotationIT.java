@@ -5,16 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.system.process.DiskImages;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
  * Certificates are exchanged while a copy runs, as docs/reference/operations.md says, and it ends
- * right. Nine containers are restarted one after the other, so it takes minutes.
+ * right. Eleven containers are restarted, so it takes minutes.
  */
 @OnContainers
 class ComposeRotationIT {
-  private static final int MEBIBYTES = 160;
+  private static final int MEBIBYTES = 120;
   // A copy at this rate outlasts all restarts; afterwards it goes as fast as it can.
   private static final long RATE = 64 << 10;
   private static final List<String> NAMES =
@@ -39,10 +40,8 @@ class ComposeRotationIT {
   void everyCertificateOfARunningCopyIsExchanged() {
     assertCopiesThrough(
         () -> {
-          for (String name : NAMES) {
-            exchange(name);
-            restart(name);
-          }
+          exchange(NAMES);
+          restartAll();
         });
   }
 
@@ -55,28 +54,38 @@ class ComposeRotationIT {
     assertCopiesThrough(
         () -> {
           cluster.certificates("--rotate=ca");
-          NAMES.forEach(this::restart);
+          restartAll();
           cluster.certificates("--rotate=" + String.join(",", NAMES) + ",producer,monitor,admin");
-          NAMES.forEach(this::restart);
+          restartAll();
           cluster.certificates("--forget-old-ca");
-          NAMES.forEach(this::restart);
+          restartAll();
         });
   }
 
-  private void exchange(String name) {
-    String before = cluster.fingerprint(name);
-    cluster.certificates("--rotate=" + name);
-    assertThat(cluster.fingerprint(name)).as(name).isNotEqualTo(before);
+  private void exchange(List<String> names) {
+    List<String> before = names.stream().map(cluster::fingerprint).toList();
+    cluster.certificates("--rotate=" + String.join(",", names));
+    assertThat(names).map(cluster::fingerprint).doesNotContainAnyElementsOf(before);
   }
 
-  private void restart(String name) {
-    for (String container : containersOf(name)) {
-      cluster.docker().call("restart", container);
-      cluster.awaitHealth(container);
-    }
-    if (name.startsWith("broker")) {
-      cluster.awaitReplicas();
-    }
+  /** Each wave restarts at most one container of each kind, so the others of its kind go on. */
+  private void restartAll() {
+    List<String> north = cluster.containers("agent-north");
+    List<String> south = cluster.containers("agent-south");
+    List<String> west = cluster.containers("agent-west");
+    restart(only("kafka-1"), only("coordinator-2"), north.get(0), south.get(0));
+    restart(only("kafka-2"), only("coordinator-1"), north.get(1), west.get(0));
+    restart(only("kafka-3"), south.get(1), west.get(1));
+  }
+
+  private String only(String service) {
+    return cluster.containers(service).get(0);
+  }
+
+  private void restart(String... containers) {
+    cluster.docker().call(Stream.concat(Stream.of("restart"), Stream.of(containers)).toList());
+    Stream.of(containers).forEach(cluster::awaitHealth);
+    cluster.awaitReplicas();
   }
 
   private void assertCopiesThrough(Runnable exchange) {
@@ -89,18 +98,11 @@ class ComposeRotationIT {
 
     // A coordinator's port is another one since its restart.
     cluster.up();
+    // It has read the old authority, and later tests need it.
+    restart(only("prometheus"));
     ClusterUser again = new ClusterUser(cluster, "coordinator-1");
     assertThat(again.client().job(jobId).path("state").asText()).isEqualTo("RUNNING");
     again.unlimit(jobId);
     again.assertCopiesEqual(again.client().awaitSucceeded(jobId), disk);
-  }
-
-  // One after the other: the others of its kind go on meanwhile.
-  private List<String> containersOf(String name) {
-    if (name.equals("coordinator")) {
-      return List.of(
-          cluster.containers("coordinator-2").get(0), cluster.containers("coordinator-1").get(0));
-    }
-    return cluster.containers(name.replace("broker", "kafka"));
   }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The {@code docker} program, as an operator calls it, with what it reads from its environment. */
 record Docker(Map<String, String> environment) {
-  private static final Duration TIMEOUT = Duration.ofMinutes(12);
+  private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
   Docker {
     environment = Map.copyOf(environment);

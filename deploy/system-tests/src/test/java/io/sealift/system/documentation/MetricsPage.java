@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.prometheusmetrics.PrometheusNamingConvention;
 import io.sealift.telemetry.Metric;
 import io.sealift.telemetry.MetricNames;
+import io.sealift.telemetry.SiteMetricNames;
 import io.sealift.telemetry.TargetMetricNames;
 import io.sealift.telemetry.Telemetry;
 import java.lang.reflect.Field;
@@ -42,7 +43,7 @@ public final class MetricsPage {
     lines.add("| metric | kind | unit | tags | meaning |");
     lines.add("|---|---|---|---|---|");
     for (Field field :
-        Stream.of(MetricNames.class, TargetMetricNames.class)
+        Stream.of(MetricNames.class, SiteMetricNames.class, TargetMetricNames.class)
             .flatMap(names -> Arrays.stream(names.getDeclaredFields()))
             .toList()) {
       if (field.getType() == String.class) {

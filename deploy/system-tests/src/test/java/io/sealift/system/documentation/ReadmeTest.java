@@ -37,4 +37,9 @@ class ReadmeTest {
         .hasSize(1)
         .allMatch(page("docs/guides/start-a-vm.md")::contains);
   }
+
+  @Test
+  void itStaysShort() throws IOException {
+    assertThat(page("README.md").lines()).hasSizeLessThanOrEqualTo(130);
+  }
 }

@@ -12,13 +12,14 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class ErrorLogCheck implements AfterEachCallback, AfterAllCallback {
   /**
-   * The loggers of Apache Kafka, also as the text format shortens them. They log an error for a
-   * slow moment or a peer that leaves, so they would fail tests at random. If Kafka cannot go on,
-   * Sealift's own code logs an error, also in the broker.
+   * The loggers of Apache Kafka, also as the text format shortens them, and at the end of a line of
+   * Kafka's own format. They log an error for a slow moment or a peer that leaves, so they would
+   * fail tests at random. If Kafka cannot go on, Sealift's own code logs an error, also in the
+   * broker.
    */
   private static final Pattern KAFKA =
       Pattern.compile(
-          "( ERROR \\[[^]]*] |\"loggerName\":\")"
+          "( ERROR \\[[^]]*] |\"loggerName\":\"|\\d] ERROR .* \\()"
               + "(k(afka)?|o(rg)?\\.a(pache)?\\.k(afka)?|state\\.change)\\.");
 
   /** These count also under Kafka's loggers, because no slow moment explains them. */

@@ -46,6 +46,7 @@ class ErrorLogCheckTest {
         "2026-01-01T00:00:00.000Z WARN  [main] io.sealift.Agent failed code=INTERNAL_ERROR",
         "2026-01-01T00:00:00.000Z ERROR [main] io.sealift.Agent provoked by the test",
         "2026-01-01T00:00:00.000Z ERROR [main] o.a.k.controller.EventPerformanceMonitor slow",
+        "[2026-01-01 00:00:00,000] ERROR [Controller] slow (org.apache.kafka.controller.Monitor)",
         "{\"level\":\"ERROR\",\"loggerName\":\"org.apache.kafka.clients.Metadata\"}"
       })
   void warningsExpectedErrorsAndKafkasOwnErrorsPass(String line) {

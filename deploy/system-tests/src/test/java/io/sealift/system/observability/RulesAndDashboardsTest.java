@@ -85,7 +85,7 @@ class RulesAndDashboardsTest {
 
     assertThat(queries).hasSizeGreaterThan(5);
     for (String query : queries) {
-      assertThat(query).matches("(?s).*(sealift_|jvm_).*");
+      assertThat(query).matches("(?s).*(sealift_|jvm_|ALERTS).*");
       speaksOfWhatThereIs(query);
     }
   }

@@ -80,12 +80,15 @@ class TestPlanTest {
   }
 
   @Test
-  void classesThatShareTheContainersShareAShard() {
+  void classesThatShareTheContainersShareAShardUntilItIsFull() {
     List.of("OneIT", "TwoIT", "NewIT").forEach(name -> project.addToClass(name, "@OnContainers"));
-    project.addSeconds("OneIT", 500);
-    project.addSeconds("TwoIT", 500);
+    project.addSeconds("OneIT", 300);
+    project.addSeconds("TwoIT", 300);
 
     assertThat(classesOf("--shard 1")).containsExactly("NewIT", "OneIT", "TwoIT");
+
+    project.addSeconds("TwoIT", 700);
+    assertThat(classesOf("--shard 1")).containsExactly("TwoIT");
   }
 
   @Test

@@ -36,7 +36,9 @@ class DemoIT {
                 assertThat(copy.path("bytesTransferred").asLong())
                     .isBetween(1L, copy.path("bytesTotal").asLong() / 4));
     assertThat(demo.err())
-        .contains("web:1 is up to date", "web:2 is released", "2 (latest)", "1 (latest)");
+        .contains("web:1 is up to date", "web:2 is released", "2 (withdrawn)", "1 (latest)");
+    // Only a slow machine prints progress.
+    assertThat(demo.err().lines().filter(line -> !line.contains("%  "))).hasSizeLessThan(42);
     assertThat(work.resolve("config")).as("the saved logins").doesNotExist();
     DiskImages.assertSame(disk, DiskImages.write(work.resolve("unchanged.raw"), 24, 9));
   }

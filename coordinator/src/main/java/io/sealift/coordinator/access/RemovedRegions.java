@@ -1,4 +1,4 @@
-package io.sealift.coordinator.region;
+package io.sealift.coordinator.access;
 
 import io.sealift.coordinator.state.Region;
 import io.sealift.file.AtomicFile;

@@ -1,4 +1,4 @@
-package io.sealift.coordinator.region;
+package io.sealift.coordinator.access;
 
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.query.ClusterView;
@@ -9,6 +9,7 @@ import io.sealift.kafka.ClusterProvisioner;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.kafka.TopicMismatchException;
 import io.sealift.kafka.TopicProvisioner;
+import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.schedule.Schedule;
 import java.io.IOException;
@@ -31,11 +32,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes Kafka for requests, and also follows the journal. So a removal ends the region's access
- * even if the coordinator of the request has died. All changes run on one thread.
+ * Changes Kafka for requests, and also follows the journal. So a region or a producer loses its
+ * access even if the coordinator of the request has died. All changes run on one thread.
  */
-public final class KafkaRegionTopics implements RegionTopics, AutoCloseable {
-  private static final Logger LOGGER = LoggerFactory.getLogger(KafkaRegionTopics.class);
+public final class ManagedKafkaAccess implements KafkaAccess, AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(ManagedKafkaAccess.class);
   private static final Duration CHECK = Duration.ofSeconds(2);
 
   /** After this time, all coordinators have stopped reading a removed region's topics. */
@@ -43,13 +44,18 @@ public final class KafkaRegionTopics implements RegionTopics, AutoCloseable {
 
   private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
 
+  private static final String NO_ADMIN =
+      "the coordinator may not change Kafka's access rules; put the certificate \"admin\" into its"
+          + " authority.directory";
+
   private final Clock clock;
   private final KafkaSettings own;
   private final Optional<ClusterProvisioner> admin;
+  private final Optional<ProducerAccess> producers;
   private final short replicas;
   private final ClusterView view;
   private final RemovedRegions removals;
-  private final Schedule thread = new Schedule("region-topics");
+  private final Schedule thread = new Schedule("kafka-access");
   private Wanted applied = new Wanted(List.of(), Map.of());
 
   /**
@@ -61,7 +67,7 @@ public final class KafkaRegionTopics implements RegionTopics, AutoCloseable {
     T run() throws IOException, InterruptedException;
   }
 
-  public KafkaRegionTopics(
+  public ManagedKafkaAccess(
       KafkaSettings own,
       Optional<KafkaSettings> admin,
       short replicas,
@@ -71,17 +77,44 @@ public final class KafkaRegionTopics implements RegionTopics, AutoCloseable {
     this.clock = clock;
     this.own = own;
     this.admin = admin.map(ClusterProvisioner::new);
+    this.producers = this.admin.map(rights -> new ProducerAccess(rights, replicas));
     this.replicas = replicas;
     this.view = view;
     this.removals = removals;
   }
 
   /**
-   * Creates or checks the shared topics and those of these regions, with the coordinator's own
-   * rules.
+   * Creates or checks the shared topics and those of these regions and of all producers, with the
+   * coordinator's own rules.
    */
   public void prepare(Collection<RegionId> regions) throws IOException, InterruptedException {
     provision(regions, Map.of());
+    Set<AccountId> accounts = view.read(state -> Set.copyOf(state.accessKeys().withProducers()));
+    if (producers.isPresent()) {
+      producers.get().createTopics(accounts);
+    } else if (!accounts.isEmpty()) {
+      LOGGER
+          .atError()
+          .addKeyValue("reason", NO_ADMIN)
+          .log("the producers of accounts get no events");
+    }
+  }
+
+  /** Whether the accounts' topics exist, and a disabled key loses its access to them. */
+  public boolean servesProducers() {
+    return producers.isPresent();
+  }
+
+  @Override
+  public CompletionStage<Void> createTopic(AccountId account) {
+    ProducerAccess access =
+        producers.orElseThrow(() -> RefusedException.conflict("kafka", NO_ADMIN));
+    return later(
+            () -> {
+              access.createTopics(Set.of(account));
+              return account;
+            })
+        .thenAccept(created -> {});
   }
 
   private void provision(Collection<RegionId> regions, Map<RegionId, String> users)
@@ -103,11 +136,22 @@ public final class KafkaRegionTopics implements RegionTopics, AutoCloseable {
     try {
       apply();
     } catch (IOException e) {
-      LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("access of regions not updated");
+      LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("access rules not updated");
     }
   }
 
   private void apply() throws IOException, InterruptedException {
+    try {
+      applyToRegions();
+    } finally {
+      // A region's faulty topic must not keep a disabled key working.
+      if (producers.isPresent()) {
+        producers.get().follow(view, clock.instant());
+      }
+    }
+  }
+
+  private void applyToRegions() throws IOException, InterruptedException {
     // A region that the view lacks would lose its access.
     Wanted wanted = view.read(state -> view.incomplete().isPresent() ? applied : wanted(state));
     if (wanted.equals(applied)) {

@@ -1,13 +1,14 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.coordinator.region.RegionTopics;
+import io.sealift.coordinator.access.KafkaAccess;
 import io.sealift.coordinator.state.Region;
+import io.sealift.model.AccountId;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** For an API without Kafka. */
-final class NoRegionTopics implements RegionTopics {
+final class NoKafkaAccess implements KafkaAccess {
   volatile int generation = 1;
   volatile CompletionStage<Void> accessUpdate = CompletableFuture.allOf();
 
@@ -29,5 +30,10 @@ final class NoRegionTopics implements RegionTopics {
   @Override
   public CompletionStage<Optional<String>> delete(Region region) {
     return CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  @Override
+  public CompletionStage<Void> createTopic(AccountId account) {
+    return CompletableFuture.allOf();
   }
 }

@@ -1,0 +1,155 @@
+package io.sealift.cli.command.account;
+
+import io.sealift.api.AccountApi.KafkaCredentials;
+import io.sealift.api.AccountApi.NewAccessKey;
+import io.sealift.api.Remedy;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.report.Advised;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.Notes;
+import io.sealift.file.AtomicFile;
+import io.sealift.file.Directories;
+import io.sealift.kafka.Topics;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** {@code --kafka} of a new access key: the directory with all that its producer needs. */
+final class ProducerFiles {
+  @Option(
+      names = "--kafka",
+      paramLabel = "DIR",
+      description =
+          "Make the key for a Kafka producer: write it to this new directory, with a certificate"
+              + " and the settings for Java clients and librdkafka.")
+  private @Nullable Path directory;
+
+  boolean isWanted() {
+    return directory != null;
+  }
+
+  /**
+   * Returns the field of the request. Checks the directory first, because the secret comes only
+   * once.
+   */
+  Optional<Boolean> request() throws IOException, CommandFailure {
+    if (directory == null) {
+      return Optional.empty();
+    }
+    boolean exists = Files.exists(directory, LinkOption.NOFOLLOW_LINKS);
+    if (exists && !(Files.isDirectory(directory) && Directories.list(directory).isEmpty())) {
+      throw CommandFailure.usage(
+          "--kafka: %s exists; name a new or empty directory".formatted(directory));
+    }
+    Path place = exists ? directory : Directories.of(directory);
+    if (!Files.isDirectory(place) || !Files.isWritable(place)) {
+      throw CommandFailure.usage(
+          "--kafka: %s is no directory that you can write; name another one".formatted(place));
+    }
+    return Optional.of(true);
+  }
+
+  /**
+   * Writes the files, or without the option prints the login. Returns fields for {@code --json}.
+   */
+  Map<String, String> handOut(NewAccessKey made, ClientSettings own, Printout printout, Notes notes)
+      throws IOException {
+    if (directory == null) {
+      return NewLogin.print(made, own, printout, notes);
+    }
+    KafkaCredentials kafka =
+        made.kafka()
+            .orElseThrow(
+                () -> new IOException("the coordinator has sent no certificate for Kafka"));
+    try {
+      Directories.createPrivate(directory);
+      for (var file : files(made, kafka).entrySet()) {
+        AtomicFile.writePrivate(directory.resolve(file.getKey()), file.getValue());
+      }
+    } catch (IOException e) {
+      throw new Advised.IoFailure(
+          "cannot write %s: %s".formatted(directory, Directories.reason(e)),
+          Remedy.of(
+              "to delete the unusable key",
+              "account key-delete",
+              made.accountId(),
+              made.accessKeyId()));
+    }
+    printout.line(made.accessKeyId());
+    notes.accept(
+        "Wrote this access key and the settings for Kafka to %s. Keep them secret."
+            .formatted(directory));
+    notes.accept("  brokers   " + kafka.bootstrapServers());
+    notes.accept("  requests  " + Topics.COPY_REQUESTS);
+    notes.accept("  events    " + String.join(", ", kafka.eventTopics()));
+    notes.accept("To try them, run in that directory: kcat -F librdkafka.properties -L");
+    return Map.of("directory", directory.toString());
+  }
+
+  /** No file has an absolute path, so the directory can move to the producer's machine. */
+  private static Map<String, String> files(NewAccessKey made, KafkaCredentials kafka) {
+    String common =
+        """
+        bootstrap.servers=%s
+        security.protocol=SSL
+        # A consumer's group.id must start with "%s".
+        """
+            .formatted(kafka.bootstrapServers(), kafka.groupPrefix());
+    String java =
+        """
+        isolation.level=read_committed
+        ssl.truststore.type=PEM
+        ssl.truststore.certificates=%s
+        ssl.keystore.type=PEM
+        ssl.keystore.certificate.chain=%s
+        ssl.keystore.key=%s
+        """
+            .formatted(
+                oneLine(kafka.authorities()),
+                oneLine(kafka.certificate()),
+                oneLine(kafka.privateKey()));
+    String librdkafka =
+        """
+        ssl.endpoint.identification.algorithm=https
+        # Start the client in this directory, or make these paths absolute.
+        ssl.ca.location=ca.pem
+        ssl.certificate.location=tls.pem
+        ssl.key.location=tls.key
+        """;
+    String key =
+        """
+        SEALIFT_ACCESS_KEY_ID=%s
+        SEALIFT_ACCESS_KEY_SECRET=%s
+        EVENT_TOPICS=%s
+        CONSUMER_GROUP=%sdefault
+        """
+            .formatted(
+                made.accessKeyId(),
+                made.accessKeySecret(),
+                String.join(",", kafka.eventTopics()),
+                kafka.groupPrefix());
+    return Map.of(
+        "java.properties",
+        common + "group.id=" + kafka.groupPrefix() + "default\n" + java,
+        "librdkafka.properties",
+        common + librdkafka,
+        ClientSettings.FILE,
+        key,
+        "ca.pem",
+        kafka.authorities(),
+        "tls.pem",
+        kafka.certificate(),
+        "tls.key",
+        kafka.privateKey());
+  }
+
+  private static String oneLine(String pem) {
+    return pem.replace("\n", "\\n");
+  }
+}

@@ -1,0 +1,68 @@
+package io.sealift.coordinator.access;
+
+import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.kafka.ClusterProvisioner;
+import io.sealift.kafka.Principals;
+import io.sealift.kafka.Producers;
+import io.sealift.model.AccountId;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Keeps Kafka's rules for producers equal to their access keys. Kafka checks the rules at each
+ * request, so a certificate needs no revocation list. Used by one thread at a time.
+ */
+final class ProducerAccess {
+  /**
+   * A deleted topic stops the engine until it is created again, so Kafka is also checked without a
+   * change.
+   */
+  private static final Duration RECHECK = Duration.ofSeconds(30);
+
+  private final ClusterProvisioner admin;
+  private final short replicas;
+  private Optional<Producers> applied = Optional.empty();
+  private Instant appliedAt = Instant.EPOCH;
+
+  ProducerAccess(ClusterProvisioner admin, short replicas) {
+    this.admin = admin;
+    this.replicas = replicas;
+  }
+
+  void createTopics(Set<AccountId> accounts) throws IOException, InterruptedException {
+    admin.provision(new Producers(accounts, Map.of()), replicas);
+  }
+
+  void follow(ClusterView view, Instant now) throws IOException, InterruptedException {
+    Producers wanted = view.read(state -> wanted(state, now));
+    boolean isDue =
+        !wanted.accounts().isEmpty()
+            && Duration.between(appliedAt, now).abs().compareTo(RECHECK) > 0;
+    if (view.incomplete().isEmpty() && (isDue || !applied.equals(Optional.of(wanted)))) {
+      applied = Optional.empty();
+      // This includes the keys that a restore or a rebuild has forgotten.
+      admin.revoke(wanted::excludes);
+      admin.provision(wanted, replicas);
+      applied = Optional.of(wanted);
+      appliedAt = now;
+    }
+  }
+
+  /** A restore disables all keys until it is confirmed, so it needs no rule here. */
+  static Producers wanted(ClusterState state, Instant now) {
+    Map<String, AccountId> users = new HashMap<>();
+    for (AccountId account : state.accessKeys().withProducers()) {
+      state.account(account).orElseThrow().accessKeys().stream()
+          .filter(key -> key.produces() && key.enabled())
+          .filter(key -> now.isBefore(key.expiresAt().orElse(Instant.MAX)))
+          .forEach(key -> users.put(Principals.producer(key.id()), account));
+    }
+    return new Producers(state.accessKeys().withProducers(), users);
+  }
+}

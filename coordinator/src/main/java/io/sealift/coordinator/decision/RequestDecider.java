@@ -1,0 +1,94 @@
+package io.sealift.coordinator.decision;
+
+import io.sealift.api.AccountRole;
+import io.sealift.api.JobState;
+import io.sealift.api.RefusedException;
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.batch.RefusedRequest;
+import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.decision.lifecycle.JobControl;
+import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.model.AccountId;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.RequestToken;
+import io.sealift.protocol.CancelRequest;
+import io.sealift.protocol.CopyRequest;
+import io.sealift.protocol.RequestOutline;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Decides one signed record from Kafka. Exactly one event answers it, and has the record's offset.
+ *
+ * @param sender the account that has signed the record
+ */
+record RequestDecider(DecisionContext context, AccountId sender, RefusedRequest.Sent sent)
+    implements Decider {
+  private static final Map<String, Object> REPEATED = Map.of("repeated", true);
+
+  RequestVerdict copy(CopyRequest request) {
+    return orRefuse(RequestOutline.validToken(request.requestToken()), () -> submit(request));
+  }
+
+  RequestVerdict cancel(CancelRequest request) {
+    return orRefuse(request.requestToken(), () -> cancelJob(request));
+  }
+
+  private CopyJob submit(CopyRequest request) {
+    Changes.Mark before = changes().mark();
+    boolean isRepeated = jobs().accepted(sender, request.requestToken(), request).isPresent();
+    CopyJobId id = new CommandDecider(context).copy(sender, new Command.SubmitCopy(request));
+    CopyJob job = state().job(id).orElseThrow();
+    if (isRepeated) {
+      repeat(job);
+    }
+    changes().addToFirstEvent(before, sent.data());
+    return job;
+  }
+
+  /** The sender may have missed the first answer and all since, so it gets the results again. */
+  private void repeat(CopyJob job) {
+    changes().tell(events().accepted(job, job.digest(state())).with(REPEATED));
+    for (TargetCopy target : state().targets(job)) {
+      if (target.state().isEnd()) {
+        changes().tell(events().target(state(), target, target.bytesTotal()).with(REPEATED));
+      }
+    }
+    if (job.state() != JobState.RUNNING) {
+      changes().tell(events().ended(job, job.digest(state())).with(REPEATED));
+    }
+  }
+
+  /** As in REST, an administrator may cancel the jobs of all accounts. */
+  private CopyJob cancelJob(CancelRequest request) {
+    boolean oversees =
+        state().account(sender).filter(own -> own.role() == AccountRole.ADMINISTRATOR).isPresent();
+    CopyJobId id = request.cancel();
+    AccountId owner = state().job(id).filter(any -> oversees).map(CopyJob::account).orElse(sender);
+    new JobControl(context)
+        .control(
+            new AccountResources(state(), owner).requireJob(id.value()),
+            new Command.ControlJob(id, request.region(), Command.Action.CANCEL));
+    CopyJob job = state().job(id).orElseThrow();
+    changes().tell(events().cancelAccepted(sender, request, job).with(sent.data()));
+    return job;
+  }
+
+  private RequestVerdict orRefuse(Optional<RequestToken> token, Supplier<CopyJob> decision) {
+    Changes.Mark before = changes().mark();
+    try {
+      return new RequestVerdict.Accepted(decision.get());
+    } catch (RefusedException e) {
+      changes().undo(before);
+      changes()
+          .tell(
+              events().refused(new RefusedRequest(sent, Optional.of(sender), token, e.refusal())));
+      return new RequestVerdict.Refused(e.refusal());
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package io.sealift.coordinator.gauge;
+
+import io.micrometer.core.instrument.Tags;
+import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.RuleScan;
+import io.sealift.coordinator.rules.KeptVersions;
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Follower;
+import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.NamedVersions;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.model.RegionId;
+import io.sealift.telemetry.SiteMetricNames;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Gauges of the regions and hosts that lack a version. Used by one thread at a time. */
+final class VersionGauges {
+  /** For regions, and again for hosts. The counts of each region include the others. */
+  private static final int MAX_NAMED = 200;
+
+  /** A region or a host lacks this version. The host is empty for the region itself. */
+  private record Gap(RegionId region, String host, VersionId version, Instant since) {
+    Tags tags() {
+      return Tags.of("region", region.value(), "host", host)
+          .and("account", version.nameId().account().value())
+          .and("image", version.nameId().name())
+          .and("version", Integer.toString(version.number()));
+    }
+  }
+
+  /**
+   * A region lacks versions of a name.
+   *
+   * @param oldest when the oldest of them was created
+   * @param latest empty if the region lacks only older versions
+   */
+  private record Backlog(RegionId region, Instant oldest, Optional<Gap> latest) {}
+
+  private final RuleScan<List<Backlog>> scan = new RuleScan<>();
+  private final ClusterView view;
+  private final GaugeRows rows;
+
+  VersionGauges(ClusterView view, GaugeRows rows) {
+    this.view = view;
+    this.rows = rows;
+  }
+
+  void add(Instant now) {
+    List<Backlog> backlogs =
+        view.read(state -> scan.next(state, VersionGauges::backlogs)).stream()
+            .flatMap(List::stream)
+            .toList();
+    List<Gap> hosts = view.read(VersionGauges::gapsOfHosts);
+    for (RegionId region : view.regions()) {
+      Tags tags = Tags.of("region", region.value());
+      List<Instant> since =
+          backlogs.stream()
+              .filter(one -> one.region().equals(region))
+              .map(Backlog::oldest)
+              .toList();
+      rows.count(SiteMetricNames.REPLICATION_BEHIND, tags, since.size());
+      rows.between(
+          SiteMetricNames.REPLICATION_LAG,
+          tags,
+          since.isEmpty() ? now : Collections.min(since),
+          now);
+      rows.count(
+          SiteMetricNames.HOSTS_BEHIND,
+          tags,
+          hosts.stream()
+              .filter(gap -> gap.region().equals(region))
+              .map(Gap::host)
+              .distinct()
+              .count());
+    }
+    addOldest(backlogs.stream().flatMap(backlog -> backlog.latest().stream()).toList(), now);
+    addOldest(hosts, now);
+  }
+
+  /** A host may keep one image in several places, but a series must be unique. */
+  private void addOldest(List<Gap> gaps, Instant now) {
+    Set<Tags> named = new HashSet<>();
+    for (Gap gap : gaps.stream().sorted(Comparator.comparing(Gap::since)).toList()) {
+      if (named.size() < MAX_NAMED && named.add(gap.tags())) {
+        rows.between(SiteMetricNames.VERSION_MISSING, gap.tags(), gap.since(), now);
+      }
+    }
+  }
+
+  private static Optional<List<Backlog>> backlogs(NamedVersions named, KeptVersions kept) {
+    Map<RegionId, List<VersionId>> wanted = new TreeMap<>();
+    for (VersionId version : kept.wanted()) {
+      kept.regions(version)
+          .forEach(region -> wanted.computeIfAbsent(region, any -> new ArrayList<>()).add(version));
+    }
+    List<Backlog> backlogs = new ArrayList<>();
+    wanted.forEach((region, versions) -> backlog(named, region, versions).ifPresent(backlogs::add));
+    return backlogs.isEmpty() ? Optional.empty() : Optional.of(backlogs);
+  }
+
+  private static Optional<Backlog> backlog(
+      NamedVersions named, RegionId region, List<VersionId> wanted) {
+    Predicate<VersionId> lacks = version -> !named.lacking(version, List.of(region)).isEmpty();
+    Optional<Instant> oldest = firstCreated(named, wanted.stream().filter(lacks));
+    if (oldest.isEmpty() || Region.unjoinedOnRouteTo(named.state(), region).isPresent()) {
+      return Optional.empty();
+    }
+    // The newest version counts before its release too, because the release waits for this region.
+    VersionId newest = Collections.max(wanted);
+    Optional<Gap> latest =
+        firstCreated(named, wanted.stream().sorted(Comparator.reverseOrder()).takeWhile(lacks))
+            .map(since -> new Gap(region, "", newest, since));
+    return Optional.of(new Backlog(region, oldest.get(), latest));
+  }
+
+  private static List<Gap> gapsOfHosts(ClusterState state) {
+    List<Gap> gaps = new ArrayList<>();
+    for (Follower host : state.all(Follower.class, Follower.KIND)) {
+      NamedVersions named = new NamedVersions(state, host.nameId(), host.account());
+      int has = host.report().version().orElse(0);
+      named
+          .latest()
+          .map(Version::id)
+          .filter(latest -> latest.number() != has)
+          .map(
+              latest ->
+                  new Gap(
+                      host.report().region(),
+                      host.report().host(),
+                      latest,
+                      since(named, has, latest)))
+          .ifPresent(gaps::add);
+    }
+    return gaps;
+  }
+
+  private static Instant since(NamedVersions named, int has, VersionId latest) {
+    if (has == 0) {
+      return named.createdAt(latest);
+    }
+    return firstCreated(
+            named, named.releasedAfter(named.id().version(has)).stream().map(named.id()::version))
+        // The host must go back. The sequence of a decision is its time in seconds.
+        .or(
+            () ->
+                NameRecord.of(named.state(), named.id())
+                    .decided()
+                    .map(last -> Instant.ofEpochSecond(last.sequence())))
+        .orElseGet(() -> named.createdAt(latest));
+  }
+
+  private static Optional<Instant> firstCreated(NamedVersions named, Stream<VersionId> versions) {
+    return versions.map(named::createdAt).min(Comparator.naturalOrder());
+  }
+}

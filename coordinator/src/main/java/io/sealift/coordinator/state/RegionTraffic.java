@@ -1,0 +1,72 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotId;
+import java.time.Instant;
+import java.time.YearMonth;
+import java.time.ZoneOffset;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * The bytes that a region has received from other regions, for copies that have ended. The journal
+ * keeps them, because a month outlasts restarts, archived jobs and Prometheus' retention.
+ *
+ * @param bytesByMonth by calendar month in UTC, as {@code 2027-01}
+ */
+public record RegionTraffic(RegionId region, Map<String, Long> bytesByMonth) implements Entity {
+  public static final String KIND = "region-traffic/";
+
+  /** More than the two that are shown, so that a wrong clock displaces neither. */
+  private static final int KEPT_MONTHS = 6;
+
+  /** A site reports its own bytes, and their sum must not overflow. */
+  private static final long MOST_BYTES = 1L << 60;
+
+  public RegionTraffic {
+    bytesByMonth = Collections.unmodifiableMap(new TreeMap<>(bytesByMonth));
+  }
+
+  public static RegionTraffic of(ClusterState state, RegionId region) {
+    return state
+        .find(RegionTraffic.class, KIND + region)
+        .orElseGet(() -> new RegionTraffic(region, Map.of()));
+  }
+
+  /**
+   * The bytes of a running copy. They are added when it ends, also by a failure. An import has
+   * none.
+   */
+  public static long uncounted(ClusterState state, SnapshotId snapshotId) {
+    boolean isRunningCopy =
+        !state.segments().of(snapshotId).isEmpty()
+            && state.snapshot(snapshotId).flatMap(Snapshot::source).isPresent();
+    return isRunningCopy ? state.segments().transferredBytes(List.of(snapshotId)) : 0;
+  }
+
+  public static YearMonth monthOf(Instant time) {
+    return YearMonth.from(time.atOffset(ZoneOffset.UTC));
+  }
+
+  @Override
+  public String key() {
+    return KIND + region;
+  }
+
+  public long bytesIn(YearMonth month) {
+    return bytesByMonth.getOrDefault(month.toString(), 0L);
+  }
+
+  public RegionTraffic plus(long bytes, Instant now) {
+    YearMonth month = monthOf(now);
+    NavigableMap<String, Long> months = new TreeMap<>(bytesByMonth);
+    if (months.size() >= KEPT_MONTHS && !months.containsKey(month.toString())) {
+      months.pollFirstEntry();
+    }
+    months.put(month.toString(), Math.min(MOST_BYTES, bytesIn(month) + bytes));
+    return new RegionTraffic(region, months);
+  }
+}
