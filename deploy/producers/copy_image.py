@@ -78,8 +78,10 @@ def copy(args):
     for kind, data in events(consumer):
         if data.get("offset") in offsets:
             if kind == "job.refused":
-                sys.exit(f"refused: {data['reason']}")
-            job = data["jobId"]
+                print(f"refused: {data['reason']}", file=sys.stderr)
+            job = data.get("jobId", job)
+            if job is None:
+                return False
         if job is None or data.get("jobId") != job:
             continue
         if kind == "target.progress":

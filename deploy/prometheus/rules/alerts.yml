@@ -105,14 +105,16 @@ groups:
           runbook: docs/reference/alerts.md#sealiftagentcloned
       - alert: SealiftHostLate
         expr: >-
-          max by (message) (sealift_problem_age_seconds{code=~"HOST_LATE|HOST_SILENT|HOST_WITHDRAWN",severity="NEEDS_PERSON"})
+          max by (subject) (sealift_problem_age_seconds{code=~"HOST_LATE|HOST_SILENT|HOST_WITHDRAWN",severity="NEEDS_PERSON"})
           or on () max(sealift_problems{code=~"HOST_LATE|HOST_SILENT|HOST_WITHDRAWN",severity="NEEDS_PERSON"}) > 0
         for: 15m
         labels:
           severity: warning
         annotations:
           summary: >-
-            {{ or $labels.message "A host may lack the latest version of an image" }}
+            A host may lack the latest version of {{ or $labels.subject "an image" }}
+            {{- range printf "topk(1, sealift_problem_age_seconds{code=~'HOST_.*',subject=%q})" $labels.subject | query }}:
+            {{ .Labels.message }}{{ end }}
           runbook: docs/reference/alerts.md#sealifthostlate
       # Compares with the last hour, so that an agent that never returns causes only one alert.
       - alert: SealiftAgentSilent

@@ -1109,7 +1109,7 @@ tests:
     input_series:
       - series: 'sealift_problems{code="HOST_LATE",severity="NEEDS_PERSON"}'
         values: '1x30'
-      - series: 'sealift_problem_age_seconds{code="HOST_LATE",severity="NEEDS_PERSON",message="web is outdated on host pve1"}'
+      - series: 'sealift_problem_age_seconds{code="HOST_LATE",severity="NEEDS_PERSON",subject="ci/web",message="web is outdated on host pve1"}'
         values: '60+60x30'
     alert_rule_test:
       - eval_time: 20m
@@ -1117,7 +1117,7 @@ tests:
         exp_alerts:
           - exp_labels:
               severity: warning
-              message: "web is outdated on host pve1"
+              subject: "ci/web"
             exp_annotations:
-              summary: "web is outdated on host pve1"
+              summary: "A host may lack the latest version of ci/web: web is outdated on host pve1"
               runbook: "docs/reference/alerts.md#sealifthostlate"

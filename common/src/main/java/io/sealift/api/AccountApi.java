@@ -147,7 +147,7 @@ public final class AccountApi {
    * All that a producer needs to connect to Kafka. It works while its access key does.
    *
    * @param eventTopics the topics that it may read; the first one has the account's events
-   * @param groupPrefix the names of its consumer groups must start with this
+   * @param consumerGroups the groups that it may join
    * @param authorities the certificates to trust, in PEM
    * @param certificate in PEM
    * @param privateKey in PEM and PKCS#8; returned only in this response
@@ -155,7 +155,7 @@ public final class AccountApi {
   public record KafkaCredentials(
       String bootstrapServers,
       List<String> eventTopics,
-      String groupPrefix,
+      List<String> consumerGroups,
       String authorities,
       String certificate,
       String privateKey) {

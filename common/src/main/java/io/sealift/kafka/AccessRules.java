@@ -1,5 +1,6 @@
 package io.sealift.kafka;
 
+import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -42,7 +43,7 @@ final class AccessRules {
     AccessRules access = new AccessRules();
     users.forEach(access::agent);
     access.coordinator(regions);
-    access.producer(Principals.PRODUCER, Topics.USER_GROUPS, Topics.JOB_EVENTS);
+    access.sharedProducer();
     access.monitor();
     return Set.copyOf(access.rules);
   }
@@ -50,15 +51,7 @@ final class AccessRules {
   /** Returns the rules of these producers, and those with which coordinators answer them. */
   static Set<AclBinding> of(Producers producers) {
     AccessRules access = new AccessRules();
-    producers
-        .users()
-        .forEach(
-            (user, account) ->
-                access.producer(
-                    user,
-                    Topics.accountGroups(account),
-                    Topics.jobEvents(account),
-                    Topics.UNAUTHENTICATED));
+    producers.users().forEach(access::producer);
     producers
         .topics()
         .forEach(topic -> access.topics(Principals.COORDINATOR, AclOperation.WRITE, topic));
@@ -146,13 +139,20 @@ final class AccessRules {
         .forEach(topic -> topics(coordinator, AclOperation.DESCRIBE_CONFIGS, topic.name()));
   }
 
-  private void producer(String producer, String groups, String... events) {
-    topics(producer, AclOperation.WRITE, Topics.COPY_REQUESTS);
-    topics(producer, AclOperation.READ, events);
+  private void sharedProducer() {
+    topics(Principals.PRODUCER, AclOperation.WRITE, Topics.COPY_REQUESTS);
+    topics(Principals.PRODUCER, AclOperation.READ, Topics.JOB_EVENTS);
     allow(
-        producer,
-        new ResourcePattern(ResourceType.GROUP, groups, PatternType.PREFIXED),
+        Principals.PRODUCER,
+        new ResourcePattern(ResourceType.GROUP, Topics.USER_GROUPS, PatternType.PREFIXED),
         AclOperation.READ);
+  }
+
+  private void producer(String producer, AccountId account) {
+    topics(producer, AclOperation.WRITE, Topics.COPY_REQUESTS);
+    topics(producer, AclOperation.READ, Topics.jobEvents(account), Topics.UNAUTHENTICATED);
+    Topics.accountGroups(account)
+        .forEach(group -> allow(producer, ResourceType.GROUP, group, AclOperation.READ));
   }
 
   private void monitor() {

@@ -87,7 +87,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
             .toList();
     try (Admin admin = Admin.create(kafka.admin())) {
       TopicProvisioner.createMissing(admin, topics, replicationFactor);
-      WriteQuotas.provision(admin, producers.users().keySet(), List.of());
+      WriteQuotas.provision(admin, producers.users().keySet());
       createRules(admin, AccessRules.of(producers), present(admin));
     } catch (KafkaException | TopicMismatchException e) {
       throw notPrepared(e);
@@ -268,7 +268,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
                 || AccessRules.answersProducers(rule)
                 || !users.contains(rule.entry().principal()));
     List<String> made = new ArrayList<>(words(missing));
-    made.addAll(WriteQuotas.provision(admin, List.of(Principals.PRODUCER), agents.values()));
+    made.addAll(WriteQuotas.provision(admin, agents.values()));
     return new Outcome(topics, made, words(others), warnings);
   }
 

@@ -60,7 +60,7 @@ public final class Principals {
   }
 
   /** Whether {@link #producer} has made this name. Other users of a shared Kafka are not ours. */
-  static boolean isOfAccessKey(String principal) {
+  public static boolean isOfAccessKey(String principal) {
     return principal.matches(producer("ak-[a-z0-9]{20}"));
   }
 

@@ -2,6 +2,7 @@ package io.sealift.kafka;
 
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** The names of all topics and groups. */
@@ -65,9 +66,13 @@ public final class Topics {
     return JOB_EVENTS + "." + account;
   }
 
-  /** The prefix of an account's consumer groups. An account's id has no dot, so none overlap. */
-  public static String accountGroups(AccountId account) {
-    return "sealift.accounts." + account + ".";
+  /**
+   * An account's consumer groups. They are few, because a broker keeps each one in memory for days.
+   */
+  public static List<String> accountGroups(AccountId account) {
+    return Stream.of(1, 2, 3, 4, 5)
+        .map(number -> "sealift.accounts.%s.%s".formatted(account, number))
+        .toList();
   }
 
   public static String copyTasks(RegionId region) {

@@ -21,8 +21,11 @@ final class WriteQuotas {
   /** About 1,000 copy requests per second. */
   private static final double PRODUCER = 1 << 20;
 
-  /** For all agents of a region together: an agent at rest writes about 0.5 KiB/s. */
-  private static final double AGENTS = 128 << 10;
+  /**
+   * For an account's producer, and for all agents of a region together: an agent at rest writes
+   * about 0.5 KiB/s.
+   */
+  private static final double LIMITED = 128 << 10;
 
   private WriteQuotas() {}
 
@@ -31,14 +34,11 @@ final class WriteQuotas {
    *
    * @return the new limits, in words
    */
-  static List<String> provision(
-      Admin admin, Collection<String> producers, Collection<String> agents)
-      throws InterruptedException {
+  static List<String> provision(Admin admin, Collection<String> users) throws InterruptedException {
     Map<ClientQuotaEntity, Map<String, Double>> present =
         AdminAnswers.value(admin.describeClientQuotas(ClientQuotaFilter.all()).entities());
-    Map<String, Double> limits = new TreeMap<>();
-    producers.forEach(producer -> limits.put(producer, PRODUCER));
-    agents.forEach(agent -> limits.put(agent, AGENTS));
+    Map<String, Double> limits = new TreeMap<>(Map.of(Principals.PRODUCER, PRODUCER));
+    users.forEach(user -> limits.put(user, LIMITED));
     limits
         .keySet()
         .removeIf(user -> present.getOrDefault(user(user), Map.of()).containsKey(BYTES_PER_SECOND));

@@ -74,12 +74,12 @@ public final class RecordAuthenticator implements RequestAuthenticator {
       if (cancelledJob.isPresent() && identity.scope().isPresent()) {
         Permissions.requireObjects(state, identity, Map.of("jobId", cancelledJob.get().value()));
       }
+      if (!identity.mayChange()) {
+        throw RefusedException.notPermitted(
+            RecordSignature.ACCESS_KEY_ID, "the account is read-only");
+      }
     } catch (RefusedException e) {
-      throw new MessageFormatException(e.refusal().message());
-    }
-    if (!identity.mayChange()) {
-      throw new MessageFormatException(
-          RecordSignature.ACCESS_KEY_ID + ": the account is read-only");
+      throw new MessageFormatException(e.refusal().message(), e);
     }
   }
 

@@ -2,6 +2,7 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.api.Reason;
 import io.sealift.api.Refusal;
+import io.sealift.api.RefusedException;
 import io.sealift.coordinator.audit.CoordinatorAudit;
 import io.sealift.coordinator.audit.RequestAudit;
 import io.sealift.coordinator.decision.JobDecider;
@@ -83,7 +84,10 @@ final class CopyRequests {
       if (e instanceof RequestAuthenticator.Denied denied) {
         account = Optional.of(denied.account());
       }
-      Refusal refusal = Refusal.of(Reason.INVALID, "", String.valueOf(e.getMessage()));
+      Refusal refusal =
+          e.getCause() instanceof RefusedException refused
+              ? refused.refusal()
+              : Refusal.of(Reason.INVALID, "", String.valueOf(e.getMessage()));
       refuse(record, changes, account, refusal, now);
       audited.add(() -> audit.refused(refusal));
       throw e;

@@ -19,12 +19,15 @@ public interface RequestAuthenticator {
   AccountId authenticate(ClusterState state, Map<String, String> headers, byte[] value, Instant now)
       throws MessageFormatException;
 
-  /** The signature is right, but the access key may not do this now. */
+  /**
+   * The signature is right, but the access key may not do this now. A missing right is the cause,
+   * as a {@code RefusedException}.
+   */
   final class Denied extends MessageFormatException {
     private final String account;
 
     public Denied(AccountId account, Exception reason) {
-      super(String.valueOf(reason.getMessage()), reason);
+      super(String.valueOf(reason.getMessage()), reason.getCause());
       this.account = account.value();
     }
 

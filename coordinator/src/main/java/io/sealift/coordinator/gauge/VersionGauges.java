@@ -6,9 +6,11 @@ import io.sealift.coordinator.query.RuleScan;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Follower;
+import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.RegionId;
@@ -107,7 +109,11 @@ final class VersionGauges {
           .forEach(region -> wanted.computeIfAbsent(region, any -> new ArrayList<>()).add(version));
     }
     List<Backlog> backlogs = new ArrayList<>();
-    wanted.forEach((region, versions) -> backlog(named, region, versions).ifPresent(backlogs::add));
+    wanted.forEach(
+        (region, versions) ->
+            backlog(named, region, versions)
+                .or(() -> missedRollback(named, region))
+                .ifPresent(backlogs::add));
     return backlogs.isEmpty() ? Optional.empty() : Optional.of(backlogs);
   }
 
@@ -124,6 +130,42 @@ final class VersionGauges {
         firstCreated(named, wanted.stream().sorted(Comparator.reverseOrder()).takeWhile(lacks))
             .map(since -> new Gap(region, "", newest, since));
     return Optional.of(new Backlog(region, oldest.get(), latest));
+  }
+
+  /** An absent region has the bytes of the latest version, but may still serve a withdrawn one. */
+  private static Optional<Backlog> missedRollback(NamedVersions named, RegionId region) {
+    Optional<Instant> unheard =
+        RegionAbsence.of(named.state(), region)
+            .map(absence -> absence.lastContact().orElse(Instant.EPOCH))
+            .flatMap(
+                contact -> lastDecision(named).filter(at -> at.plusSeconds(1).isAfter(contact)));
+    boolean hasWithdrawn =
+        unheard.isPresent()
+            && named
+                .newestFirst()
+                .takeWhile(version -> !named.isReleased(version))
+                .anyMatch(
+                    version ->
+                        version.has(Version.Status.WITHDRAWN)
+                            && named
+                                .in(version.id(), region)
+                                .filter(Image::isFinished)
+                                .isPresent());
+    return unheard
+        .filter(any -> hasWithdrawn)
+        .map(
+            since ->
+                new Backlog(
+                    region,
+                    since,
+                    named.latest().map(latest -> new Gap(region, "", latest.id(), since))));
+  }
+
+  /** The sequence of a decision is its time in seconds. */
+  private static Optional<Instant> lastDecision(NamedVersions named) {
+    return NameRecord.of(named.state(), named.id())
+        .decided()
+        .map(last -> Instant.ofEpochSecond(last.sequence()));
   }
 
   private static List<Gap> gapsOfHosts(ClusterState state) {
@@ -153,12 +195,8 @@ final class VersionGauges {
     }
     return firstCreated(
             named, named.releasedAfter(named.id().version(has)).stream().map(named.id()::version))
-        // The host must go back. The sequence of a decision is its time in seconds.
-        .or(
-            () ->
-                NameRecord.of(named.state(), named.id())
-                    .decided()
-                    .map(last -> Instant.ofEpochSecond(last.sequence())))
+        // The host must go back.
+        .or(() -> lastDecision(named))
         .orElseGet(() -> named.createdAt(latest));
   }
 

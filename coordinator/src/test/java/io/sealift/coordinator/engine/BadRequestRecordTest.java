@@ -327,6 +327,9 @@ final class BadRequestRecordTest {
     JobEventMessage answer = cancelWith(key.id());
 
     assertThat(answer.type()).isEqualTo("io.sealift." + type);
-    assertThat(answer.data()).containsEntry("account", sender).containsEntry("offset", 7L);
+    assertThat(answer.data())
+        .containsEntry("account", sender)
+        .doesNotContainEntry("code", "INVALID")
+        .containsEntry("offset", 7L);
   }
 }

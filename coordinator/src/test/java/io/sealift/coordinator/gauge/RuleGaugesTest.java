@@ -13,8 +13,10 @@ import io.sealift.coordinator.state.Follower;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.TestRegions;
+import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
@@ -193,5 +195,28 @@ class RuleGaugesTest {
             StrictJson.mapper().convertValue(report, FollowApi.HostReport.class),
             NOW);
     view.apply(host.key(), host);
+  }
+
+  @Test
+  void anAbsentRegionIsNamedIfItHasMissedARollback() {
+    NameId web = rule("web", Optional.of(KEEP_TWO));
+    for (RegionId region : List.of(EAST, WEST)) {
+      image(web.version(1), region, 900);
+      image(web.version(2), region, 600);
+      Instant contact = NOW.minusSeconds(region.equals(WEST) ? 100 : 30);
+      RegionAbsence absence =
+          new RegionAbsence(region, contact, Optional.of(contact), 0, Optional.empty());
+      view.apply(absence.key(), absence);
+    }
+    assertThat(missing()).isEmpty();
+
+    Version withdrawn =
+        view.read(state -> Version.of(state, web.version(2))).withStatus(Version.Status.WITHDRAWN);
+    NameRecord rolledBack =
+        view.read(state -> NameRecord.of(state, web)).afterDecision(NOW.minusSeconds(60), 2);
+    view.apply(withdrawn.key(), withdrawn);
+    view.apply(rolledBack.key(), rolledBack);
+
+    assertThat(missing()).containsExactly("west//web/1 60");
   }
 }

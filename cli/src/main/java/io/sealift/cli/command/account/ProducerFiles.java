@@ -98,9 +98,9 @@ final class ProducerFiles {
         """
         bootstrap.servers=%s
         security.protocol=SSL
-        # A consumer's group.id must start with "%s".
+        # A consumer's group.id must be one of: %s
         """
-            .formatted(kafka.bootstrapServers(), kafka.groupPrefix());
+            .formatted(kafka.bootstrapServers(), String.join(", ", kafka.consumerGroups()));
     String java =
         """
         isolation.level=read_committed
@@ -127,16 +127,16 @@ final class ProducerFiles {
         SEALIFT_ACCESS_KEY_ID=%s
         SEALIFT_ACCESS_KEY_SECRET=%s
         EVENT_TOPICS=%s
-        CONSUMER_GROUP=%sdefault
+        CONSUMER_GROUP=%s
         """
             .formatted(
                 made.accessKeyId(),
                 made.accessKeySecret(),
                 String.join(",", kafka.eventTopics()),
-                kafka.groupPrefix());
+                kafka.consumerGroups().get(0));
     return Map.of(
         "java.properties",
-        common + "group.id=" + kafka.groupPrefix() + "default\n" + java,
+        common + "group.id=" + kafka.consumerGroups().get(0) + "\n" + java,
         "librdkafka.properties",
         common + librdkafka,
         ClientSettings.FILE,

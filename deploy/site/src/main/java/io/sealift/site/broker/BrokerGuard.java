@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the broker's memory and work for strangers, and for each site. Kafka's own limits are the
- * same for all clients, so an attacker who reaches them locks everybody out. Thread-safe.
+ * Limits the broker's memory and work for strangers, and for each site. An account's producer
+ * counts as a site. Kafka's own limits are the same for all clients, so an attacker who reaches
+ * them locks everybody out. Thread-safe.
  */
 final class BrokerGuard {
   /** The time for a site's budget. A handshake may take between one and two periods. */
@@ -64,10 +65,14 @@ final class BrokerGuard {
 
   private static final class Site {
     final List<Connection> connections = new ArrayList<>();
-    final SiteRequests requests = new SiteRequests();
+    final SiteRequests requests;
     boolean isAllowed;
     volatile boolean isOverBudget;
     long spent;
+
+    Site(String user) {
+      requests = Principals.isOfAccessKey(user) ? SiteRequests.ofProducer() : new SiteRequests();
+    }
 
     /** Kafka closes the connection after the exception. */
     void require(boolean isWithinLimits) {
@@ -162,8 +167,9 @@ final class BrokerGuard {
     connection.user = ((KafkaChannel) connection.key.attachment()).principal().getName();
     handshakes.remove(connection);
     known.add(connection.address, connection.user);
-    if (connection.user.startsWith(Principals.AGENTS)) {
-      Site site = sites.computeIfAbsent(connection.user, user -> new Site());
+    if (connection.user.startsWith(Principals.AGENTS)
+        || Principals.isOfAccessKey(connection.user)) {
+      Site site = sites.computeIfAbsent(connection.user, Site::new);
       if (isFull(site.connections, connection, SITE_CONNECTIONS)) {
         // Kafka notices a cut only when it has answered, so a connection counts until it is gone.
         site.require(site.connections.size() <= 2 * SITE_CONNECTIONS);

@@ -35,10 +35,30 @@ final class SiteRequests {
   private final Set<Object> partitions = new HashSet<>();
   private final Map<Object, String> members = new WeakHashMap<>();
 
+  private final boolean checksRecords;
+
+  SiteRequests() {
+    this(true);
+  }
+
+  private SiteRequests(boolean checksRecords) {
+    this.checksRecords = checksRecords;
+  }
+
+  /**
+   * Third-party clients compress, and use older versions. So only the size of their records counts.
+   */
+  static SiteRequests ofProducer() {
+    return new SiteRequests(false);
+  }
+
   boolean allows(Object connection, ByteBuffer request) {
     RequestHeader header = RequestHeader.parse(request);
     short version = header.apiVersion();
     var body = new ByteBufferAccessor(request);
+    if (header.apiKey() == ApiKeys.PRODUCE && !checksRecords) {
+      return request.limit() <= LARGE;
+    }
     if (header.apiKey() == ApiKeys.PRODUCE) {
       // From version 9: no transactional id, 6 other bytes, and the number of topics plus 1.
       return request.limit() <= LARGE

@@ -331,7 +331,7 @@ final class ComposeCluster implements AutoCloseable {
     collectLogs();
     script("replace", service);
     // Its published port is another one.
-    up();
+    learnPorts();
   }
 
   /** What tells a name's certificate for Kafka, and its key, from every other. */

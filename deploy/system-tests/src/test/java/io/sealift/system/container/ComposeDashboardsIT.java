@@ -123,6 +123,8 @@ class ComposeDashboardsIT {
           .filter(query -> !query.startsWith("label_values"))
           // What nothing went wrong with is left out by the panel, and must be there all the same.
           .map(query -> query.replaceFirst(" > 0$", ""))
+          // No alert fires, so this query must only be valid.
+          .map(query -> query.contains("ALERTS") ? query + " or vector(0)" : query)
           .map(query -> query.replace("$job_id", jobId).replace("$region", "south"))
           .forEach(queries::add);
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class ComposeFaultsIT {
   private static final int MEBIBYTES = 80;
   // So that what happens to a copy happens midway; afterwards it goes as fast as it can.
-  private static final long RATE = 384 << 10;
+  private static final long RATE = 96 << 10;
   private static final String SOURCE = "agent-north";
   private static final String TARGET = "agent-south";
 
@@ -95,18 +95,22 @@ class ComposeFaultsIT {
     List<String> agents = cluster.containers(SOURCE);
     String backbone = cluster.network("backbone");
     agents.forEach(agent -> docker.call("network", "disconnect", backbone, agent));
-    copy.user()
-        .await(
-            "a copy that waits for its source",
-            () ->
-                ClusterClient.targets(copy.user().client().job(copy.jobId()))
-                    .anyMatch(
-                        target ->
-                            target
-                                .at("/waitingReason/code")
-                                .asText()
-                                .equals(FailureCode.SOURCE_UNREACHABLE.name())));
-    agents.forEach(agent -> docker.call("network", "connect", backbone, agent));
+    try {
+      copy.user()
+          .await(
+              "a copy that waits for its source",
+              () ->
+                  ClusterClient.targets(copy.user().client().job(copy.jobId()))
+                      .anyMatch(
+                          target ->
+                              target
+                                  .at("/waitingReason/code")
+                                  .asText()
+                                  .equals(FailureCode.SOURCE_UNREACHABLE.name())));
+    } finally {
+      // "up" would not repair this for the next test.
+      agents.forEach(agent -> docker.call("network", "connect", backbone, agent));
+    }
   }
 
   /**

@@ -26,8 +26,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -128,6 +130,7 @@ class ProducersIT {
     user.awaitExportIsSame("web-2", "south", disk);
     assertThat(messagesIn(Topics.COPY_REQUESTS, first)).containsExactly("copyRequest");
     assertThat(FileTree.files(place.directory().resolve("producer")))
+        .filteredOn(file -> !file.endsWith("request.json"))
         .hasSize(6)
         .allSatisfy(file -> assertThat(Directories.isOpenToOthers(file)).isFalse());
   }
@@ -198,11 +201,12 @@ class ProducersIT {
         assertThatThrownBy(() -> TopicRecords.read(other.kafka, topic))
             .isInstanceOf(TopicAuthorizationException.class);
       }
-      try (var member =
-          new KafkaConsumer<>(other.kafka.consumer("sealift.accounts.administrator.default"))) {
-        member.subscribe(List.of(Topics.UNAUTHENTICATED));
-        assertThatThrownBy(() -> member.poll(ClusterClient.TIMEOUT))
-            .isInstanceOf(GroupAuthorizationException.class);
+      for (String group : List.of("administrator.1", "admin.invented")) {
+        try (var member = new KafkaConsumer<>(other.kafka.consumer("sealift.accounts." + group))) {
+          member.subscribe(List.of(Topics.UNAUTHENTICATED));
+          assertThatThrownBy(() -> member.poll(ClusterClient.TIMEOUT))
+              .isInstanceOf(GroupAuthorizationException.class);
+        }
       }
       assertThat(cluster.client().job(job).path("state").asText()).isEqualTo("RUNNING");
       owner.ask(cancel(job));
@@ -212,7 +216,7 @@ class ProducersIT {
   @Test
   void aDisabledKeyLosesItsOpenConnections() throws Exception {
     try (TestProducer old = producer("shop");
-        var reader = new KafkaConsumer<>(old.kafka.consumer("sealift.accounts.shop.test"))) {
+        var reader = new KafkaConsumer<>(old.kafka.consumer("sealift.accounts.shop.2"))) {
       old.ask("{}");
       reader.subscribe(List.of(Topics.JOB_EVENTS + ".shop"));
       Awaitility.await()
@@ -264,5 +268,18 @@ class ProducersIT {
 
     assertThat(user.here("account", "list", "careful").findValues("accessKeyId")).hasSize(1);
     assertThat(Path.of(fresh)).doesNotExist();
+  }
+
+  @Test
+  void theBrokerCutsARequestThatCouldFillItsMemory() throws Exception {
+    try (TestProducer producer = producer("greedy");
+        Admin client = Admin.create(producer.kafka.admin(Duration.ofSeconds(5)))) {
+      List<ConfigResource> large =
+          List.of(new ConfigResource(ConfigResource.Type.TOPIC, "x".repeat(30_000)));
+
+      assertThatThrownBy(() -> client.describeConfigs(large).all().get())
+          .hasCauseInstanceOf(RetriableException.class);
+      assertThat(type(producer.ask("{}"))).isEqualTo("job.refused");
+    }
   }
 }
