@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -122,7 +123,11 @@ public final class ManagedKafkaAccess implements KafkaAccess, AutoCloseable {
     if (admin.isPresent()) {
       admin.get().provision(regions, users, replicas);
     } else {
-      new TopicProvisioner(own.admin()).provision(regions, replicas);
+      try {
+        new TopicProvisioner(own.admin()).provision(regions, replicas);
+      } catch (UnsupportedVersionException e) {
+        throw new IOException(e.getMessage(), e);
+      }
     }
   }
 

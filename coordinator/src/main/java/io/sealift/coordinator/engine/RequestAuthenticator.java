@@ -5,6 +5,7 @@ import io.sealift.model.AccountId;
 import io.sealift.protocol.MessageFormatException;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 
 /** Verifies the signature of a copy request on Kafka. Called on the engine's thread. */
 @FunctionalInterface
@@ -27,7 +28,9 @@ public interface RequestAuthenticator {
     private final String account;
 
     public Denied(AccountId account, Exception reason) {
-      super(String.valueOf(reason.getMessage()), reason.getCause());
+      super(
+          String.valueOf(reason.getMessage()),
+          Objects.requireNonNullElse(reason.getCause(), reason));
       this.account = account.value();
     }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  */
 @OnContainers
 class ComposeRotationIT {
-  private static final int MEBIBYTES = 120;
+  private static final int MEBIBYTES = 160;
   // A copy at this rate outlasts all restarts; afterwards it goes as fast as it can.
   private static final long RATE = 64 << 10;
   private static final List<String> NAMES =
@@ -39,6 +39,7 @@ class ComposeRotationIT {
   @Test
   void everyCertificateOfARunningCopyIsExchanged() {
     assertCopiesThrough(
+        91,
         () -> {
           exchange(NAMES);
           restartAll();
@@ -52,6 +53,7 @@ class ComposeRotationIT {
   @Test
   void theAuthorityOfARunningCopyIsExchanged() {
     assertCopiesThrough(
+        92,
         () -> {
           cluster.certificates("--rotate=ca");
           restartAll();
@@ -88,8 +90,9 @@ class ComposeRotationIT {
     cluster.awaitReplicas();
   }
 
-  private void assertCopiesThrough(Runnable exchange) {
-    Path disk = DiskImages.write(cluster.files().resolve("rotated.raw"), MEBIBYTES, 91);
+  /** Each test needs its own seed, because a region would reuse an equal disk at once. */
+  private void assertCopiesThrough(long seed, Runnable exchange) {
+    Path disk = DiskImages.write(cluster.files().resolve("rotated.raw"), MEBIBYTES, seed);
     ClusterUser user = new ClusterUser(cluster, "coordinator-1");
     String imageId = user.importImage("north", disk);
     String jobId = user.copy(imageId, RATE, "south=alias/acs/ecs");

@@ -40,7 +40,8 @@ class OldKafkaIT {
     Files.copy(Path.of("src/test/resources/old-kafka/pom.xml"), work.resolve("pom.xml"));
     Workplace place = new Workplace(work, Map.of("MAVEN_OPTS", "-XX:TieredStopAtLevel=1"));
     place.run(
-        "mvn -q -B dependency:3.11.0:build-classpath -Dmdep.outputFile=jars -Dkafka.version="
+        "mvn -q -B org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath"
+            + " -Dmdep.outputFile=jars -Dkafka.version="
             + version);
     String java = "java -Xmx512m -XX:TieredStopAtLevel=1 -cp $(cat jars) ";
     place.run(
