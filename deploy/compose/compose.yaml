@@ -480,6 +480,7 @@ services:
       JVM_OPTIONS: -Xmx256m -XX:+UseSerialGC
       SEALIFT_ENDPOINT: ${SEALIFT_COORDINATOR:-https://coordinator-1.edge:8080}
       SEALIFT_COMMAND: ${SEALIFT_COMMAND:-docker compose run --rm sealift}
+      PUBLISHED_ENDPOINT: https://127.0.0.1:${SEALIFT_PORT_1:-8080}
       # Those of the caller. Without them, the command acts as the administrator.
       SEALIFT_LOGIN:
       SEALIFT_ACCESS_KEY_ID:
