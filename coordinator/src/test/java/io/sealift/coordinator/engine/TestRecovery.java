@@ -190,7 +190,8 @@ final class TestRecovery {
                             KeyPermission.PULL, List.of(new RegionId("south")), List.of("web"))),
                     Optional.of(TestEntities.AT),
                     Optional.of("pve1"),
-                    Optional.of(new RegionId("south")), Optional.empty())),
+                    Optional.of(new RegionId("south")),
+                    Optional.empty())),
             TestEntities.AT));
   }
 
