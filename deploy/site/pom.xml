@@ -152,38 +152,12 @@
               <classifier>main</classifier>
             </configuration>
           </execution>
-          <execution>
-            <!-- The ciphers' native code without the signature, whose check takes a sixth of a small import: launch.sh. -->
-            <id>native-ciphers</id>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <phase>package</phase>
-            <configuration>
-              <classesDirectory>${project.build.directory}/native-ciphers</classesDirectory>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
-              <classifier>native-ciphers</classifier>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <execution>
-            <id>native-ciphers</id>
-            <goals>
-              <goal>unpack-dependencies</goal>
-            </goals>
-            <phase>prepare-package</phase>
-            <configuration>
-              <includeArtifactIds>bcprov-lts8on</includeArtifactIds>
-              <includes>native/**</includes>
-              <outputDirectory>${project.build.directory}/native-ciphers</outputDirectory>
-              <overWriteReleases>true</overWriteReleases>
-            </configuration>
-          </execution>
           <execution>
             <id>lib</id>
             <goals>

@@ -79,9 +79,11 @@ java_options() {
   fi
   # Reading must work on a machine whose disk is read-only or full. Imports would fill the memory with their files.
   case "${1-} ${2-}" in
-    "region-agent "* | "image export" | "image serve" | "disk "*)
+    "region-agent "* | "image export" | "image serve" | "disk "* | "doctor "*)
       if [[ $chosen != *java.io.tmpdir* ]] && ! has_room /tmp && has_room /dev/shm; then
-        options+=(-Djava.io.tmpdir=/dev/shm)
+        options+=(-Djna.tmpdir=/dev/shm)
+        # The doctor must still see the fault of /tmp.
+        [ "$1" = doctor ] || options+=(-Djava.io.tmpdir=/dev/shm)
       fi ;;
   esac
   # Here agents run under G1. In smaller regions, each block's buffer is a huge object that may start a collection.
@@ -93,12 +95,6 @@ java_options() {
     local silent='cds*=off'
     if [ "$release" -ge 25 ]; then silent+=',aot*=off'; fi
     options+=(-XX:SharedArchiveFile="$library/sealift.jsa" -Xshare:auto -Xlog:disable "-Xlog:all=error,$silent:stderr")
-    # Two protections each take a tenth of a short command's time: the verification of classes outside the archive, and
-    # a random address for the archive. Servers keep both, because they face the network for months.
-    if [ -z "$is_server" ]; then
-      options+=(-XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote)
-      options+=(-XX:ArchiveRelocationMode=0)
-    fi
   fi
 }
 
@@ -106,8 +102,7 @@ java_options() {
 # services, which takes a fifth of a short command's time. So commands that only call a cluster have the few jars that
 # they need. The archive fits all class paths that begin with these jars.
 class_path() {
-  local IFS=: jars=("$library"/{sealift,picocli,jackson,slf4j,logback,jna}-*.jar)
-  local ciphers=("$library"/*-native-ciphers.jar "$library"/bcprov-*.jar)
+  local IFS=: jars=("$library"/{sealift,picocli,jackson,slf4j,logback,jna,bcprov}-*.jar)
   case "${1-}" in
     image | disk | job | operation | snapshot | key | status | region | agent | account | notify | resource-group | \
       context | login | version)
@@ -120,9 +115,7 @@ class_path() {
       esac ;;
     *) jars+=("$library/*") ;;
   esac
-  # The ciphers' jar is signed. On the class path, Java would check the signature at each start, and not archive it.
-  # Reading its native code would start the check, too, so a copy of that code comes first.
-  path=(-Xbootclasspath/a:"${ciphers[*]}" -cp "${jars[*]}")
+  path=(-cp "${jars[*]}")
 }
 
 # Saves the program's classes for faster starts.

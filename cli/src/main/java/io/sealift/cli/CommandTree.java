@@ -4,6 +4,7 @@ import static io.sealift.api.AccountApi.REMOVE_WEBHOOK;
 import static io.sealift.api.AccountApi.TEST_WEBHOOK;
 
 import io.sealift.api.Remedy;
+import io.sealift.cli.argument.PathConverter;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.command.account.AccessKeyAction;
@@ -39,7 +40,6 @@ import io.sealift.cli.help.CompletionCommand;
 import io.sealift.cli.help.HelpCommand;
 import io.sealift.cli.help.VersionCommand;
 import io.sealift.cli.terminal.ProgramName;
-import io.sealift.client.download.Address;
 import io.sealift.client.report.ExitCode;
 import io.sealift.model.SnapshotGeometry;
 import java.io.InputStream;
@@ -53,7 +53,6 @@ import java.util.function.LongFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.TypeConversionException;
 
 /** All commands, assembled by hand. A run creates only the commands that it needs. */
 public final class CommandTree {
@@ -261,19 +260,5 @@ public final class CommandTree {
     CommandGroup group = new CommandGroup(name, description);
     group.add("list", () -> ObjectCommands.list(listing), listDescription);
     return group;
-  }
-
-  /** Refuses an empty path, as of an unset variable. It would mean the working directory. */
-  private static final class PathConverter implements CommandLine.ITypeConverter<Path> {
-    @Override
-    public Path convert(String text) {
-      if (Address.isUrl(text.strip())) {
-        throw new TypeConversionException("must be a local path, not a URL");
-      }
-      if (text.isBlank()) {
-        throw new CommandLine.TypeConversionException("must not be empty");
-      }
-      return Path.of(text);
-    }
   }
 }

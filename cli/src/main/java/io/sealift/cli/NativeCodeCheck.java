@@ -2,6 +2,7 @@ package io.sealift.cli;
 
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.client.report.ExitCode;
+import io.sealift.privilege.RootPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ public record NativeCodeCheck(Path directory, CommandLine.IExecutionStrategy nex
           "coordinator",
           "region-agent",
           "certificates",
+          "restore",
           "import",
           "digest",
           "sign",
@@ -50,6 +52,7 @@ public record NativeCodeCheck(Path directory, CommandLine.IExecutionStrategy nex
       return refuse(command, ExitCode.USAGE, directory + " is not a writable directory");
     }
     try {
+      RootPaths.requireSafeLocation(directory);
       // Most passes of a timer load nothing, and they report a full disk themselves.
       if (!allowsPrograms(directory, command.getCommandName().equals("follow") ? 0 : ROOM_BYTES)) {
         return refuse(

@@ -3,10 +3,10 @@ package io.sealift.client;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.file.AtomicFile;
+import io.sealift.privilege.OpenedFile;
 import io.sealift.release.NewerReleaseException;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -21,7 +21,7 @@ public record ClientFile<T extends Record>(Path path, Class<T> type) {
   /** Throws {@link UpgradeNeededException} if only a newer release can use the file. */
   public T read() throws IOException {
     try {
-      return ApiJson.decode(Files.readAllBytes(path), type);
+      return ApiJson.decode(OpenedFile.readAllBytes(path), type);
     } catch (NewerReleaseException e) {
       throw UpgradeNeededException.toRead(path, e);
     }

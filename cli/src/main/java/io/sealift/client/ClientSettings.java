@@ -13,7 +13,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -55,9 +54,6 @@ public record ClientSettings(
 
   /** Environment: the access key's secret. */
   public static final String ACCESS_KEY_SECRET = "SEALIFT_ACCESS_KEY_SECRET";
-
-  /** The variables with a secret, which other programs do not need. */
-  public static final Set<String> SECRETS = Set.of(LOGIN, ACCESS_KEY_SECRET);
 
   /** Environment: a PEM file with the trusted authorities of an HTTPS endpoint. */
   public static final String AUTHORITIES = "SEALIFT_CA";

@@ -2,6 +2,8 @@ package io.sealift.client;
 
 import io.sealift.api.Remedy;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.file.Directories;
+import io.sealift.privilege.RootPaths;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.signature.AccessKey;
@@ -245,6 +247,11 @@ public final class ClusterFinder {
   }
 
   private Variables ofDirectory(Path directory) throws CommandFailure, InterruptedException {
+    try {
+      RootPaths.requireSafeLocation(directory);
+    } catch (IOException e) {
+      throw CommandFailure.refused(Directories.reason(e), e);
+    }
     awaitStart(directory);
     Path file = directory.resolve(ClientSettings.FILE);
     try {

@@ -3,6 +3,8 @@ package io.sealift.client;
 import io.sealift.api.Remedy;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.file.Directories;
+import io.sealift.privilege.RootPaths;
+import io.sealift.privilege.UntrustedPathException;
 import io.sealift.release.NewerReleaseException;
 import io.sealift.signature.AccessKey;
 import java.io.IOException;
@@ -48,7 +50,10 @@ public final class SavedContexts {
     }
     byte[] json;
     try {
+      RootPaths.requireSafeContent(file.get());
       json = Files.readAllBytes(file.get());
+    } catch (UntrustedPathException e) {
+      throw CommandFailure.refused("HOME: " + e.getMessage(), e);
     } catch (IOException e) {
       throw CommandFailure.failed("cannot read " + file.get(), e);
     }

@@ -203,7 +203,7 @@ class ExportedFilesTest extends WithTransfers {
     assumeMachine(shell("id -u").equals("0"), "needs root");
     shell("chmod 1777 . && touch out.raw && chown 64055 out.raw");
 
-    assertEnded(exporting("golden:1", raw, "--force"), 4, "all users can create files there");
+    assertEnded(exporting("golden:1", raw, "--force"), 2, "root does not trust");
   }
 
   @Test

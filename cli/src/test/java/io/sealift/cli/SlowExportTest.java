@@ -1,6 +1,7 @@
 package io.sealift.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.api.TransferApi.DownloadJson;
@@ -9,6 +10,7 @@ import io.sealift.client.layout.DiskLayout;
 import io.sealift.client.transfer.DiskDownload;
 import io.sealift.client.transfer.PartialDisk;
 import io.sealift.client.transfer.TransferOffer;
+import io.sealift.model.SnapshotGeometry;
 import io.sealift.network.Proxies;
 import io.sealift.protocol.Transfer;
 import java.io.IOException;
@@ -142,5 +144,39 @@ class SlowExportTest extends WithTransfers {
 
     assertThat(exporting("golden:1", output()).err()).contains("another file; move it away");
     assertThat(victim).hasContent("precious");
+  }
+
+  @Test
+  void aFalseSizeDoesNotSurviveTheRenewalOfItsOffer() throws Exception {
+    importedText();
+    AtomicReference<JsonNode> answer = new AtomicReference<>();
+    proxy.alter("POST /v1/images/.*/download", answer::set);
+    exporting("golden:1", output());
+    TransferOffer honest =
+        TransferOffer.of(
+            ApiJson.decode(
+                ApiJson.encode(Objects.requireNonNull(answer.get())), DownloadJson.class),
+            Proxies.NONE);
+    TransferOffer.OfferedDisk disk = honest.disks().get(0);
+    // The wrong certificate makes the client ask for another offer.
+    TransferOffer first =
+        new TransferOffer(
+            honest.agent(),
+            Proxies.NONE,
+            "0".repeat(64),
+            List.of(
+                new TransferOffer.OfferedDisk(
+                    disk.snapshotId(),
+                    SnapshotGeometry.ofSize(512),
+                    disk.ticket(),
+                    disk.digest(),
+                    disk.uploaded())));
+    DiskDownload download =
+        new DiskDownload(
+            new DiskDownload.Route(first, () -> honest, 1, Duration.ofMinutes(1), Transfer.PLAIN),
+            0);
+
+    assertThatThrownBy(() -> download.hashes((done, total) -> {}))
+        .hasMessageContaining("another size");
   }
 }

@@ -25,7 +25,8 @@ public record Build(
 
   /** Whether a platform names Windows, in full or with a word of Proxmox such as {@code win11}. */
   public static boolean isWindows(String platform) {
-    return WINDOWS.matcher(platform).find();
+    // Publishers sign the lower case, which some other letters share with ASCII.
+    return WINDOWS.matcher(platform.toLowerCase(Locale.ROOT)).find();
   }
 
   /** Whether two images have the same bytes for the same machine, however they state it. */

@@ -71,6 +71,10 @@ public enum Reason {
       Code.CONFLICT, "image %s is still being imported; wait for job %s, or cancel it"),
   IMAGE_NOT_AVAILABLE(Code.CONFLICT, "image %s is not available but %s"),
   IMAGE_SHARED(Code.CONFLICT, "image %s is shared with other accounts; stop sharing it first"),
+  AGENT_RUNS(
+      Code.CONFLICT,
+      "%s has a running agent; check the name, or stop its agents first. An agent that has just"
+          + " died counts for up to 3 minutes"),
   IMAGE_HELD(Code.CONFLICT, "linked disks hold image %s: %s; use 'disk detach' on them first"),
   IMAGE_TOO_LARGE(Code.FORBIDDEN, "the image has %s bytes, the limit is %s"),
   TOO_MANY_IMAGES(Code.FORBIDDEN, "the account has %s images in %s, which is its limit"),
@@ -172,6 +176,7 @@ public enum Reason {
   public Optional<String> publishedName() {
     return switch (this) {
       case NO_SUCH_IMAGE,
+          AGENT_RUNS,
           NOT_IN_REGION,
           COPY_RUNNING,
           IMPORT_RUNNING,

@@ -20,6 +20,9 @@ import java.util.Optional;
  * @param suspendedRegions added regions that may have been removed after the backup; {@code
  *     region:NAME} names one
  * @param keyChanges the changes of keys that were unfinished in the backup, and may never be made
+ * @param recovered the revocations that the head office had lost, and that sites have proved
+ * @param doubtful the suspended rights, and the rules as {@code OWNER/NAME}, for which such a proof
+ *     may be missing: a site has not reported, or none has kept the revocations
  */
 public record RestoreJson(
     Optional<Instant> restoredAt,
@@ -30,7 +33,15 @@ public record RestoreJson(
     List<SuspendedShare> shares,
     List<RegionId> suspendedRegions,
     List<HeldRule> rules,
-    List<OperationJson> keyChanges) {
+    List<OperationJson> keyChanges,
+    Optional<List<RecoveredRevocation>> recovered,
+    Optional<List<String>> doubtful) {
+  /**
+   * Something that stays disabled or withdrawn, although the backup allows it.
+   *
+   * @param kind {@code access key}, {@code share} or {@code version}
+   */
+  public record RecoveredRevocation(String kind, String name, RegionId provedBy) {}
 
   /**
    * A replication rule that releases and deletes nothing until the confirmation.

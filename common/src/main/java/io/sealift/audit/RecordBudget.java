@@ -37,6 +37,9 @@ final class RecordBudget {
    */
   private static final Set<String> LIMITED = Set.of("TOO_MANY_REQUESTS", "Throttling");
 
+  /** Each access key has this many records in a minute, even if another key has spent the rest. */
+  static final int RESERVED_FOR_KEY = 10;
+
   private static final int MOST_SUMMARIES = 1_000;
   private static final long MINUTE_SECONDS = 60;
 
@@ -58,7 +61,11 @@ final class RecordBudget {
       Who who = entry.who();
       Optional<String> address = who.account().isPresent() ? Optional.empty() : who.address();
       return new Summary(
-          new Who(who.account(), Optional.empty(), Optional.empty(), address),
+          new Who(
+              who.account(),
+              Optional.empty(),
+              who.account().flatMap(any -> who.accessKeyId()),
+              address),
           entry.outcome() == Outcome.ACCEPTED ? entry.what().action() : REFUSED_REQUESTS,
           entry.outcome());
     }
@@ -76,6 +83,7 @@ final class RecordBudget {
 
   private final Map<Spender, Integer> spent = new HashMap<>();
   private final Map<Summary, Long> above = new LinkedHashMap<>();
+  private final Map<String, Integer> spentByKey = new HashMap<>();
   private long minute;
 
   /** Returns whether the action is within the limit. Counts the action if it is not. */
@@ -84,16 +92,24 @@ final class RecordBudget {
     if (present != minute) {
       minute = present;
       spent.clear();
+      spentByKey.clear();
     }
     Spender spender = new Spender(entry.who().account(), entry.outcome() == Outcome.ACCEPTED);
-    if (!LIMITED.contains(entry.code().orElse(""))
-        && spent.merge(spender, 1, Integer::sum) <= spender.most()) {
+    if (!LIMITED.contains(entry.code().orElse("")) && spend(spender, entry.who())) {
       return true;
     }
     Summary summary = Summary.of(entry);
     boolean hasRoom = above.size() < MOST_SUMMARIES || above.containsKey(summary);
     above.merge(hasRoom ? summary : summary.ofOthers(), 1L, Long::sum);
     return false;
+  }
+
+  private boolean spend(Spender spender, Who who) {
+    boolean isReserved =
+        who.account().isPresent()
+            && who.accessKeyId().isPresent()
+            && spentByKey.merge(who.accessKeyId().get(), 1, Integer::sum) <= RESERVED_FOR_KEY;
+    return spent.merge(spender, 1, Integer::sum) <= spender.most() || isReserved;
   }
 
   /**

@@ -2,7 +2,6 @@ package io.sealift.backup;
 
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
-import io.sealift.file.Owners;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -37,6 +36,7 @@ public final class BackupDirectory {
   private static final int LAST_NUMBER = 999_999_999;
   private static final String UNFINISHED = ".unfinished-";
   private static final Duration ABANDONED = Duration.ofDays(1);
+  private static final Duration TRUSTED = Duration.ofDays(1);
 
   /**
    * An intact backup.
@@ -49,8 +49,10 @@ public final class BackupDirectory {
 
   private final Path directory;
 
-  /** A file is checked again only after a change, because it may be large. */
+  /** A file is checked again only after a change or a day, because it may be large. */
   private volatile Map<FileVersion, Optional<Stored>> checked = Map.of();
+
+  private volatile Instant checkedSince = Instant.MIN;
 
   /** Reads and creates nothing yet. */
   public BackupDirectory(Path directory) {
@@ -96,6 +98,21 @@ public final class BackupDirectory {
     }
   }
 
+  /**
+   * Reads a small backup. Empty if it has been damaged since its check; then it is no longer
+   * listed.
+   */
+  public Optional<byte[]> read(Stored stored) {
+    try {
+      byte[] file = Files.readAllBytes(stored.file());
+      SealedBackup.read(stored.file().toString(), file);
+      return Optional.of(file);
+    } catch (IOException e) {
+      checked = Map.of();
+      return Optional.empty();
+    }
+  }
+
   /** Stores a copy, unless it is the newest one already. */
   public void add(SealedBackup backup, Instant now) throws IOException {
     if (list().stream().limit(1).noneMatch(stored -> stored.backup().id().equals(backup.id()))) {
@@ -105,7 +122,7 @@ public final class BackupDirectory {
 
   /** Stores a new file. It gets its name only after it was read back, so a failure leaves none. */
   public void write(SealedBackup.Content file, Instant now) throws IOException {
-    Owners.createDirectory(directory);
+    Directories.createMissingPrivate(directory);
     Path unfinished = directory.resolve(UNFINISHED + UUID.randomUUID());
     try {
       AtomicFile.writePrivate(
@@ -115,7 +132,6 @@ public final class BackupDirectory {
             return unfinished;
           });
       SealedBackup.read(unfinished);
-      Owners.inherit(unfinished);
       int last =
           files().stream()
               .findFirst()
@@ -137,18 +153,47 @@ public final class BackupDirectory {
     }
   }
 
+  /** Stores a backup in a directory. */
+  @FunctionalInterface
+  public interface Addition {
+    void run() throws IOException;
+  }
+
+  /**
+   * Prunes before an addition, because the disk may be full, and again after it.
+   *
+   * @param needed the ids of backups that stay in any case
+   */
+  public void pruneAround(Instant certain, List<String> needed, Addition addition)
+      throws IOException {
+    prune(certain, needed);
+    addition.run();
+    prune(certain, needed);
+  }
+
   /**
    * Deletes the backups that {@link BackupRetention} does not keep, and the remains of crashes.
    *
    * @param certain a time that has certainly come
    */
   public void prune(Instant certain) throws IOException {
+    prune(certain, List.of());
+  }
+
+  private void prune(Instant certain, List<String> needed) throws IOException {
+    // A file can rot without a change of its time or size.
+    if (checkedSince.plus(TRUSTED).isBefore(certain)) {
+      checkedSince = certain;
+      checked = Map.of();
+    }
     // A file that could not be read gets another chance, because the error may have passed.
     Map<FileVersion, Optional<Stored>> intact = new HashMap<>(checked);
     intact.values().removeIf(Optional::isEmpty);
     checked = intact;
     for (Stored old : BackupRetention.expired(list(), certain)) {
-      Files.deleteIfExists(old.file());
+      if (!needed.contains(old.backup().id())) {
+        Files.deleteIfExists(old.file());
+      }
     }
     for (Path file : Directories.list(directory)) {
       if (String.valueOf(file.getFileName()).startsWith(UNFINISHED)

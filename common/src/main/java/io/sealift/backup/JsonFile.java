@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.DataFormat;
 import io.sealift.file.Directories;
-import io.sealift.file.Owners;
 import io.sealift.protocol.PeerJson;
 import io.sealift.protocol.StrictJson;
 import io.sealift.protocol.UnknownFields;
@@ -62,11 +61,10 @@ public final class JsonFile {
   }
 
   private static void replace(Path file, byte[] json) throws IOException {
-    Owners.createDirectory(Directories.of(file));
+    Directories.createMissingPrivate(Directories.of(file));
     Path own = file.resolveSibling("." + UUID.randomUUID());
     try {
       AtomicFile.writePrivate(own, json);
-      Owners.inherit(own);
       Files.move(own, file, StandardCopyOption.ATOMIC_MOVE);
       Directories.sync(Directories.of(file));
     } finally {

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sealift.cipher.PublicKeyCipher;
 import io.sealift.file.DataFormat;
 import io.sealift.model.RegionId;
+import io.sealift.privilege.ActingUser;
+import io.sealift.privilege.OpenedFile;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.Hashes;
 import java.io.BufferedInputStream;
@@ -130,7 +132,12 @@ public final class SealedBackup {
 
   /** The same, with another name for messages. */
   public static SealedBackup read(String name, Path file) throws IOException {
-    return new SealedBackup(name, () -> Files.newInputStream(file), Files.size(file));
+    // A restore reads root's file again while it acts as the user of the services.
+    Source source =
+        ActingUser.isRoot()
+            ? () -> ActingUser.asRoot(() -> OpenedFile.newInputStream(file))
+            : () -> Files.newInputStream(file);
+    return new SealedBackup(name, source, Files.size(file));
   }
 
   /** The same for bytes, which the caller must not change afterwards. */

@@ -1,6 +1,7 @@
 package io.sealift.config;
 
 import io.sealift.file.Directories;
+import io.sealift.privilege.RootPaths;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.CharacterCodingException;
@@ -57,6 +58,7 @@ final class ConfigFile {
     if (!Files.isRegularFile(file)) {
       throw new IOException(Directories.whyNoFile(file));
     }
+    RootPaths.requireSafeContent(file);
     if (Files.size(file) > MAX_BYTES) {
       throw new IOException("is larger than 256 KiB");
     }

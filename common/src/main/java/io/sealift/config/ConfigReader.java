@@ -1,5 +1,6 @@
 package io.sealift.config;
 
+import io.sealift.privilege.RootPaths;
 import io.sealift.release.ProgramRelease;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -99,8 +100,13 @@ public final class ConfigReader {
       problems.add("%s: is required (or set %s)".formatted(key.name(), key.variable()));
     }
     try {
-      return text.or(key::defaultText).map(given -> key.type().parser().apply(given));
-    } catch (IllegalArgumentException e) {
+      Optional<Object> value =
+          text.or(key::defaultText).map(given -> key.type().parser().apply(given));
+      if (value.orElse(null) instanceof Path path) {
+        RootPaths.requireSafeLocation(path);
+      }
+      return value;
+    } catch (IllegalArgumentException | IOException e) {
       problems.add("%s: %s".formatted(key.name(), e.getMessage()));
       return Optional.empty();
     }

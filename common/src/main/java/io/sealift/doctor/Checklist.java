@@ -1,6 +1,8 @@
 package io.sealift.doctor;
 
 import io.sealift.file.Directories;
+import io.sealift.privilege.ActingUser;
+import io.sealift.privilege.ServiceUser;
 import io.sealift.protocol.CheckResult;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -101,6 +103,12 @@ public final class Checklist {
 
   /** The result of a check that ended with an exception. */
   public static CheckResult unfinished(String check, String subject, Throwable cause) {
+    if (cause instanceof AccessDeniedException && ActingUser.startedAsRoot()) {
+      return CheckResult.failed(
+          check,
+          "the services may not read " + subject,
+          "let the user %s read it".formatted(ServiceUser.NAME));
+    }
     return cause instanceof AccessDeniedException
         ? CheckResult.notChecked(
             check, "this user may not read %s; run the doctor as root".formatted(subject))

@@ -2,9 +2,10 @@ package io.sealift.doctor;
 
 import io.sealift.config.ByteSize;
 import io.sealift.file.DiskReserve;
-import io.sealift.file.Owners;
 import io.sealift.file.WriteProbe;
 import io.sealift.model.WriteRefusal;
+import io.sealift.privilege.ActingUser;
+import io.sealift.privilege.ServiceUser;
 import io.sealift.protocol.CheckResult;
 import io.sealift.tls.Expiry;
 import io.sealift.tls.Pem;
@@ -41,17 +42,21 @@ public final class MachineChecks {
           directory + " does not exist",
           "mount its disk; on a new machine, start the service");
     } catch (AccessDeniedException e) {
-      String user = System.getProperty("user.name");
+      String user = ActingUser.name();
       String text = "user %s may not write to %s".formatted(user, directory);
-      return Owners.SERVICE_USER.equals(user)
+      return ServiceUser.NAME.equals(user)
           ? CheckResult.failed("disk", text, "give the directory to this user")
           : CheckResult.notChecked("disk", text);
     } catch (FileSystemException e) {
       return unwritable(directory, e.getReason());
     }
     Optional<WriteRefusal> refusal = WriteProbe.refusal(directory);
-    if (refusal.equals(Optional.of(WriteRefusal.READ_ONLY))) {
-      return unwritable(directory, "Read-only file system");
+    if (refusal.isPresent() && refusal.get() != WriteRefusal.FULL) {
+      return unwritable(
+          directory,
+          refusal.get() == WriteRefusal.READ_ONLY
+              ? "Read-only file system"
+              : "a trial write has failed");
     }
     DiskReserve disk = new DiskReserve(directory, reserve);
     Optional<String> shortage =

@@ -46,11 +46,18 @@ public final class NetworkChecks {
   public static List<CheckResult> kafka(KafkaSettings kafka) {
     String servers = kafka.bootstrapServers();
     Optional<Path> unusable = kafka.clientCertificate().filter(file -> !isValid(file));
-    return unusable.isPresent()
+    if (unusable.isPresent()) {
+      return List.of(
+          CheckResult.notChecked(
+              "port", "Kafka at %s needs the certificate %s".formatted(servers, unusable.get())));
+    }
+    Optional<PathFault> fault = KafkaPath.fault(kafka);
+    return fault.isEmpty() && KafkaPath.needsLogin(kafka)
         ? List.of(
             CheckResult.notChecked(
-                "port", "Kafka at %s needs the certificate %s".formatted(servers, unusable.get())))
-        : lines("Kafka", servers, KafkaPath.fault(kafka));
+                "port",
+                "Kafka at %s takes connections, but answers only after a login".formatted(servers)))
+        : lines("Kafka", servers, fault);
   }
 
   private static boolean isValid(Path certificate) {

@@ -1,5 +1,6 @@
 package io.sealift.doctor;
 
+import io.sealift.privilege.OpenedFile;
 import io.sealift.protocol.CheckResult;
 import io.sealift.protocol.Quotation;
 import java.io.IOException;
@@ -80,7 +81,7 @@ public final class Redaction {
   public void learn(Path file) {
     try {
       if (Files.isRegularFile(file) && Files.size(file) <= MAX_FILE_BYTES) {
-        new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+        new String(OpenedFile.readAllBytes(file), StandardCharsets.UTF_8)
             .lines()
             .forEach(
                 line -> {

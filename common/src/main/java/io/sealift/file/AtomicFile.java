@@ -1,5 +1,7 @@
 package io.sealift.file;
 
+import io.sealift.privilege.RootPaths;
+import io.sealift.privilege.UntrustedPathException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -19,7 +21,7 @@ import java.util.UUID;
 /**
  * Replaces whole files: a reader sees either the old or the new content. On return, the new content
  * survives a power cut. If writing fails, the old content stays. A file must have only one writer
- * at a time.
+ * at a time. Root gets an {@link UntrustedPathException} in a directory of another user.
  */
 public final class AtomicFile {
   /** Only the owner may read and write. */
@@ -71,6 +73,7 @@ public final class AtomicFile {
    */
   public static boolean create(Path file, byte[] bytes, FileAttribute<?>... attributes)
       throws IOException {
+    RootPaths.requireSafeLocation(Directories.of(file));
     Path fresh = file.resolveSibling("." + file.getFileName() + "." + UUID.randomUUID());
     boolean first = true;
     try {
@@ -102,6 +105,7 @@ public final class AtomicFile {
 
   private static <T> T write(Path file, Set<PosixFilePermission> mode, Content<T> content)
       throws IOException {
+    RootPaths.requireSafeLocation(Directories.of(file));
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
     Files.deleteIfExists(fresh);
     try {

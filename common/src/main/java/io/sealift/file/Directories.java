@@ -1,9 +1,12 @@
 package io.sealift.file;
 
 import io.sealift.model.WriteRefusal;
+import io.sealift.privilege.RootPaths;
+import io.sealift.privilege.UntrustedPathException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -23,7 +26,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Creates, deletes and syncs directories, so that their entries survive a power cut. */
+/**
+ * Creates, deletes and syncs directories, so that their entries survive a power cut. Root gets an
+ * {@link UntrustedPathException} for a directory of another user.
+ */
 public final class Directories {
   public static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rwx------");
@@ -136,6 +142,7 @@ public final class Directories {
     if (!Files.exists(directory)) {
       return;
     }
+    RootPaths.requireSafeLocation(directory);
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.deleteIfExists(file);
@@ -170,6 +177,29 @@ public final class Directories {
     }
   }
 
+  /** Like {@link #createPrivate}, but an existing directory keeps its mode. */
+  public static void createMissingPrivate(Path directory) throws IOException {
+    try {
+      create(directory, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+    } catch (FileAlreadyExistsException e) {
+      // Java 17 also throws this for a link to a directory.
+      if (!Files.isDirectory(directory)) {
+        throw new IOException("cannot use %s: it is not a directory".formatted(e.getFile()), e);
+      }
+    }
+  }
+
+  /**
+   * Creates a missing directory and its parents so that all users can pass them, with any umask.
+   */
+  public static void createMissingPublic(Path directory) throws IOException {
+    if (!Files.exists(directory)) {
+      createMissingPublic(of(directory));
+      create(directory);
+      Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+  }
+
   /** Creates the directory and its missing parents, durably. */
   public static void create(Path directory, FileAttribute<?>... attributes) throws IOException {
     List<Path> changed = new ArrayList<>();
@@ -180,7 +210,10 @@ public final class Directories {
         changed.add(missing);
       }
     }
+    RootPaths.requireSafeLocation(directory);
     Files.createDirectories(directory, attributes);
+    // In a directory like /tmp, another user may have been faster.
+    RootPaths.requireSafeLocation(directory);
     for (Path parent : changed) {
       sync(parent);
     }

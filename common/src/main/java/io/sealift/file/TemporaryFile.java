@@ -1,5 +1,6 @@
 package io.sealift.file;
 
+import io.sealift.privilege.RootPaths;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
@@ -28,6 +29,7 @@ public final class TemporaryFile implements AutoCloseable {
 
   /** Creates an empty file on the directory's file system. */
   public static TemporaryFile create(Path directory) throws IOException {
+    RootPaths.requireSafeLocation(directory);
     Path name = Files.createTempFile(directory, "sealift-", ".tmp");
     FileChannel channel = FileChannel.open(name, StandardOpenOption.READ, StandardOpenOption.WRITE);
     try {

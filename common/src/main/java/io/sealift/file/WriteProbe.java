@@ -3,9 +3,11 @@ package io.sealift.file;
 import io.sealift.model.WriteRefusal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
@@ -20,7 +22,7 @@ public final class WriteProbe {
 
   /**
    * Writes a file without a name. Only a write tells: a pool of read-only disks, or a disk without
-   * inodes, looks writable. Also empty after other errors, such as a missing directory.
+   * inodes, looks writable. Also empty for a missing directory, which has its own check.
    */
   public static Optional<WriteRefusal> refusal(Path directory) {
     try (FileChannel file =
@@ -31,8 +33,10 @@ public final class WriteProbe {
             StandardOpenOption.DELETE_ON_CLOSE)) {
       file.write(ByteBuffer.allocate(BYTES));
       return Optional.empty();
+    } catch (NoSuchFileException | ClosedByInterruptException e) {
+      return Optional.empty();
     } catch (IOException e) {
-      return refusal(e);
+      return Optional.of(refusal(e).orElse(WriteRefusal.OTHER));
     }
   }
 

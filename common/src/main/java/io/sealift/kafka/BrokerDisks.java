@@ -63,18 +63,27 @@ public final class BrokerDisks implements AutoCloseable {
       Map<Integer, Long> now = new HashMap<>(freeBytes);
       now.keySet().retainAll(registered.stream().map(Node::id).toList());
       for (var answer : admin.get().describeLogDirs(brokers).descriptions().entrySet()) {
-        AdminAnswers.value(answer.getValue()).values().stream()
-            .flatMapToLong(directory -> directory.usableBytes().stream())
-            .min()
-            .ifPresent(free -> now.put(answer.getKey(), free));
+        try {
+          AdminAnswers.value(answer.getValue()).values().stream()
+              .flatMapToLong(directory -> directory.usableBytes().stream())
+              .min()
+              .ifPresent(free -> now.put(answer.getKey(), free));
+        } catch (KafkaException e) {
+          // The disks of the other brokers may be full.
+          logUnknown(e);
+        }
       }
       freeBytes = Map.copyOf(now);
     } catch (KafkaException e) {
-      LOGGER
-          .atDebug()
-          .addKeyValue("reason", e.getMessage())
-          .log("the space on a broker's disk is unknown");
+      logUnknown(e);
     }
+  }
+
+  private static void logUnknown(KafkaException cause) {
+    LOGGER
+        .atDebug()
+        .addKeyValue("reason", cause.getMessage())
+        .log("the space on a broker's disk is unknown");
   }
 
   private double least() {

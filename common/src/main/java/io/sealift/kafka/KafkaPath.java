@@ -4,6 +4,7 @@ import io.sealift.network.PathCheck;
 import io.sealift.network.PathFault;
 import io.sealift.network.PortKind;
 import io.sealift.protocol.Endpoint;
+import java.util.Locale;
 import java.util.Optional;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -28,7 +29,14 @@ public final class KafkaPath {
         break;
       }
     }
-    return fault;
+    return needsLogin(kafka) ? fault.filter(found -> !found.isUnanswered()) : fault;
+  }
+
+  /** Whether the brokers want SASL. This check does not log in, so they never answer it. */
+  public static boolean needsLogin(KafkaSettings kafka) {
+    return String.valueOf(kafka.admin().get("security.protocol"))
+        .toUpperCase(Locale.ROOT)
+        .startsWith("SASL");
   }
 
   /** Says so if the path has a fault that Kafka's clients would blame on the broker. */

@@ -105,7 +105,7 @@ public final class TopicMonitor implements AutoCloseable {
   }
 
   private void look() throws InterruptedException {
-    if (isResting.getAsBoolean() && ++skipped < RESTING_INTERVALS) {
+    if (isResting.getAsBoolean() && health.problem().isEmpty() && ++skipped < RESTING_INTERVALS) {
       return;
     }
     skipped = 0;

@@ -10,7 +10,7 @@ public enum WriteRefusal {
   /** No bytes or no inodes are left, or a quota is used up. */
   FULL,
   DENIED,
-  /** Only a newer release knows it. */
+  /** Any other error, or a cause that only a newer release knows. */
   @JsonEnumDefaultValue
   OTHER;
 

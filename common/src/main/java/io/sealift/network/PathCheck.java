@@ -43,7 +43,7 @@ import javax.net.ssl.X509TrustManager;
  * does not behave like that.
  *
  * @param tls trusts the right server; empty for a port without TLS. Kafka answers only a client
- *     with a certificate, so without one the packet size is not tested there.
+ *     with a certificate, and others get the fault {@link Cause#NOT_ADMITTED}.
  * @param timeout for the connection and for each answer; a bad path takes about two of them
  */
 public record PathCheck(
@@ -117,11 +117,24 @@ public record PathCheck(
     } catch (IOException e) {
       return Optional.of(unconnected(e));
     }
+    boolean isSecured = false;
     try (socket) {
-      return kind.ask(tls.isPresent() ? secure(socket, tls.get()) : socket, server, isLarge)
-          .map(PathFault::otherMachine);
+      Socket used = tls.isPresent() ? secure(socket, tls.get()) : socket;
+      isSecured = tls.isPresent();
+      return kind.ask(used, server, isLarge).map(PathFault::otherMachine);
     } catch (IOException e) {
-      return Optional.of(broken(address, e));
+      // With TLS 1.3, a client learns only after its handshake that its certificate was refused.
+      boolean isRefused =
+          kind == PortKind.KAFKA
+              && (isSecured
+                  || String.valueOf(e.getMessage()).matches(".*fatal alert: .*certificate.*"))
+              && !has(e, SocketTimeoutException.class);
+      return Optional.of(
+          isRefused
+              ? new PathFault(
+                  Cause.NOT_ADMITTED,
+                  "it ends the connection, as it does for a certificate that it refuses")
+              : broken(address, e));
     }
   }
 

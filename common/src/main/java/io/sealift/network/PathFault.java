@@ -15,6 +15,8 @@ public record PathFault(Cause cause, String finding) {
     OTHER_MACHINE("check the address, the port forwarding, and any guest login or TLS inspection"),
     ONLY_OTHER_IP_VERSION("put that address into /etc/hosts, or remove the dead one from DNS"),
     SILENT("check that the service runs and is not overloaded"),
+    NOT_ADMITTED(
+        "if the site was removed or replaced, or the cluster has a new authority, join again"),
     CERTIFICATE_DATES("check this machine's clock, or renew the certificate"),
     LARGE_PACKETS_LOST("lower the MTU of this machine, or turn on MSS clamping in the router");
 
@@ -34,6 +36,11 @@ public record PathFault(Cause cause, String finding) {
     return cause == Cause.OTHER_MACHINE
         || cause == Cause.ONLY_OTHER_IP_VERSION
         || cause == Cause.LARGE_PACKETS_LOST;
+  }
+
+  /** Whether the right server may have accepted the connection. */
+  public boolean isUnanswered() {
+    return cause == Cause.SILENT || cause == Cause.NOT_ADMITTED;
   }
 
   /** The finding and the remedy. */

@@ -9,7 +9,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -87,21 +86,14 @@ public enum PortKind {
     for (int i = 0; i < topics; i++) {
       request.putLong(CORRELATION).putLong(i).put(new byte[2]);
     }
-    try {
-      socket.getOutputStream().write(request.array());
-      DataInputStream in = new DataInputStream(socket.getInputStream());
-      ByteBuffer head = ByteBuffer.allocate(Long.BYTES).putLong(in.readLong());
-      if (head.getInt(Integer.BYTES) != CORRELATION) {
-        return Optional.of("it says " + shown(new String(head.array(), ISO_8859_1)));
-      }
-      in.skipNBytes(Math.min(head.getInt(0) - Integer.BYTES, MAX_ANSWER_BYTES));
-      return Optional.empty();
-    } catch (SocketTimeoutException e) {
-      throw e;
-    } catch (IOException refused) {
-      // A broker ends a connection without credentials. That is no fault of the path.
-      return Optional.empty();
+    socket.getOutputStream().write(request.array());
+    DataInputStream in = new DataInputStream(socket.getInputStream());
+    ByteBuffer head = ByteBuffer.allocate(Long.BYTES).putLong(in.readLong());
+    if (head.getInt(Integer.BYTES) != CORRELATION) {
+      return Optional.of("it says " + shown(new String(head.array(), ISO_8859_1)));
     }
+    in.skipNBytes(Math.min(head.getInt(0) - Integer.BYTES, MAX_ANSWER_BYTES));
+    return Optional.empty();
   }
 
   /** The start of a stranger's text. */

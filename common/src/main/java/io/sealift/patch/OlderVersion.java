@@ -80,13 +80,14 @@ public final class OlderVersion implements LocalBlocks, AutoCloseable {
     return new OlderVersion(Optional.of(new Opened(disk, () -> disk)));
   }
 
-  /** False if there is none, or if it may no longer be read. */
-  public boolean isPresent() {
+  /** False if there is none, or if it may no longer be read. Throws only in an outage. */
+  public boolean isPresent() throws FailureException {
     if (opened.isPresent() && !isWithdrawn && System.nanoTime() - allowedAtNanos > ALLOWED_NANOS) {
       try {
         opened.get().opener().open().close();
         allowedAtNanos = System.nanoTime();
       } catch (FailureException e) {
+        requireNoOutage(e);
         log(e);
         isWithdrawn = true;
       }
@@ -132,7 +133,7 @@ public final class OlderVersion implements LocalBlocks, AutoCloseable {
     }
   }
 
-  private boolean has(int segment) {
+  private boolean has(int segment) throws FailureException {
     return isPresent() && segment < geometry().segmentCount();
   }
 

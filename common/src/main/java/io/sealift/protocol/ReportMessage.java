@@ -200,6 +200,12 @@ public sealed interface ReportMessage extends RegionMessage {
   record NumberSeen(AgentId agentId, RegionId region, String entry, String signature)
       implements ReportMessage {}
 
+  /**
+   * A list of revocations in the site's view. The agent sends each before {@link ManifestsRead}.
+   */
+  record RevocationsSeen(AgentId agentId, RegionId region, SignedRevocations revocations)
+      implements ReportMessage {}
+
   /** An export could not read a segment of the region's store. The engine orders a check of it. */
   record DamageSuspected(AgentId agentId, RegionId region, SnapshotId snapshotId, int segment)
       implements ReportMessage {}

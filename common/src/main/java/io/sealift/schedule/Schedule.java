@@ -46,7 +46,7 @@ public final class Schedule implements AutoCloseable {
       work.run();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       LOGGER.atError().setCause(e).log("repeated work failed by a defect");
     }
   }

@@ -1,6 +1,7 @@
 package io.sealift.tls;
 
 import io.sealift.file.Directories;
+import io.sealift.privilege.OpenedFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -131,7 +132,7 @@ public record MachineTrust(Map<String, String> environment, Path root) {
   private static List<X509Certificate> read(Path file, Predicate<String> wanted)
       throws IOException {
     String pem;
-    try (InputStream content = Files.newInputStream(file)) {
+    try (InputStream content = OpenedFile.newInputStream(file)) {
       pem = text(content.readNBytes(MAX_FILE_BYTES));
     }
     List<X509Certificate> found = new ArrayList<>();

@@ -1,6 +1,8 @@
 package io.sealift.tls;
 
 import io.sealift.file.Directories;
+import io.sealift.privilege.ActingUser;
+import io.sealift.privilege.OpenedFile;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -195,12 +197,11 @@ public final class Pem {
       throw new IOException(file + ": " + Directories.whyNoFile(file));
     }
     if (!Files.isReadable(file)) {
-      throw new IOException(
-          "%s: the user %s may not read it".formatted(file, System.getProperty("user.name")));
+      throw new IOException("%s: the user %s may not read it".formatted(file, ActingUser.name()));
     }
     if (Files.size(file) > MAX_BYTES) {
       throw new IOException("%s: is larger than 256 KiB".formatted(file));
     }
-    return Files.readAllBytes(file);
+    return OpenedFile.readAllBytes(file);
   }
 }

@@ -8,6 +8,7 @@ import io.sealift.model.AgentId;
 import io.sealift.protocol.Endpoint;
 import io.sealift.protocol.JournalHistory;
 import io.sealift.protocol.SignedPosition;
+import io.sealift.protocol.SignedRevocations;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -33,10 +34,26 @@ public sealed interface ViewMessage {
    * @param number from 0 to 255
    * @param id changes with the content
    * @param keys the region's keys that are not destroyed
+   * @param revocations absent if the page has none
    */
   record ViewPage(
-      int number, String id, List<HostKey> accessKeys, List<KeyJson> keys, List<SharedText> images)
+      int number,
+      String id,
+      List<HostKey> accessKeys,
+      List<KeyJson> keys,
+      List<SharedText> images,
+      Optional<List<SignedRevocations>> revocations)
       implements ViewMessage {
+    /** A page without revocations. */
+    public ViewPage(
+        int number,
+        String id,
+        List<HostKey> accessKeys,
+        List<KeyJson> keys,
+        List<SharedText> images) {
+      this(number, id, accessKeys, keys, images, Optional.empty());
+    }
+
     @Override
     public String key() {
       return key(number);

@@ -118,4 +118,22 @@ class RecordBudgetTest {
 
     assertThat(budget.summaries().get(1_000).what().action()).isEqualTo("requests accepted");
   }
+
+  private static AuditEntry ofKey(String key) {
+    return new AuditEntry(
+        new Who(Optional.of("shops"), Optional.empty(), Optional.of(key), Optional.empty()),
+        What.of("POST /v1/tokens"),
+        List.of(),
+        Outcome.ACCEPTED,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  @Test
+  void aKeyThatFloodsIsNamedAndHidesNoOtherKey() {
+    taken(5_000, ofKey("ak-host"), NOW);
+
+    assertThat(taken(50, ofKey("ak-ci"), NOW)).isEqualTo(RecordBudget.RESERVED_FOR_KEY);
+    assertThat(budget.summaries().get(0).who().accessKeyId()).contains("ak-host");
+  }
 }

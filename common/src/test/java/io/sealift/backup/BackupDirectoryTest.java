@@ -97,4 +97,22 @@ class BackupDirectoryTest {
     add("a", 2);
     assertThat(hoursKeptOnDay(1)).containsExactly(2L, 0L);
   }
+
+  @Test
+  void expiredBackupsGoAlthoughTheDiskIsFullButOneInTransitStays() throws IOException {
+    add("a", 0, 1, 2);
+    List<BackupDirectory.Stored> all = directory.list();
+
+    assertThatThrownBy(
+            () ->
+                directory.pruneAround(
+                    NOW.plus(Duration.ofDays(99)),
+                    List.of(all.get(1).backup().id()),
+                    () -> {
+                      throw new IOException("No space left on device");
+                    }))
+        .hasMessageContaining("No space");
+
+    assertThat(directory.files()).containsExactly(all.get(0).file(), all.get(1).file());
+  }
 }

@@ -10,6 +10,7 @@ import io.sealift.tls.CertificateTrust;
 import io.sealift.tls.TlsCertificate;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
@@ -67,6 +69,22 @@ class PathCheckTest {
                         works))
                 .map(PathFault::cause))
         .contains(Cause.ONLY_OTHER_IP_VERSION);
+  }
+
+  @Test
+  void aBrokerThatEndsTheConnectionHasNotAnswered() {
+    var unused =
+        CompletableFuture.runAsync(
+            () -> {
+              try {
+                server.accept().close();
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            },
+            work -> new Thread(work).start());
+
+    assertThat(check(PortKind.KAFKA).fault().orElseThrow().finding()).contains("closes it");
   }
 
   @Test

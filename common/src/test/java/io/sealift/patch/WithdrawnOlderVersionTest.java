@@ -3,6 +3,7 @@ package io.sealift.patch;
 import static io.sealift.patch.MemoryDisk.BLOCK;
 import static io.sealift.patch.MemoryDisk.PAGE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.sealift.model.FailureCode;
@@ -35,6 +36,30 @@ class WithdrawnOlderVersionTest {
       assertThat(older.read(BLOCK, new byte[PAGE], 0, PAGE)).isZero();
       assertThat(older.read(0, new byte[PAGE], 0, PAGE)).isZero();
       assertThat(older.hashes(0)).isEmpty();
+    }
+  }
+
+  @Test
+  @Timeout(60)
+  void anOutageOfTheKeyServiceIsNoWithdrawal() throws FailureException {
+    MemoryDisk disk = new MemoryDisk(BLOCK).put(0, BLOCK, 1);
+    AtomicBoolean isDown = new AtomicBoolean();
+    OlderVersion.Opener opener =
+        () -> {
+          if (isDown.get()) {
+            throw new FailureException(FailureCode.KEY_SERVICE_UNAVAILABLE, "sealed");
+          }
+          return disk.disk();
+        };
+    try (OlderVersion older = OlderVersion.open(opener, disk.geometry())) {
+      isDown.set(true);
+      await()
+          .pollInSameThread()
+          .forever()
+          .untilAsserted(() -> assertThatThrownBy(() -> older.hashes(0)).hasMessage("sealed"));
+
+      isDown.set(false);
+      assertThat(older.hashes(0)).isPresent();
     }
   }
 }

@@ -52,6 +52,8 @@ class QuotationTest {
           "NumberSeen.entry",
           "NumberSeen.signature",
           "SignedPosition.signature",
+          "SignedRevocations.signature",
+          "SignedRevocations.text",
           "LinkProbe.certificateSha256",
           "ViewApplied.publicKey",
           "ViewApplied.unsavedViewId",

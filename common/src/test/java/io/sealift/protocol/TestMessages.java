@@ -166,6 +166,7 @@ final class TestMessages {
                     Optional.of(KEY),
                     Optional.of(2)))),
         new ReportMessage.NumberSeen(AGENT, SOUTH, "{}", "c2lnbmVk"),
+        new ReportMessage.RevocationsSeen(AGENT, SOUTH, new SignedRevocations("{}", "c2lnbmVk")),
         new ReportMessage.ManifestsRead(HEAD, ATTEMPT, AGENT, Optional.of(SNAPSHOT)),
         new ReportMessage.KeyRingChecked(
             AGENT,

@@ -157,7 +157,7 @@ final class ClusterSession {
           try {
             new ShareGroup(settings.region()).configure(settings.kafka(), status::waiting);
             join();
-          } catch (StoreException | KmsException | RuntimeException e) {
+          } catch (StoreException | KmsException | RuntimeException | Error e) {
 
             status.failure().complete(String.valueOf(e.getMessage()));
             status.joined().completeExceptionally(e);

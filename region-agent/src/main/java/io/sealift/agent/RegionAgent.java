@@ -11,7 +11,7 @@ import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.agent.server.HostHandler;
 import io.sealift.agent.site.HostAccess;
 import io.sealift.agent.site.HostService;
-import io.sealift.agent.site.SeenNumbersReporter;
+import io.sealift.agent.site.ViewProofReporter;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.file.StoreLock;
 import io.sealift.audit.AuditTrail;
@@ -109,7 +109,7 @@ public final class RegionAgent implements AutoCloseable {
 
     HostAccess access = new HostAccess(settings.region(), time, new SteadyClock());
     access.cutOffWhen(status.health()::isUnreachable);
-    Reporter ofWork = reports.apply(new SeenNumbersReporter(reporter, access));
+    Reporter ofWork = reports.apply(new ViewProofReporter(reporter, access));
     this.services = servicesOrClose(settings, telemetry, ofWork, access);
     this.hosts =
         new HostService(

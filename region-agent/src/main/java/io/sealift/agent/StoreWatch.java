@@ -4,6 +4,7 @@ import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreAdmission;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreSpace;
+import io.sealift.model.WriteRefusal;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,6 +26,7 @@ final class StoreWatch {
   private final AtomicInteger silentSeconds = new AtomicInteger();
   private final AtomicInteger busySeconds = new AtomicInteger();
   private volatile StoreSpace space = new StoreSpace(0, 0);
+  private volatile Optional<String> failure = Optional.empty();
 
   StoreWatch(SegmentStore store) {
     this.store = store;
@@ -36,12 +38,20 @@ final class StoreWatch {
     try {
       space = store.space();
       // A frozen disk still answers reads. But an idle disk may rest.
-      if (busySeconds.get() >= WRITE_SECONDS) {
+      if (busySeconds.get() >= WRITE_SECONDS || failure.isPresent()) {
         busySeconds.set(0);
         store.requireWrites();
       }
+      failure = Optional.empty();
     } catch (StoreException e) {
-      LOGGER.atWarn().setCause(e).log("store cannot be checked");
+      if (failure.isEmpty()) {
+        LOGGER.atWarn().setCause(e).log("store cannot be checked");
+      }
+      // A full or read-only disk is still a source, and has its own problem.
+      failure =
+          WriteRefusal.ofDisk(e).isPresent()
+              ? Optional.empty()
+              : Optional.ofNullable(e.getMessage());
     }
     silentSeconds.set(0);
   }
@@ -71,6 +81,6 @@ final class StoreWatch {
   Optional<String> problem() {
     return silentSeconds.get() > HANG_SECONDS
         ? Optional.of("the store has not answered for more than %d s".formatted(HANG_SECONDS))
-        : store.problem();
+        : store.problem().or(() -> failure);
   }
 }

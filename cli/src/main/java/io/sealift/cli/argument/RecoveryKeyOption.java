@@ -2,6 +2,7 @@ package io.sealift.cli.argument;
 
 import io.sealift.backup.RecoveryKey;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.privilege.OpenedFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -17,7 +18,8 @@ public final class RecoveryKeyOption {
   @Option(
       names = "--recovery-key",
       paramLabel = "KEYFILE",
-      description = "File with the recovery key; - for standard input. Never use it at a branch.")
+      description = "File with the recovery key; - for standard input. Never use it at a branch.",
+      converter = PathConverter.Anywhere.class)
   private @Nullable Path file;
 
   /** Like {@link #read}, but the option must be given. */
@@ -39,7 +41,8 @@ public final class RecoveryKeyOption {
       throw CommandFailure.usage(
           "--recovery-key: takes a file, not the key itself; use - to paste the key");
     }
-    try (InputStream source = file.toString().equals("-") ? input : Files.newInputStream(file)) {
+    try (InputStream source =
+        file.toString().equals("-") ? input : OpenedFile.newInputStream(file)) {
       // It ends at the key's line, so a pasted key needs no Ctrl-D.
       StringBuilder text = new StringBuilder();
       for (int next = source.read(); next >= 0 && text.length() < MAX_BYTES; next = source.read()) {

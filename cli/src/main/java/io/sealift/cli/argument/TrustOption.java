@@ -22,7 +22,8 @@ public final class TrustOption {
       names = "--trust",
       paramLabel = "FILE",
       description =
-          "Accept only a version that one of the public SSH keys in this file has signed.")
+          "Accept only a version that one of the public SSH keys in this file has signed.",
+      converter = PathConverter.Anywhere.class)
   private @Nullable Path file;
 
   /** Checks an image before its first byte is read. */

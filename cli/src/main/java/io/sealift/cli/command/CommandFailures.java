@@ -9,6 +9,9 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.trust.UntrustedImageException;
 import io.sealift.file.DataFormat;
+import io.sealift.privilege.ActingUser;
+import io.sealift.privilege.ServiceUser;
+import io.sealift.privilege.UntrustedPathException;
 import io.sealift.protocol.ForeignText;
 import io.sealift.tls.CertificateProblem;
 import java.io.IOException;
@@ -100,6 +103,9 @@ public final class CommandFailures
   }
 
   private static String message(CommandLine.ParameterException problem) {
+    if (problem.getCause() instanceof IOException path) {
+      return message(path);
+    }
     CommandLine command = problem.getCommandLine();
     if (problem instanceof CommandLine.UnmatchedArgumentException unmatched
         && !unmatched.isUnknownOption()) {
@@ -147,7 +153,7 @@ public final class CommandFailures
     if (problem instanceof RestFailure failure && failure.refused()) {
       return failure.isNotFound() ? ExitCode.NOT_FOUND : ExitCode.REFUSED;
     }
-    if (problem instanceof UntrustedImageException) {
+    if (problem instanceof UntrustedImageException || problem instanceof UntrustedPathException) {
       return ExitCode.REFUSED;
     }
     if (problem instanceof NoSuchFileException) {
@@ -169,7 +175,11 @@ public final class CommandFailures
       return "no such file: " + missing.getFile();
     }
     if (problem instanceof AccessDeniedException denied) {
-      return "no permission: " + denied.getFile();
+      // Root itself needs no permission, so it has acted as the user of the services.
+      return ActingUser.startedAsRoot()
+          ? "no permission: %s; if the services use it, it must exist and belong to the user %s"
+              .formatted(denied.getFile(), ServiceUser.NAME)
+          : "no permission: " + denied.getFile();
     }
     if (problem instanceof FileSystemException file) {
       return "%s: %s".formatted(file.getFile(), reason(file));

@@ -3,6 +3,7 @@ package io.sealift.cli.context;
 import io.sealift.client.SavedContexts;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
+import io.sealift.privilege.Subprocesses;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -31,11 +32,13 @@ record UserBrowser(Map<String, String> environment) {
         "<!doctype html><meta http-equiv=\"refresh\" content=\"0;url=%s\">\n"
             .formatted(address.toASCIIString()));
     ProcessBuilder browser =
-        new ProcessBuilder(
-                Stream.concat(words(program.get()), Stream.of(page.toUri().toString())).toList())
+        Subprocesses.builder(
+                Stream.concat(words(program.get()), Stream.of(page.toUri().toString())).toList(),
+                System.getenv(),
+                name -> !Subprocesses.isSecret(name) || name.matches("(?i).*_proxy"))
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectErrorStream(true);
-    browser.environment().keySet().removeIf(name -> name.startsWith("SEALIFT_"));
+
     browser.start().getOutputStream().close();
     return true;
   }

@@ -1,5 +1,6 @@
 package io.sealift.cli.terminal;
 
+import io.sealift.privilege.Subprocesses;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,7 @@ public final class Systemd {
         new ArrayList<>(List.of("systemd-notify", "--status=" + line.replaceAll("\\p{Cc}", " ")));
     command.addAll(options);
     try {
-      new ProcessBuilder(command).inheritIO().start().onExit().join();
+      Subprocesses.systemTool(command).inheritIO().start().onExit().join();
     } catch (IOException e) {
       throw new IllegalStateException("cannot report to systemd: " + e.getMessage(), e);
     }

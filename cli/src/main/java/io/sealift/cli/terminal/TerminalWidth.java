@@ -1,9 +1,11 @@
 package io.sealift.cli.terminal;
 
+import io.sealift.privilege.Subprocesses;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -76,7 +78,7 @@ public final class TerminalWidth implements IntSupplier {
   private static int read() {
     try {
       Process stty =
-          new ProcessBuilder("stty", "size")
+          Subprocesses.systemTool(List.of("stty", "size"))
               .redirectInput(new File("/dev/tty"))
               .redirectError(ProcessBuilder.Redirect.DISCARD)
               .start();

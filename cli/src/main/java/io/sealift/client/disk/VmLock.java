@@ -66,10 +66,10 @@ public final class VmLock {
    * @throws LocalFileException.InUse if a VM can write it
    * @throws AccessDeniedException if the user cannot read it
    */
-  public static void requireUnwritten(Path disk) throws IOException {
+  public static void requireUnwritten(Path disk, Path shown) throws IOException {
     if (isLocked(disk, WRITING)) {
       throw new LocalFileException.InUse(
-          "%s is in use by a VM; stop the VM, or import a snapshot of the disk".formatted(disk));
+          "%s is in use by a VM; stop the VM, or import a snapshot of the disk".formatted(shown));
     }
   }
 

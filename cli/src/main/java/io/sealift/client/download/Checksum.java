@@ -2,6 +2,7 @@ package io.sealift.client.download;
 
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
+import io.sealift.privilege.OpenedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
@@ -57,7 +58,8 @@ public record Checksum(String hex) {
   public Checksum actual(Path file, ProgressDisplay display)
       throws IOException, InterruptedException {
     MessageDigest digest = newDigest();
-    try (FileChannel channel = FileChannel.open(file)) {
+    try (OpenedFile opened = OpenedFile.of(file);
+        FileChannel channel = FileChannel.open(opened.path())) {
       long size = channel.size();
       ByteBuffer piece = ByteBuffer.allocate(1 << 20);
       for (long done = 0; channel.read(piece.clear()) >= 0; ) {

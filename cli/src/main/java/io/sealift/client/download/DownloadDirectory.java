@@ -2,6 +2,7 @@ package io.sealift.client.download;
 
 import io.sealift.client.report.CommandFailure;
 import io.sealift.file.Directories;
+import io.sealift.privilege.RootPaths;
 import io.sealift.signature.Hashes;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -52,7 +53,8 @@ public final class DownloadDirectory {
     }
     Path parent = (cache.isBlank() ? Path.of(home, ".cache") : Path.of(cache)).resolve("sealift");
     try {
-      return open(Files.createDirectories(parent).resolve("downloads"));
+      Directories.create(parent);
+      return open(parent.resolve("downloads"));
     } catch (IOException e) {
       return in(fallback);
     }
@@ -72,6 +74,7 @@ public final class DownloadDirectory {
   }
 
   private static DownloadDirectory open(Path root) throws IOException {
+    RootPaths.requireSafeLocation(root);
 
     try {
       Files.createDirectory(root, PosixFilePermissions.asFileAttribute(Directories.OWNER_ONLY));

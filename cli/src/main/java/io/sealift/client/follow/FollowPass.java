@@ -8,6 +8,7 @@ import io.sealift.client.site.SiteCatalog;
 import io.sealift.client.trust.DigestCheck;
 import io.sealift.client.trust.TrustFile;
 import io.sealift.model.SnapshotGeometry;
+import io.sealift.privilege.RootPaths;
 import io.sealift.view.NameHistory;
 import io.sealift.view.SiteImage;
 import java.io.IOException;
@@ -103,6 +104,7 @@ public final class FollowPass {
     ImageJson image = latest.image();
     requireTrusted(image);
     Mark mark = entry.mark(image.version(), image.build().orElseThrow(), history.stamp());
+    mark.requireReadable();
     if (present.stream().map(Template::mark).noneMatch(mark::isSameAs)) {
       List<Template> unnamed = present.stream().filter(template -> !template.isCurrent()).toList();
       present =
@@ -130,7 +132,7 @@ public final class FollowPass {
     DigestCheck.require(entry.image(), image);
     if (entry.trust().isPresent()) {
       Path file = Path.of(entry.trust().get());
-      RootPaths.require(file, "--trust", "copy it to a directory of root");
+      RootPaths.requireOnlyRoot(file, "--trust", "copy it to a directory of root");
       var unused = TrustFile.read(file).require(entry.image(), image);
     }
   }

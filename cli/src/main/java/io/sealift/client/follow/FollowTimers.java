@@ -3,11 +3,11 @@ package io.sealift.client.follow;
 import io.sealift.client.ApiJson;
 import io.sealift.client.ClientFile;
 import io.sealift.client.ClusterFinder;
-import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ShellWord;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
 import io.sealift.file.Resources;
+import io.sealift.privilege.RootPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +67,6 @@ public final class FollowTimers {
     return all;
   }
 
-  /** Whether a timer has an entry with this id. False for a user who cannot see the timers. */
   /** Reads the variables of an entry's timer, with its login. */
   public static Map<String, String> variables(FollowEntry entry) throws IOException {
     Map<String, String> variables =
@@ -78,6 +77,7 @@ public final class FollowTimers {
     return variables;
   }
 
+  /** Whether a timer has an entry with this id. False for a user who cannot see the timers. */
   public static boolean has(FollowEntry entry) {
     return Files.exists(SAVED.resolve(entry.id() + ".json"));
   }
@@ -129,12 +129,11 @@ public final class FollowTimers {
   }
 
   /** Refuses variables that would make the timer use files of another user. */
-  public static void requireTrusted(Map<String, String> environment)
-      throws IOException, CommandFailure {
+  public static void requireTrusted(Map<String, String> environment) throws IOException {
     for (Map.Entry<String, String> variable : new TreeMap<>(environment).entrySet()) {
       if (NAMES_A_FILE.matcher(variable.getKey()).matches()
           && variable.getValue().startsWith("/")) {
-        RootPaths.require(
+        RootPaths.requireOnlyRoot(
             Path.of(variable.getValue()), variable.getKey(), "copy it to a directory of root");
       }
     }

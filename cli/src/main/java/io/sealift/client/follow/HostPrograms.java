@@ -1,17 +1,16 @@
 package io.sealift.client.follow;
 
 import io.sealift.client.ApiJson;
-import io.sealift.client.ClientSettings;
+import io.sealift.privilege.Subprocesses;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /**
  * Runs the programs of platforms, without a terminal and without input. One thread uses it.
@@ -22,6 +21,17 @@ public record HostPrograms(Path directory, Map<String, String> environment) {
   /** Cron's {@code PATH} lacks these, and {@code qm} is in one of them. */
   private static final List<String> SYSTEM_FOLDERS =
       List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
+
+  /** The variables with secrets by which a program reaches its server, as regular expressions. */
+  private static final Map<String, String> NEEDED_SECRETS =
+      Map.of(
+          "openstack",
+          "OS_.*|(?i:.*_proxy)",
+          "incus",
+          "INCUS_.*|(?i:.*_proxy)",
+          // The credential helpers of registries log in to their clouds.
+          "skopeo",
+          "(AWS|AZURE|GOOGLE|REGISTRY)_.*|(?i:.*_proxy)");
 
   /** Proxmox prints its cause, a status and its usage. Python prints its cause last. */
   private static final int QUOTED_LINES = 5;
@@ -53,10 +63,9 @@ public record HostPrograms(Path directory, Map<String, String> environment) {
   }
 
   Output run(List<String> words) throws IOException, InterruptedException {
-    ProcessBuilder program = builder(words);
-    // Only a hook keeps them, because it may call Sealift.
-    program.environment().keySet().removeAll(ClientSettings.SECRETS);
-    Process process = program.start();
+    String needed = NEEDED_SECRETS.getOrDefault(words.get(0), "");
+    Process process =
+        builder(words, name -> !Subprocesses.isSecret(name) || name.matches(needed)).start();
     // Not files: a rollback must also work on a full disk.
     PipeText out = new PipeText(process.getInputStream());
     PipeText errors = new PipeText(process.getErrorStream());
@@ -83,7 +92,9 @@ public record HostPrograms(Path directory, Map<String, String> environment) {
   /** Runs the user's program. All its output goes to standard error, and into no report. */
   void runHook(String program, Map<String, String> variables)
       throws IOException, InterruptedException {
-    ProcessBuilder hook = builder(List.of("sh", "-c", "exec \"$0\" >&2", find(program).toString()));
+    // A hook keeps all variables, because it may call Sealift or any platform.
+    ProcessBuilder hook =
+        builder(List.of("sh", "-c", "exec \"$0\" >&2", find(program).toString()), name -> true);
     hook.environment().putAll(variables);
     int code = await(hook.redirectError(Redirect.INHERIT).start());
     if (code != 0) {
@@ -96,31 +107,11 @@ public record HostPrograms(Path directory, Map<String, String> environment) {
    * user can replace.
    */
   public Path find(String program) throws IOException {
-    List<String> folders = program.contains("/") ? List.of("") : folders();
-    Optional<String> refusal = Optional.empty();
-    for (String folder : folders) {
-      Path file = Path.of(folder).resolve(program).toAbsolutePath().normalize();
-      if (Files.isRegularFile(file) && Files.isExecutable(file)) {
-        Optional<String> flaw = RootPaths.flaw(file);
-        if (flaw.isEmpty()) {
-          return file;
-        }
-        refusal =
-            flaw.map(
-                why ->
-                    "root does not run %s, because %s; install it in /usr/local/bin"
-                        .formatted(file, why));
-      }
-    }
-    throw new IOException(refusal.orElse(program + " is not installed, or not executable"));
+    return Subprocesses.find(program, searchPath());
   }
 
-  private List<String> folders() {
-    return Stream.concat(
-            Stream.of(environment.getOrDefault("PATH", "").split(":", -1)), SYSTEM_FOLDERS.stream())
-        .filter(folder -> folder.startsWith("/"))
-        .distinct()
-        .toList();
+  private String searchPath() {
+    return environment.getOrDefault("PATH", "") + ":" + String.join(":", SYSTEM_FOLDERS);
   }
 
   /**
@@ -128,22 +119,19 @@ public record HostPrograms(Path directory, Map<String, String> environment) {
    * program.
    */
   String path() throws IOException {
-    List<String> trusted = new ArrayList<>();
-    for (String folder : folders()) {
-      if (Files.isDirectory(Path.of(folder)) && RootPaths.flaw(Path.of(folder)).isEmpty()) {
-        trusted.add(folder);
-      }
-    }
-    return String.join(":", trusted);
+    return Subprocesses.trusted(searchPath());
   }
 
-  private ProcessBuilder builder(List<String> words) throws IOException {
+  private ProcessBuilder builder(List<String> words, Predicate<String> isNeeded)
+      throws IOException {
     List<String> line = new ArrayList<>(words);
     line.set(0, find(words.get(0)).toString());
-    ProcessBuilder builder = new ProcessBuilder(line).directory(directory.toFile());
-    builder.environment().putAll(environment);
-    builder.environment().put("PATH", path());
-    return builder.redirectInput(new File("/dev/null"));
+    Map<String, String> variables = new HashMap<>(System.getenv());
+    variables.putAll(environment);
+    variables.put("PATH", searchPath());
+    return Subprocesses.builder(line, variables, isNeeded)
+        .directory(directory.toFile())
+        .redirectInput(new File("/dev/null"));
   }
 
   private static int await(Process process) throws InterruptedException {

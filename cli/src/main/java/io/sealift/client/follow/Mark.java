@@ -1,6 +1,7 @@
 package io.sealift.client.follow;
 
 import io.sealift.view.DecisionStamp;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -39,6 +40,18 @@ public record Mark(String image, int version, String name, String content, Decis
   String text(String object) {
     return "sealift %s as %s content %s object %s seen %s-%s"
         .formatted(source(), name, content, object, seen.journal(), seen.sequence());
+  }
+
+  /**
+   * Refuses numbers of the head office that {@link #in} would not read back. Each pass would then
+   * add another template, and remove none.
+   */
+  void requireReadable() throws IOException {
+    if (!in(text("object"), "object").equals(Optional.of(this))) {
+      throw new IOException(
+          "the cluster offers %s with an impossible number or time; tell your administrator, because the head office may be compromised"
+              .formatted(source()));
+    }
   }
 
   /** Whether both describe the same template, whenever they were written. */

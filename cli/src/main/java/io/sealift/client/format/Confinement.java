@@ -1,12 +1,14 @@
 package io.sealift.client.format;
 
-import java.io.File;
+import io.sealift.privilege.RootPaths;
+import io.sealift.privilege.Subprocesses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -72,10 +74,14 @@ final class Confinement implements AutoCloseable {
     return new Confinement(List.of(), served.socket().toString(), Optional.of(served));
   }
 
-  /** Empty for a file without a name, and for a device, which no read-only mount protects. */
+  /**
+   * Empty for a file without a name that root can trust, and for a device, which no read-only mount
+   * protects.
+   */
   private static Optional<Path> nameOf(Path file) {
     try {
       Path name = file.toRealPath();
+      RootPaths.requireSafeLocation(name);
       return Files.isRegularFile(name) && Files.isSameFile(name, file)
           ? Optional.of(name)
           : Optional.empty();
@@ -144,10 +150,8 @@ final class Confinement implements AutoCloseable {
   }
 
   /** With {@code bwrap --clearenv}, the environment would still be in {@code /proc/1/environ}. */
-  private static ProcessBuilder withoutEnvironment(List<String> command) {
-    ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().clear();
-    return builder;
+  private static ProcessBuilder withoutEnvironment(List<String> command) throws IOException {
+    return Subprocesses.builder(command, Map.of(), name -> false);
   }
 
   private static List<String> ifInstalled(String program, String... arguments) {
@@ -160,10 +164,11 @@ final class Confinement implements AutoCloseable {
 
   /** Looks for a program in the absolute directories of {@code PATH}. */
   static Optional<Path> find(String program) {
-    return Stream.of(System.getenv().getOrDefault("PATH", "/usr/bin").split(File.pathSeparator))
-        .map(directory -> Path.of(directory, program))
-        .filter(path -> path.isAbsolute() && Files.isRegularFile(path) && Files.isExecutable(path))
-        .findFirst();
+    try {
+      return Optional.of(Subprocesses.find(program));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
   }
 
   /** Runs a short, trusted command. If it fails, returns the first sentence that it printed. */

@@ -15,6 +15,8 @@ import io.sealift.client.format.ImageRefusedException;
 import io.sealift.client.format.InspectedImage;
 import io.sealift.client.nbd.NbdAddress;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.privilege.OpenedFile;
+import io.sealift.privilege.UntrustedPathException;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.AccessDeniedException;
@@ -34,6 +36,7 @@ public final class InspectedFiles implements AutoCloseable {
   private final Workspace workspace;
   private final List<RawDisk> raw = new ArrayList<>();
   private final List<LocalDisk> disks = new ArrayList<>();
+  private final List<OpenedFile> opened = new ArrayList<>();
   private BootFindings stated = BootFindings.NONE;
 
   private InspectedFiles(FileRules rules, Workspace workspace) {
@@ -109,19 +112,21 @@ public final class InspectedFiles implements AutoCloseable {
       if (piped.isPresent()) {
         // The shell may have opened a file for it.
         if (Files.isReadable(STANDARD_INPUT)) {
-          VmLock.requireUnwritten(STANDARD_INPUT);
+          VmLock.requireUnwritten(STANDARD_INPUT, STANDARD_INPUT);
         }
         add(piped.get().saveIn(workspace), shown);
         return;
       }
       DiskFile.Identity identity = DiskFile.Identity.of(file);
-      VmLock.requireUnwritten(file);
+      OpenedFile input = OpenedFile.of(file);
+      opened.add(input);
+      VmLock.requireUnwritten(input.path(), file);
       if (DiskSource.isBlockDevice(file) && BlockDevice.isMounted(file)) {
         workspace.warn(
             "%s is mounted, so the image may lack recent writes; unmount or freeze it"
                 .formatted(file));
       }
-      add(DiskSource.whole(file), shown);
+      add(DiskSource.whole(input.path()), shown);
       if (!DiskFile.Identity.of(file).equals(identity)) {
         throw CommandFailure.refused("%s changed during the import".formatted(file));
       }
@@ -131,7 +136,7 @@ public final class InspectedFiles implements AutoCloseable {
       throw CommandFailure.refused(String.valueOf(e.getMessage()), e);
     } catch (ClosedByInterruptException e) {
       throw new InterruptedException();
-    } catch (NoSuchFileException | AccessDeniedException e) {
+    } catch (NoSuchFileException | AccessDeniedException | UntrustedPathException e) {
       throw e;
     } catch (IOException e) {
       throw CommandFailure.failed(
@@ -176,6 +181,9 @@ public final class InspectedFiles implements AutoCloseable {
   public void close() throws IOException {
     for (LocalDisk disk : disks) {
       disk.close();
+    }
+    for (OpenedFile file : opened) {
+      file.close();
     }
     workspace.close();
   }

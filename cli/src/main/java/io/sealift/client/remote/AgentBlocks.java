@@ -54,32 +54,34 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
     this.cache = cache;
   }
 
-  /** Returns the disk. Waits and fails like a read. The first call reads the list of segments. */
-  RemoteDisk disk() throws FailureException, InterruptedException {
+  /** Returns the digest that each block is checked against. Waits and fails like a read. */
+  DiskDigest digest() throws FailureException, InterruptedException {
     for (int tries = 1; ; tries++) {
       awaitRight();
       try {
-        return open();
+        return open().digest();
       } catch (IOException e) {
         recover(e, tries);
       }
     }
   }
 
-  /** Whether the disk is open, and each of its blocks is checked against this digest. */
-  boolean has(DiskDigest digest) {
-    return hashes.map(DiskHashes::digest).equals(Optional.of(digest));
+  /** Returns the disk, after {@link #digest} has read its list of segments. */
+  synchronized RemoteDisk disk() {
+    if (disk.isEmpty()) {
+      DiskHashes list = hashes.orElseThrow();
+      disk = Optional.of(new RemoteDisk(list.geometry(), list.dataBlocks(), this, cache));
+    }
+    return disk.orElseThrow();
   }
 
-  private RemoteDisk open() throws IOException, InterruptedException {
+  private DiskHashes open() throws IOException, InterruptedException {
     opening.lockInterruptibly();
     try {
-      if (disk.isEmpty()) {
+      if (hashes.isEmpty()) {
         use(way -> hashes = Optional.of(way.agent().hashes(way.disk())));
-        DiskHashes list = hashes.orElseThrow();
-        disk = Optional.of(new RemoteDisk(list.geometry(), list.dataBlocks(), this, cache));
       }
-      return disk.orElseThrow();
+      return hashes.orElseThrow();
     } finally {
       opening.unlock();
     }

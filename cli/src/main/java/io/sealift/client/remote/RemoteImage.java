@@ -40,13 +40,14 @@ public final class RemoteImage implements AutoCloseable {
           FailureCode.SOURCE_GONE, "%s has no disk %d".formatted(version, number));
     }
     try {
-      RemoteDisk disk = disks.get(number).disk();
-      if (digest.filter(wanted -> !disks.get(number).has(wanted)).isPresent()) {
+      // First the digest, because the size of the disk decides how much memory it takes.
+      DiskDigest found = disks.get(number).digest();
+      if (!digest.orElse(found).equals(found)) {
         throw new FailureException(
             FailureCode.SOURCE_GONE,
             "disk %d of %s does not have the digest %s".formatted(number, version, digest.get()));
       }
-      return disk;
+      return disks.get(number).disk();
     } catch (InterruptedException e) {
       throw RemoteDisk.interrupted(e);
     }

@@ -13,6 +13,7 @@ import io.sealift.client.SavedContexts;
 import io.sealift.client.UpgradeNeededException;
 import io.sealift.file.Directories;
 import io.sealift.model.RegionId;
+import io.sealift.privilege.OpenedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,7 +76,7 @@ public final class SavedSites {
 
   private static Optional<Known> read(Path file) {
     try {
-      return Optional.of(ApiJson.decode(Files.readAllBytes(file), Known.class));
+      return Optional.of(ApiJson.decode(OpenedFile.readAllBytes(file), Known.class));
     } catch (IOException e) {
       return Optional.empty();
     }

@@ -86,11 +86,21 @@ public final class DiskDownload {
     if (list.isEmpty()) {
       transfers.run(
           List.of(new SegmentTransfers.Piece(number, 0)),
-          (agent, offered, piece) -> list = Optional.of(agent.hashes(offered)),
+          (agent, offered, piece) -> list = Optional.of(withSameGeometry(agent.hashes(offered))),
           done::get,
           progress::retrying);
     }
     return list.orElseThrow();
+  }
+
+  /** The digest covers the geometry of the list. That may come from a later offer than the size. */
+  private DiskHashes withSameGeometry(DiskHashes checked) throws TransferRefusedException {
+    if (!checked.geometry().equals(geometry)) {
+      throw new TransferRefusedException(
+          "the cluster has stated another size than the disk's digest has; tell your administrator,"
+              + " because it may be compromised");
+    }
+    return checked;
   }
 
   /** Returns the layout of a raw or qcow2 file. */

@@ -1,9 +1,10 @@
 package io.sealift.client.trust;
 
-import io.sealift.client.ClientSettings;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ShellWord;
 import io.sealift.file.Directories;
+import io.sealift.privilege.OpenedFile;
+import io.sealift.privilege.Subprocesses;
 import io.sealift.protocol.ForeignText;
 import io.sealift.publisher.ImageStatement;
 import io.sealift.publisher.PublisherSignature;
@@ -93,16 +94,28 @@ public final class SigningKey {
    */
   private String keygen(byte[] input, String... options)
       throws IOException, InterruptedException, CommandFailure {
-    List<String> command =
-        new ArrayList<>(List.of("ssh-keygen", "-f", file.toAbsolutePath().toString()));
-    command.addAll(List.of(options));
-    ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().clear();
-    builder.environment().putAll(environment);
-    builder.environment().keySet().removeAll(ClientSettings.SECRETS);
+    try (OpenedFile key = OpenedFile.of(file)) {
+      List<String> command =
+          new ArrayList<>(List.of("ssh-keygen", "-f", key.path().toAbsolutePath().toString()));
+      command.addAll(List.of(options));
+      return run(command, input);
+    }
+  }
+
+  private String run(List<String> command, byte[] input)
+      throws IOException, InterruptedException, CommandFailure {
     Process process;
     try {
-      process = builder.start();
+      // The user's SSH_ASKPASS may take the passphrase from a variable.
+      process =
+          Subprocesses.builder(
+                  command,
+                  environment,
+                  name ->
+                      !Subprocesses.isSecret(name)
+                          || (environment.containsKey("SSH_ASKPASS")
+                              && !name.startsWith("SEALIFT_")))
+              .start();
     } catch (IOException e) {
       throw CommandFailure.refused(
           "--sign: needs ssh-keygen; install the package openssh-client", e);

@@ -6,6 +6,7 @@ import io.sealift.api.SignatureJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.file.Directories;
+import io.sealift.privilege.OpenedFile;
 import io.sealift.publisher.ImageStatement;
 import io.sealift.publisher.PublisherKey;
 import io.sealift.publisher.PublisherSignature;
@@ -38,7 +39,7 @@ public record TrustFile(Path path, List<PublisherKey> keys) {
       throw CommandFailure.usage("--trust: %s: %s".formatted(path, Directories.whyNoFile(path)));
     }
     byte[] bytes;
-    try (InputStream in = Files.newInputStream(path)) {
+    try (InputStream in = OpenedFile.newInputStream(path)) {
       bytes = in.readNBytes(MAX_BYTES + 1);
     }
     String text = new String(bytes, StandardCharsets.UTF_8);

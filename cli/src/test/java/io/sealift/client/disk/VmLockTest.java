@@ -31,7 +31,7 @@ class VmLockTest {
     Path link = Files.createSymbolicLink(directory.resolve("link"), disk(sizeBytes));
     try (RunningVm vm = RunningVm.writing(link, "raw")) {
       assertThatThrownBy(() -> VmLock.requireUnused(link)).hasMessageContaining("in use by a VM");
-      assertThatThrownBy(() -> VmLock.requireUnwritten(link))
+      assertThatThrownBy(() -> VmLock.requireUnwritten(link, link))
           .hasMessageContaining("in use by a VM");
     }
     VmLock.requireUnused(link);
@@ -42,7 +42,7 @@ class VmLockTest {
   void aBackingFileIsReadButNotReplaced(long sizeBytes) throws IOException {
     Path disk = disk(sizeBytes);
     try (RunningVm vm = RunningVm.reading(disk, "raw")) {
-      VmLock.requireUnwritten(disk);
+      VmLock.requireUnwritten(disk, disk);
       assertThatThrownBy(() -> VmLock.requireUnused(disk)).hasMessageContaining("in use by a VM");
     }
   }

@@ -4,6 +4,8 @@ import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.cli.argument.PathConverter;
+import io.sealift.privilege.RootPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,5 +92,21 @@ final class RootPathsTest {
     assertThat(programs.find("sh").startsWith(foreign)).isFalse();
     assertThat(programs.path()).doesNotContain(foreign.toString());
     assertThatThrownBy(() -> programs.find("only-here")).hasMessageContaining("root does not run");
+  }
+
+  @Test
+  void aHookInADirectoryThatAGroupCanWriteIsNotRun() throws IOException {
+    Path shared =
+        Files.setAttribute(Files.createDirectory(own.resolve("staff")), "unix:mode", 0775);
+    Path hook = Files.setAttribute(Files.createFile(shared.resolve("hook")), "unix:mode", 0755);
+
+    assertThatThrownBy(() -> new HostPrograms(own, Map.of()).find(hook.toString()))
+        .hasMessageContaining("a group can write to " + shared);
+  }
+
+  @Test
+  void noArgumentLeadsIntoAnotherUsersDirectory() {
+    assertThatThrownBy(() -> new PathConverter().convert(foreign + "/disk.raw"))
+        .hasMessageContainingAll("root does not trust", "runuser");
   }
 }

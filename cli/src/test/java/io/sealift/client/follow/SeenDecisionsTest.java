@@ -240,4 +240,16 @@ final class SeenDecisionsTest {
 
     assertThatThrownBy(() -> pass(false, SECOND)).hasMessageContaining("needs Sealift 99.0.0");
   }
+
+  @Test
+  void aNumberThatNoMarkCanHoldAddsNoTemplate() {
+    for (SiteImage offer :
+        List.of(
+            latest(1, at(-1, 0), 0),
+            latest(1_000_000_000, at(5, 0), 0),
+            latest(1, at(5, Long.MAX_VALUE), 0))) {
+      assertThatThrownBy(() -> passes(offer)).hasMessageContaining("impossible number or time");
+    }
+    assertThat(platform.names()).isEmpty();
+  }
 }

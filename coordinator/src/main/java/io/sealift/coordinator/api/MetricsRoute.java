@@ -5,6 +5,9 @@ import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.gauge.ClusterGauges;
 import io.sealift.coordinator.problem.ProblemList;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * {@code /metrics}. It needs no login and shows the jobs of all accounts, so it has its own port.
@@ -22,14 +25,25 @@ final class MetricsRoute {
             services.agents(),
             services.progress(),
             services.telemetry().registry());
-    return routes.open(
-        ApiRoute.get("/metrics", String.class),
-        call -> {
-          synchronized (gauges) { // A page fails if another request replaces its gauges.
-            gauges.refresh(
-                services.clock().instant(), problems.all(), services.backups().status().machines());
-            return Response.text(TYPE, services.telemetry().scrape());
-          }
-        });
+    Supplier<Response> scrape =
+        () -> {
+          gauges.refresh(
+              services.clock().instant(), problems.all(), services.backups().status().machines());
+          return Response.text(TYPE, services.telemetry().scrape());
+        };
+    AtomicReference<CompletableFuture<Response>> last =
+        new AtomicReference<>(CompletableFuture.completedFuture(Response.text(TYPE, "")));
+    return routes.openLater(ApiRoute.get("/metrics", String.class), call -> shared(last, scrape));
+  }
+
+  /**
+   * Requests that overlap get the same page, because a page fails if another one replaces its
+   * gauges. They wait without a thread, so that scrapers cannot occupy the threads of the API.
+   */
+  private static CompletableFuture<Response> shared(
+      AtomicReference<CompletableFuture<Response>> last, Supplier<Response> scrape) {
+    CompletableFuture<Response> own = new CompletableFuture<>();
+    CompletableFuture<Response> running = last.updateAndGet(page -> page.isDone() ? own : page);
+    return running.equals(own) ? own.completeAsync(scrape, Runnable::run) : running;
   }
 }

@@ -112,7 +112,8 @@ final class BackupExchange {
       failure = Optional.of("the head office cannot keep it: " + Directories.reason(e));
     }
     boolean isLocal = last.map(BackupsChecked::bootId).filter(ownBoots::contains).isPresent();
-    return new RegionBackups(region.region(), ringId, stored, last, isLocal, isOnline, failure);
+    return new RegionBackups(
+        region.region(), ringId, directory, stored, last, isLocal, isOnline, failure);
   }
 
   private List<Stored> signed(BackupSigners signers) throws IOException {
@@ -139,8 +140,7 @@ final class BackupExchange {
         || !ringId.map(KeyRingId::value).equals(Optional.of(backup.label().series()))) {
       throw new IOException("the region's key ring has not signed it");
     }
-    directory.add(backup, time.now());
-    directory.prune(time.certain());
+    directory.pruneAround(time.certain(), List.of(), () -> directory.add(backup, time.now()));
     failure = Optional.empty();
     askedFor = Optional.empty();
     return true;

@@ -8,7 +8,6 @@ import io.sealift.backup.BackupDirectory.Stored;
 import io.sealift.backup.SealedBackup;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.AgentMessage.BackupsChecked;
-import io.sealift.view.ViewMessage;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +22,7 @@ import java.util.stream.Stream;
  * @param isCurrent whether the newest one has all changes that matter
  * @param failure why the last attempt to make one has failed
  * @param copy absent unless the user has named a directory, and there is a backup
+ * @param excess the largest part of a backup that no branch takes, and no other disk has
  */
 @RecordBuilder
 record BackupFacts(
@@ -31,6 +31,7 @@ record BackupFacts(
     boolean isCurrent,
     Optional<String> failure,
     Optional<DirectoryCopy.Result> copy,
+    Optional<String> excess,
     List<RegionBackups> regions)
     implements BackupFactsBuilder.With {
   /** Longer than a weekend without power. */
@@ -41,7 +42,13 @@ record BackupFacts(
 
   static BackupFacts withoutKey(List<RegionBackups> regions) {
     return new BackupFacts(
-        Optional.empty(), List.of(), false, Optional.empty(), Optional.empty(), regions);
+        Optional.empty(),
+        List.of(),
+        false,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        regions);
   }
 
   BackupFacts failed(String reason) {
@@ -127,17 +134,21 @@ record BackupFacts(
     if (copy.isPresent() && copied().isEmpty()) {
       return row.in(BackupState.UNSENT, "it is not in %s yet".formatted(copy.get().directory()));
     }
+    // Also while a branch has an earlier one with the same rights, because that one is not renewed.
+    if (excess.isPresent() && branches().findAny().isPresent()) {
+      return row.in(
+          BackupState.UNSENT,
+          "it is too large for the branches, so set coordinator.backup-directory, or reduce its"
+              + " largest part: "
+              + excess.get());
+    }
     if (!row.keptAt().isEmpty()) {
       return row.in(BackupState.SAFE, "");
     }
     if (branches().findAny().isEmpty()) {
       return row.in(BackupState.LOCAL, "the cluster has only one machine");
     }
-    return row.in(
-        BackupState.UNSENT,
-        own.get(0).backup().size() > ViewMessage.BackupPiece.MAX_SIZE
-            ? "it is too large for the branches, so set coordinator.backup-directory"
-            : ClusterBackups.NOT_RECEIVED);
+    return row.in(BackupState.UNSENT, ClusterBackups.NOT_RECEIVED);
   }
 
   /** The result for the newest backup. */

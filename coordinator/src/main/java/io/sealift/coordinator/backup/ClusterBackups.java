@@ -17,7 +17,6 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.BootId;
 import io.sealift.file.Directories;
-import io.sealift.file.Owners;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.schedule.Schedule;
@@ -219,8 +218,14 @@ public final class ClusterBackups implements AutoCloseable {
               .limit(REMEMBERED_BOOTS)
               .toList();
       if (!all.equals(earlier)) {
-        Owners.createDirectory(files.backups());
-        AtomicFile.writePrivate(file, String.join("\n", all));
+        try {
+          Directories.createMissingPrivate(files.backups());
+          AtomicFile.writePrivate(file, String.join("\n", all));
+        } catch (IOException e) {
+          // On a full disk, the round must get as far as deleting old backups. The next one tries
+          // again.
+          return Set.copyOf(all);
+        }
       }
       ownBoots = Set.copyOf(all);
     }
@@ -258,7 +263,15 @@ public final class ClusterBackups implements AutoCloseable {
             .map(directory -> directory.update(stored.get(0), time));
     end(
         new BackupFacts(
-            Optional.of(recovery), stored, own.isCurrent(), own.failure(), copied, regions),
+            Optional.of(recovery),
+            stored,
+            own.isCurrent(),
+            own.failure(),
+            copied,
+            copied.filter(DirectoryCopy.Result::isElsewhere).isPresent()
+                ? Optional.empty()
+                : own.excess(stored),
+            regions),
         time,
         isForced);
   }

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -61,9 +62,11 @@ final class DirectoryCopy implements AutoCloseable {
       // After a rollback of this machine, its old backup must not become the newest one again.
       if (directory.list().stream()
           .noneMatch(one -> one.backup().id().equals(newest.backup().id()))) {
-        directory.add(newest.backup(), time.now());
+        directory.pruneAround(
+            time.certain(), List.of(), () -> directory.add(newest.backup(), time.now()));
+      } else {
+        directory.prune(time.certain());
       }
-      directory.prune(time.certain());
       result =
           new Result(
               path,

@@ -87,7 +87,7 @@ public record JournalTopic(KafkaSettings settings) {
   }
 
   /**
-   * Writes every record that was committed up to one moment, while the cluster works.
+   * Writes the state that was committed up to one moment, while the cluster works.
    *
    * @param mark the newest generation that a coordinator has seen
    * @param secrets those that are saved with the journal. They must open it
@@ -97,7 +97,7 @@ public record JournalTopic(KafkaSettings settings) {
    */
   public long backUp(OutputStream output, Generation mark, SecretSealer secrets)
       throws IOException {
-    BackupWriter writer = new BackupWriter(output);
+    BackupCompaction writer = new BackupCompaction(new BackupWriter(output));
     JournalSummary claims = new JournalSummary();
     read(
         (key, value, headers) -> {

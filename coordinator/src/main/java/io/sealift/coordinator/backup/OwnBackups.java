@@ -14,6 +14,8 @@ import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.file.Directories;
 import io.sealift.model.ClusterId;
+import io.sealift.protocol.AgentMessage;
+import io.sealift.view.ViewMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +58,8 @@ final class OwnBackups {
   private Instant pausedUntil = Instant.MIN;
   private String savedState = "";
   private boolean isCurrent;
+  private String weighedId = "";
+  private String heaviest = "";
 
   OwnBackups(CoordinatorFiles files, BackupSource source, ClusterView view, InstantSource steady) {
     this.directory = new BackupDirectory(files.backupsOfHeadOffice());
@@ -79,6 +83,18 @@ final class OwnBackups {
 
   Optional<String> failure() {
     return failure;
+  }
+
+  /** Names the largest part of the newest backup, if that is too large for the branches. */
+  Optional<String> excess(List<Stored> stored) {
+    if (stored.isEmpty() || stored.get(0).backup().size() <= ViewMessage.BackupPiece.MAX_SIZE) {
+      return Optional.empty();
+    }
+    if (!stored.get(0).backup().id().equals(weighedId)) {
+      weighedId = stored.get(0).backup().id();
+      heaviest = BackupWeight.heaviest(view.read(ClusterState::entities).values());
+    }
+    return Optional.of(heaviest);
   }
 
   /** Throws nothing for a failed backup: {@link #failure} has its reason until one succeeds. */
@@ -146,6 +162,13 @@ final class OwnBackups {
       String state,
       BackupTime time)
       throws IOException, InterruptedException {
+    // If versions follow each other quickly, a slow site would otherwise never get a whole backup.
+    List<String> inTransit =
+        regions.stream()
+            .filter(RegionBackups::isOnline)
+            .flatMap(
+                region -> region.report().flatMap(AgentMessage.BackupsChecked::receiving).stream())
+            .toList();
     Map<String, BackupContents> all = new HashMap<>(parts);
     all.putAll(SavedKeyRings.of(regions, view.read(OwnBackups::cluster)));
     SealedBackup.Content content = source.withJournal(all);
@@ -155,11 +178,15 @@ final class OwnBackups {
             view.read(OwnBackups::series),
             state,
             time.now().truncatedTo(ChronoUnit.SECONDS));
-    directory.write(
-        file ->
-            SealedBackup.write(file, label, recovery.keys().current(), recovery.signer(), content),
-        time.now());
-    directory.prune(time.certain());
+    directory.pruneAround(
+        time.certain(),
+        inTransit,
+        () ->
+            directory.write(
+                file ->
+                    SealedBackup.write(
+                        file, label, recovery.keys().current(), recovery.signer(), content),
+                time.now()));
     Duration pause = Duration.between(time.steady(), steady.instant()).multipliedBy(PAUSE_FACTOR);
     pausedUntil = time.steady().plus(Collections.min(List.of(pause, LONGEST_PAUSE)));
     savedState = state;

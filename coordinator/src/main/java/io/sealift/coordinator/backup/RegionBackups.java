@@ -1,5 +1,6 @@
 package io.sealift.coordinator.backup;
 
+import io.sealift.backup.BackupDirectory;
 import io.sealift.backup.BackupDirectory.Stored;
 import io.sealift.backup.BackupRetention;
 import io.sealift.backup.PublicRecoveryKey;
@@ -23,6 +24,7 @@ import java.util.Optional;
 record RegionBackups(
     RegionId id,
     Optional<KeyRingId> ringId,
+    BackupDirectory directory,
     List<Stored> stored,
     Optional<BackupsChecked> report,
     boolean isLocal,
@@ -39,6 +41,14 @@ record RegionBackups(
 
   List<Stored> lastOfEachRing() {
     return BackupRetention.lastOfEachSeries(stored);
+  }
+
+  /** Reads the last backup of a ring that is still intact. */
+  Optional<byte[]> readIntact(String ring) {
+    return stored.stream()
+        .filter(one -> one.backup().label().series().equals(ring))
+        .flatMap(one -> directory.read(one).stream())
+        .findFirst();
   }
 
   /** Whether the last backup has all changes that the site has reported. */

@@ -10,7 +10,6 @@ import io.sealift.model.ClusterId;
 import io.sealift.model.RegionId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,8 +41,7 @@ public final class SavedKeyRings {
 
   private SavedKeyRings() {}
 
-  static Map<String, BackupContents> of(List<RegionBackups> regions, Optional<ClusterId> cluster)
-      throws IOException {
+  static Map<String, BackupContents> of(List<RegionBackups> regions, Optional<ClusterId> cluster) {
     Map<String, BackupContents> parts = new HashMap<>();
     long left = MAX_BYTES;
     for (RegionBackups region :
@@ -53,9 +51,11 @@ public final class SavedKeyRings {
       cluster.ifPresent(id -> files.put(CLUSTER, id.value().getBytes(StandardCharsets.UTF_8)));
       for (Stored last :
           region.isLocal() || left >= 0 ? region.lastOfEachRing() : List.<Stored>of()) {
-        byte[] file = Files.readAllBytes(last.file());
-        String ring = SealedBackup.read(last.file().toString(), file).label().series();
-        files.put(region.uses(last) ? CURRENT : ring, file);
+        // A damaged file is a problem of its region only, which the next round shows.
+        String ring = last.backup().label().series();
+        region
+            .readIntact(ring)
+            .ifPresent(file -> files.put(region.uses(last) ? CURRENT : ring, file));
       }
       parts.put(PREFIX + region.id(), new BackupContents(files));
     }

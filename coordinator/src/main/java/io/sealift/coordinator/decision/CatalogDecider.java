@@ -9,6 +9,7 @@ import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.HoldDecider;
 import io.sealift.coordinator.decision.lifecycle.ImageRemoval;
+import io.sealift.coordinator.decision.lifecycle.RevocationLog;
 import io.sealift.coordinator.decision.lifecycle.ShareDecider;
 import io.sealift.coordinator.decision.version.Releases;
 import io.sealift.coordinator.rules.AccountResources;
@@ -82,7 +83,12 @@ record CatalogDecider(DecisionContext context) implements Decider {
   }
 
   String decide(AccountId caller, AccountCommand command) {
-    return apply(change(caller, command));
+    String subject = apply(change(caller, command));
+    if (command instanceof AccountCommand.ChangeAccessKey key) {
+      new RevocationLog(context)
+          .accessKey(key.accessKeyId(), key.change() != AccountCommand.KeyChange.ENABLE);
+    }
+    return subject;
   }
 
   private CatalogChange change(AccountId caller, AccountCommand command) {

@@ -10,6 +10,7 @@ import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.Rebuilding;
 import io.sealift.coordinator.decision.region.LostState;
 import io.sealift.coordinator.decision.region.RebuildReports;
+import io.sealift.coordinator.decision.region.RevocationProofs;
 import io.sealift.coordinator.decision.scrub.FaultySources;
 import io.sealift.coordinator.decision.scrub.SnapshotChecks;
 import io.sealift.coordinator.rules.OlderVersions;
@@ -65,6 +66,8 @@ record ReportDecider(DecisionContext context) implements Decider {
       new RebuildReports(context).read(read, operation(read));
     } else if (message instanceof ReportMessage.NumberSeen seen) {
       new LostState(context).numberSeen(seen);
+    } else if (message instanceof ReportMessage.RevocationsSeen seen) {
+      new RevocationProofs(context, seen.region()).shown(seen.revocations());
     } else if (message instanceof ReportMessage.StoreInventory inventory) {
       inventory(inventory);
     } else if (message instanceof ReportMessage.AttemptFailed failed) {

@@ -223,13 +223,19 @@ final class ClusterChecks {
           .ifPresent(
               link -> waiting.computeIfAbsent(link, any -> new HashSet<>()).add(copy.account()));
     }
-    waiting.forEach((link, owners) -> found.add(closedLink(link, owners)));
+    waiting.forEach(
+        (link, owners) ->
+            found.add(
+                closedLink(link, owners, regions.agents().links().isOpen(link.source(), now))));
   }
 
-  private static Finding closedLink(Closed link, Set<AccountId> owners) {
+  /** A hub helps only if some region reaches the source. */
+  private static Finding closedLink(Closed link, Set<AccountId> owners, boolean isReached) {
     String message =
-        "Copies wait, because %s. Open that port or repair the path, or cancel them and copy through a hub."
-            .formatted(link.why());
+        "Copies wait, because %s. Open that port or repair the path, or %s."
+            .formatted(
+                link.why(),
+                isReached ? "cancel them and copy through a hub" : "export the image there");
     return new Finding(
             ProblemCode.LINK_CLOSED,
             link.source() + "/" + link.target(),
@@ -240,8 +246,17 @@ final class ClusterChecks {
                 .or(Causes.in(link.target(), ProblemCode.NO_AGENT)))
         .in(link.target())
         .remedy(
-            Remedy.of(
-                "to choose a hub for new copies", "region set", link.target(), "--via", "HUB"))
+            isReached
+                ? Remedy.of(
+                    "to choose a hub for new copies", "region set", link.target(), "--via", "HUB")
+                : Remedy.of(
+                    "to bring an exported file",
+                    "image import",
+                    "FILE",
+                    "--name",
+                    "NAME:VERSION",
+                    "--region",
+                    link.target()))
         .shownTo(caller -> owners.contains(caller.account()) && caller.covers(link.target()));
   }
 }

@@ -22,10 +22,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
-/** The problems of an account's images. Other accounts do not see them. */
-record ImageChecks(ClusterState state) {
+/**
+ * The problems of an account's images. Other accounts do not see them.
+ *
+ * @param isLinkClosed for a source and a target
+ */
+record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClosed) {
   private static final int MOST_NAMED = 10;
 
   void checkRegion(RegionJson shown, List<Finding> found) {
@@ -137,16 +142,29 @@ record ImageChecks(ClusterState state) {
   private Finding lost(RegionId region, AccountId owner, List<Image> images) {
     String what = Counted.of(images.size(), "lost image");
     Image first = images.get(0);
-    NamedVersions named = new NamedVersions(state, first.version().nameId());
-    return owned(ProblemCode.IMAGES_LOST, region, owner, what, images)
-        .remedy(
-            named.images(first.version()).anyMatch(named::isUsable)
-                ? repair("delete each, or repair it", first)
-                : Remedy.of(
-                    "no region has a usable copy; import its file as %s, or give it up"
-                        .formatted(first.version()),
-                    "image delete",
-                    first.imageId()));
+    return owned(ProblemCode.IMAGES_LOST, region, owner, what, images).remedy(remedyFor(first));
+  }
+
+  private Remedy remedyFor(Image lost) {
+    NamedVersions named = new NamedVersions(state, lost.version().nameId());
+    List<Image> sources = named.images(lost.version()).filter(named::isUsable).toList();
+    if (sources.isEmpty()) {
+      return Remedy.of(
+          "no region has a usable copy; import its file as %s, or give it up"
+              .formatted(lost.version()),
+          "image delete",
+          lost.imageId());
+    }
+    return sources.stream().allMatch(source -> isLinkClosed.test(source.region(), lost.region()))
+        ? Remedy.of(
+            "it cannot reach a region with a copy, so export that there, and import the file",
+            "image import",
+            "FILE",
+            "--name",
+            lost.version(),
+            "--region",
+            lost.region())
+        : repair("delete each, or repair it", lost);
   }
 
   private static Remedy repair(String purpose, Image image) {

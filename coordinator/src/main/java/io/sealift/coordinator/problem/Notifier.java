@@ -123,13 +123,19 @@ public final class Notifier {
     for (Problem problem : problems) {
       Sighting seen = sightings.get(key(problem));
       boolean isNew = open.stream().map(Notifier::key).noneMatch(key(problem)::equals);
-      if (isNew && seen != null && seen.hasLasted() && open.size() < Webhook.MOST) {
+      if (isNew && seen != null && seen.hasLasted() && hasRoom(open, problem)) {
         Problem brief = WebhookClient.brief(problem);
         open.add(brief.withConsequences(List.of()));
         news.add(new Event(EventType.PROBLEM_BEGAN, now, Optional.of(brief), Optional.empty()));
       }
     }
     return hook.withAnnounced(List.copyOf(open)).queue(news, List.of());
+  }
+
+  /** Any host can cause problems of some codes at will, which must not silence all others. */
+  private static boolean hasRoom(List<Problem> open, Problem next) {
+    return open.size() < Webhook.MOST
+        && open.stream().filter(one -> one.code().equals(next.code())).count() < Webhook.MOST / 4;
   }
 
   private static String key(Problem problem) {

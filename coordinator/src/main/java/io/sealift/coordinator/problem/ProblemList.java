@@ -89,7 +89,11 @@ public final class ProblemList implements AutoCloseable {
                   new RegionChecks(state, region, own.backups().isLocal(region.region()), found)
                       .run(regions.agents(), now));
           ClusterChecks.links(state, regions, now, found);
-          ImageChecks images = new ImageChecks(state);
+          ImageChecks images =
+              new ImageChecks(
+                  state,
+                  (source, target) ->
+                      regions.agents().links().whyClosed(source, target, now).isPresent());
           all.forEach(region -> images.checkRegion(region, found));
           images.faultySources(found);
           rules

@@ -21,6 +21,7 @@ import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Revocations;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.Version;
@@ -28,9 +29,11 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.RegionId;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds the steps that remain after the restore of a backup. */
 public record RestoreReader(ClusterState state) {
@@ -73,13 +76,59 @@ public record RestoreReader(ClusterState state) {
         restore
             .filter(found -> waitingSince.isPresent())
             .map(found -> dropped(found))
-            .orElse(List.of()));
+            .orElse(List.of()),
+        Optional.of(Revocations.recovered(state).map(RestoreReader::recovered).toList()),
+        Optional.of(
+            restore.filter(found -> !found.confirmed()).map(this::doubtful).orElse(List.of())));
+  }
+
+  private static RestoreJson.RecoveredRevocation recovered(Revocations.Entry entry) {
+    String kind =
+        switch (entry.kind()) {
+          case ACCESS_KEY -> "access key";
+          case SHARE -> "share";
+          case BUILD -> "version";
+        };
+    Revocations.Recovery recovery = entry.recovery().orElseThrow();
+    return new RestoreJson.RecoveredRevocation(kind, recovery.subject(), recovery.provedBy());
+  }
+
+  private List<String> doubtful(Restore restore) {
+    return Stream.concat(
+            Suspended.all(state).stream()
+                .filter(right -> !isProved(restore, right))
+                .map(Suspended::name),
+            state.names().withRules().stream()
+                .filter(name -> !isProved(restore, Optional.of(name)))
+                .map(NameId::toString))
+        .toList();
+  }
+
+  /** No site knows whether another region was removed. */
+  private boolean isProved(Restore restore, Suspended right) {
+    return right instanceof Suspended.OfShare held
+        ? isProved(restore, Optional.of(held.share().name(state)))
+        : right instanceof Suspended.AccessKey && isProved(restore, Optional.empty());
+  }
+
+  /** Whether the sites that keep a list have shown it, and nothing has dropped out of it. */
+  private boolean isProved(Restore restore, Optional<NameId> name) {
+    Collection<RegionId> holders =
+        name.isEmpty()
+            ? state.regions()
+            : Share.Subject.of(name.get())
+                .images(state)
+                .flatMap(id -> state.image(id).stream())
+                .map(Image::region)
+                .distinct()
+                .toList();
+    return restore.hasHeard(holders) && !Revocations.of(state, name).mayHaveDropped();
   }
 
   private static SuspendedShare share(ClusterState state, Suspended.OfShare held) {
     Share.Subject subject = held.share().subject();
     Optional<Image> image = subject.imageId().flatMap(state::image);
-    NameId nameId = subject.nameId().orElseGet(() -> image.orElseThrow().version().nameId());
+    NameId nameId = held.share().name(state);
     return new SuspendedShare(
         held.name(),
         subject.imageId(),

@@ -166,12 +166,7 @@ public record AccountRules(ClusterState state, AccountId caller) {
                             ? JoinedKeys.successor(old, key)
                             : key));
     Account changed = account.withAccessKeys(keys);
-    boolean administered =
-        canAdminister(changed)
-            || state.all(Account.class, Account.KIND).stream()
-                .filter(other -> !other.accountId().equals(changed.accountId()))
-                .anyMatch(AccountRules::canAdminister);
-    if (!administered) {
+    if (!isAdministeredWith(state, changed)) {
       throw RefusedException.conflict(
           "accessKeyId",
           "is the last enabled key of an administrator without a scope or an expiry");
@@ -209,6 +204,14 @@ public record AccountRules(ClusterState state, AccountId caller) {
       throw RefusedException.conflict("resourceGroupId", "the group is not empty");
     }
     return new CatalogChange(request.groupId(), List.of(), List.of(key));
+  }
+
+  /** Whether an administrator could still sign requests after this change of an account. */
+  public static boolean isAdministeredWith(ClusterState state, Account changed) {
+    return canAdminister(changed)
+        || state.all(Account.class, Account.KIND).stream()
+            .filter(other -> !other.accountId().equals(changed.accountId()))
+            .anyMatch(AccountRules::canAdminister);
   }
 
   private static boolean canAdminister(Account account) {

@@ -16,6 +16,13 @@ import java.util.Optional;
 public final class HoldRules {
   public static final int MAX_FOR_IMAGE = 1_000;
   private static final int MAX_FOR_ACCOUNT = 10_000;
+
+  /** One key leaves room for the other hosts of its site. */
+  public static final int MAX_FOR_KEY_AND_IMAGE = 800;
+
+  /** About 1,500 holds. They are part of each backup, of which a branch takes 4 MiB. */
+  private static final int MAX_BYTES_FOR_KEY = 256 << 10;
+
   private static final int MAX_HOST_CHARACTERS = 255;
   private static final int MAX_PATH_CHARACTERS = 512;
   private static final String FIELD = "imageId";
@@ -41,6 +48,17 @@ public final class HoldRules {
           FIELD,
           "an image can have %d holds, and an account %d; detach some disks first"
               .formatted(MAX_FOR_IMAGE, MAX_FOR_ACCOUNT));
+    }
+    String key = request.accessKeyId();
+    if (state.counts().holdBytes(key) >= MAX_BYTES_FOR_KEY
+        || Hold.on(state, image.imageId()).stream()
+                .filter(hold -> hold.accessKeys().contains(key))
+                .count()
+            >= MAX_FOR_KEY_AND_IMAGE) {
+      throw RefusedException.conflict(
+          FIELD,
+          "access key %s has as many holds as one key may have; detach some disks, or give each host its own key"
+              .formatted(key));
     }
   }
 

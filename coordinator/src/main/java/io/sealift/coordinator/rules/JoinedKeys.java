@@ -17,6 +17,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,16 +47,34 @@ public record JoinedKeys(ClusterState state, RegionId region) {
         .isPresent();
   }
 
-  /** A restore drops the tokens, so only the machines' keys still show the choice. */
+  /**
+   * A restore by release 0.1.0 has dropped the tokens, so only the machines' keys show the choice.
+   */
   private Optional<AccountId> accountOfKeys() {
+    // A replacement disables all keys, whatever the administrator wants for the next machine.
+    boolean isReplaced = Region.of(state, region).flatMap(Region::replacedAt).isPresent();
     List<AccountId> owners =
-        state.all(Account.class, Account.KIND).stream()
+        accounts().stream()
             .filter(
                 account ->
-                    account.accessKeys().stream().anyMatch(key -> isOwn(key) && key.enabled()))
+                    account.accessKeys().stream()
+                        .anyMatch(key -> isOwn(key) && (key.enabled() || isReplaced)))
             .map(Account::accountId)
             .toList();
     return owners.stream().findFirst().filter(any -> owners.size() == 1);
+  }
+
+  private Collection<Account> accounts() {
+    return state.all(Account.class, Account.KIND);
+  }
+
+  /** Returns the ids of these keys, also of the disabled ones. */
+  public List<String> ids() {
+    return accounts().stream()
+        .flatMap(account -> account.accessKeys().stream())
+        .filter(this::isOwn)
+        .map(StoredAccessKey::id)
+        .toList();
   }
 
   /** Refuses an account without an enabled key, because a join must not enable it again. */
@@ -117,7 +136,7 @@ public record JoinedKeys(ClusterState state, RegionId region) {
   public CatalogChange disable() {
     List<Entity> accounts = new ArrayList<>();
     List<String> suspensions = new ArrayList<>();
-    for (Account account : state.all(Account.class, Account.KIND)) {
+    for (Account account : accounts()) {
       List<StoredAccessKey> keys = account.accessKeys();
       keys.stream()
           .filter(this::isOwn)

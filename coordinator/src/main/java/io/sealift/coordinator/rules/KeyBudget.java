@@ -7,6 +7,7 @@ import io.sealift.coordinator.state.RegionKey;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -17,6 +18,12 @@ import java.util.Map;
 public record KeyBudget(ClusterState state, AccountId account, RegionId region) {
   private static final int MAX_KEYS = 500;
   private static final int MAX_CHARACTERS = 131_072;
+
+  /** A ring's backup holds 540 KiB. These are the rounded sizes in the ring's file. */
+  private static final int MAX_BYTES = 400 << 10;
+
+  private static final int KEY_BYTES = 400;
+  private static final int VERSION_BYTES = 50;
 
   /** Refuses a new key or a longer description that does not fit. Running changes count, too. */
   public void require(KeyId key, String description) {
@@ -34,6 +41,29 @@ public record KeyBudget(ClusterState state, AccountId account, RegionId region) 
           "description",
           "the account's key descriptions in %s must have at most %d characters in total"
               .formatted(region, MAX_CHARACTERS));
+    }
+    if (added > 0 || !lengths.containsKey(key)) {
+      requireRoomInBackup();
+    }
+  }
+
+  /** Refuses to let the account's keys grow if they nearly fill the backup of the key ring. */
+  public void requireRoomInBackup() {
+    long bytes =
+        state.references().keysIn(region).stream()
+            .filter(key -> !key.isOfRegion() && key.isShownTo(account))
+            .map(RegionKey::description)
+            .mapToLong(
+                key ->
+                    KEY_BYTES
+                        + (long) VERSION_BYTES * key.version()
+                        + key.description().getBytes(StandardCharsets.UTF_8).length)
+            .sum();
+    if (bytes > MAX_BYTES) {
+      throw RefusedException.forbidden(
+          "region",
+          "the keys of account %s take %d KiB of the key ring in %s; delete unused ones"
+              .formatted(account, bytes >> 10, region));
     }
   }
 

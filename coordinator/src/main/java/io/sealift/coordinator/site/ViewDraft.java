@@ -2,10 +2,13 @@ package io.sealift.coordinator.site;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sealift.api.KeyJson;
+import io.sealift.coordinator.state.Revocations;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.JournalHistory;
 import io.sealift.protocol.SignedPosition;
+import io.sealift.protocol.SignedRevocations;
 import io.sealift.protocol.StrictJson;
 import io.sealift.signature.Hashes;
 import io.sealift.ticket.TextSigner;
@@ -29,7 +32,12 @@ final class ViewDraft {
 
   private record Seen(SiteImage image, List<AccountId> readers) {}
 
-  private record Page(List<HostKey> accessKeys, List<KeyJson> keys, List<Seen> images) {}
+  // Without revocations, a page keeps the id that it had in release 0.1.0.
+  private record Page(
+      List<HostKey> accessKeys,
+      List<KeyJson> keys,
+      List<Seen> images,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> revocations) {}
 
   private final String salt;
   private final JournalHistory history;
@@ -60,10 +68,15 @@ final class ViewDraft {
     pageOf(image.image().imageId().value()).images().add(new Seen(image, readers));
   }
 
+  void add(Revocations list) {
+    pageOf(list.key()).revocations().add(list.text());
+  }
+
   private Page pageOf(String id) {
     return pages.computeIfAbsent(
         Math.floorMod(Hashes.sha256Hex((salt + id).getBytes(UTF_8)).hashCode(), ViewMessage.PAGES),
-        number -> new Page(new ArrayList<>(), new ArrayList<>(), new ArrayList<>()));
+        number ->
+            new Page(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>()));
   }
 
   /** The ids also depend on the signing key, so that a new key signs all pages again. */
@@ -87,6 +100,10 @@ final class ViewDraft {
   /** Returns a page that the head names. */
   ViewPage page(int number, String id, TextSigner signer) {
     Page page = Objects.requireNonNull(pages.get(number));
+    List<SignedRevocations> revocations =
+        page.revocations().stream()
+            .map(text -> new SignedRevocations(text, signer.sign(SignedRevocations.PURPOSE, text)))
+            .toList();
     return new ViewPage(
         number,
         id,
@@ -94,6 +111,7 @@ final class ViewDraft {
         page.keys(),
         page.images().stream()
             .map(seen -> new SharedText(seen.readers(), SignedImage.of(seen.image(), signer)))
-            .toList());
+            .toList(),
+        revocations.isEmpty() ? Optional.empty() : Optional.of(revocations));
   }
 }

@@ -25,6 +25,7 @@ import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Revocations;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.UnknownStore;
@@ -117,6 +118,15 @@ final class ViewProjection {
     state.images().in(region).stream()
         .filter(Image::isFinished)
         .forEach(image -> addImage(state, image, latest, view));
+    // Also an empty list of access keys, which shows after a restore that the site would know more.
+    view.add(Revocations.of(state, Optional.empty()));
+    latest.keySet().stream()
+        .map(NamedVersions::id)
+        .distinct()
+        .map(name -> Revocations.of(state, Optional.of(name)))
+        .filter(list -> !list.entries().isEmpty())
+        .sorted(Comparator.comparing(Revocations::key))
+        .forEach(view::add);
     return Optional.of(view);
   }
 

@@ -42,6 +42,13 @@ public record Account(
     return accessKeys.stream().filter(key -> key.id().equals(id)).findFirst();
   }
 
+  public Account withKeyEnabled(String id, boolean enabled) {
+    return withAccessKeys(
+        accessKeys.stream()
+            .map(key -> key.id().equals(id) ? key.withEnabled(enabled) : key)
+            .toList());
+  }
+
   /** Whether the account has this access key, and the key's scope includes the image. */
   public boolean covers(String accessKeyId, Image image) {
     return accessKeys.stream()

@@ -55,6 +55,7 @@ public sealed interface Entity
         UnknownStore,
         NameRecord,
         UsedNumber,
+        Revocations,
         Share,
         HeldName,
         Follower,

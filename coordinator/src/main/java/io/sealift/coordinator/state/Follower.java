@@ -2,9 +2,12 @@ package io.sealift.coordinator.state;
 
 import io.sealift.api.FollowApi.FollowerState;
 import io.sealift.api.FollowApi.HostReport;
+import io.sealift.api.Remedy;
 import io.sealift.model.AccountId;
+import io.sealift.protocol.StrictJson;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,9 +34,38 @@ public record Follower(NameId nameId, AccountId account, HostReport report, Inst
     return KIND + account + "/" + nameId + "/";
   }
 
+  /** Returns all hosts of an account. */
+  public static List<Follower> of(ClusterState state, AccountId account) {
+    return List.copyOf(state.all(Follower.class, KIND + account + "/"));
+  }
+
   /** Returns an account's hosts for a name, by region and name. */
   public static List<Follower> of(ClusterState state, AccountId account, NameId nameId) {
     return List.copyOf(state.all(Follower.class, prefix(account, nameId)));
+  }
+
+  /**
+   * Returns the command that makes a new machine follow in the same way, as far as a report tells.
+   */
+  public Remedy repetition() {
+    String kind = report.entry().substring(report.entry().lastIndexOf('-') + 1);
+    List<String> words =
+        new ArrayList<>(
+            List.of(nameId.account().equals(account) ? nameId.name() : nameId.toString()));
+    words.addAll(
+        switch (kind) {
+          case "run" -> List.of("--run", "PROGRAM");
+          case "incus", "glance" -> List.of("--into", kind);
+          case "proxmox" -> List.of("--into", "proxmox:STORAGE");
+          default -> List.of("--into", "PLATFORM");
+        });
+    return new Remedy(
+        "after the join, repeat there with your --trust and other options", "image follow", words);
+  }
+
+  /** About the size of its record in a backup, before compression. */
+  public long bytes() {
+    return StrictJson.bytes(report).length;
   }
 
   /** Whether its template is of a withdrawn version, which may be deleted by now. */

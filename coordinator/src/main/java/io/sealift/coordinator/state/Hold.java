@@ -5,6 +5,7 @@ import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.Quotation;
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
@@ -29,6 +30,9 @@ public record Hold(
     List<String> accessKeys)
     implements Entity, HoldBuilder.With {
   public static final String KIND = "hold/";
+
+  /** Its ids and its time. */
+  private static final long FIXED_BYTES = 128;
 
   public Hold {
     accessKeys = List.copyOf(accessKeys);
@@ -76,5 +80,10 @@ public record Hold(
   /** Returns the host and the path for a sentence. */
   public String place() {
     return Quotation.value(host + ":" + path);
+  }
+
+  /** About the size of its record in a backup, before compression. */
+  public long bytes() {
+    return FIXED_BYTES + (host + path).getBytes(StandardCharsets.UTF_8).length;
   }
 }

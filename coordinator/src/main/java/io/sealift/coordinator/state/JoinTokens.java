@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The recent join tokens of a region, without their secrets. A restore removes this record, because
- * a backup does not know which tokens were used later.
+ * The recent join tokens of a region, without their secrets. A restore voids them, because a backup
+ * does not know which tokens were used later.
  *
  * @param principal that of the region when the tokens were created. A region that is added again
  *     has another one, so the tokens do not work for it
@@ -61,6 +61,24 @@ public record JoinTokens(RegionId region, String principal, List<Token> tokens) 
   public JoinTokens replace(Token changed) {
     return with(
         tokens.stream().map(each -> each.id().equals(changed.id()) ? changed : each).toList());
+  }
+
+  /** No token works afterwards. The last one stays without an id, for its choice of an account. */
+  public JoinTokens voided() {
+    return with(
+        tokens.stream()
+            .skip(Math.max(0, tokens.size() - 1))
+            .map(
+                last ->
+                    new Token(
+                        "",
+                        Instant.EPOCH,
+                        last.createdBy(),
+                        last.createdWith(),
+                        Optional.empty(),
+                        last.imagesOf(),
+                        Optional.empty()))
+            .toList());
   }
 
   public JoinTokens with(List<Token> others) {

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -191,9 +192,9 @@ public record NamedVersions(ClusterState state, NameId id, AccountId viewer) {
   }
 
   /**
-   * Returns the regions that keep a rollback from going to a version: the required ones that lack
-   * it, or all of its regions if none can use it. A region that had the version when its storage
-   * went missing does not lack it.
+   * Returns the regions that keep a rollback from going to a version: the required ones that would
+   * lose their only released version, or all of its regions if none can use it. A region that is
+   * merely behind is no obstacle, because the release did not wait for it either.
    */
   public List<RegionId> rollbackObstacles(VersionId version, List<RegionId> required) {
     if (images(version).noneMatch(this::isUsable)) {
@@ -202,11 +203,16 @@ public record NamedVersions(ClusterState state, NameId id, AccountId viewer) {
     return lacking(version, required).stream()
         .filter(
             region ->
-                !RegionStore.isMissing(state, region)
-                    || in(version, region)
-                        .filter(image -> image.status() == ImageStatus.AVAILABLE)
-                        .isEmpty())
+                hasReleased(region, number -> number > version.number())
+                    && !hasReleased(region, number -> number < version.number()))
         .toList();
+  }
+
+  private boolean hasReleased(RegionId region, IntPredicate number) {
+    return newestFirst()
+        .filter(version -> number.test(version.number()) && version.has(Status.RELEASED))
+        .flatMap(version -> in(version.id(), region).stream())
+        .anyMatch(this::isUsable);
   }
 
   public boolean isUsable(Image image) {

@@ -6,6 +6,7 @@ import io.sealift.signature.Hashes;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
  * @param confirmed whether an administrator has confirmed the access keys and shares
  * @param highestVersion the highest version number of any image in the backup; 0 if there is none
  * @param loss one sentence for users, if the head office has noticed a loss by itself
+ * @param witnesses the regions that have shown their {@link Revocations}; absent if none has
  */
 @RecordBuilder
 public record Restore(
@@ -27,7 +29,8 @@ public record Restore(
     List<RegionId> compared,
     boolean confirmed,
     int highestVersion,
-    Optional<String> loss)
+    Optional<String> loss,
+    Optional<List<RegionId>> witnesses)
     implements Entity, RestoreBuilder.With {
   public static final String KEY = "engine/restore";
 
@@ -36,6 +39,16 @@ public record Restore(
 
   public Restore {
     compared = List.copyOf(compared);
+  }
+
+  /** A restore without witnesses. */
+  public Restore(
+      Instant at,
+      List<RegionId> compared,
+      boolean confirmed,
+      int highestVersion,
+      Optional<String> loss) {
+    this(at, compared, confirmed, highestVersion, loss, Optional.empty());
   }
 
   @Override
@@ -73,6 +86,20 @@ public record Restore(
 
   public Restore plusCompared(RegionId region) {
     return withCompared(Stream.concat(compared.stream(), Stream.of(region)).toList());
+  }
+
+  public Restore plusWitness(RegionId region) {
+    return withWitnesses(
+        Optional.of(
+            Stream.concat(witnesses.orElse(List.of()).stream(), Stream.of(region))
+                .distinct()
+                .toList()));
+  }
+
+  /** Whether all these regions have reported, and one of them had kept the revocations. */
+  public boolean hasHeard(Collection<RegionId> regions) {
+    return compared.containsAll(regions)
+        && witnesses.orElse(List.of()).stream().anyMatch(regions::contains);
   }
 
   /** Says how the head office has noticed a loss, while that waits for its confirmation. */

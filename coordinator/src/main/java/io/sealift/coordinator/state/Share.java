@@ -90,6 +90,13 @@ public record Share(String id, Subject subject, AccountId account, Instant since
         .toList();
   }
 
+  /** Returns the name of the images that it covers. */
+  public NameId name(ClusterState state) {
+    return subject
+        .nameId()
+        .orElseGet(() -> subject.imageId().flatMap(state::image).orElseThrow().version().nameId());
+  }
+
   @Override
   public String key() {
     return subject.keyPrefix()

@@ -24,6 +24,7 @@ import io.sealift.model.RegionId;
 import io.sealift.view.ViewMessage;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -241,7 +242,8 @@ class ClusterBackupsTest {
     now = now.plus(Duration.ofHours(1));
 
     assertThat(problems()).containsExactly("BACKUP_LOCAL head office");
-    assertThat(headOffice().reason().orElseThrow()).contains("coordinator.backup-directory");
+    assertThat(headOffice().reason().orElseThrow())
+        .contains("coordinator.backup-directory", "largest part: the");
   }
 
   @Test
@@ -378,5 +380,23 @@ class ClusterBackupsTest {
     rounds(6);
 
     assertThat(branch.receivedBackups).isEqualTo(1);
+  }
+
+  @Test
+  void aRottenFileOfAnOfflineSiteIsOnlyThatSitesProblem() throws Exception {
+    Path file = new BackupDirectory(new CoordinatorFiles(home).backupsOf(SOUTH)).files().get(0);
+    FileTime written = Files.getLastModifiedTime(file);
+    Files.setLastModifiedTime(Files.write(file, new byte[(int) Files.size(file)]), written);
+    Optional<Instant> last = headOffice().lastAt();
+    decide();
+
+    for (int round = 0; round < 5; round++) {
+      offlineFor(Duration.ofHours(1));
+    }
+
+    assertThat(headOffice().lastAt()).isNotEqualTo(last);
+    assertThat(problems())
+        .contains("BACKUP_OUTDATED south")
+        .doesNotContain("BACKUP_FAILED head office");
   }
 }

@@ -10,8 +10,10 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.NameCommand;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.state.Follower;
+import io.sealift.coordinator.state.Operation;
 import io.sealift.model.RegionId;
 import io.sealift.release.ProgramRelease;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -95,5 +97,42 @@ class FollowersTest {
     assertThat(web.refusal(report(NORTH, "more", "x"))).contains("200 hosts");
     web.run(report(NORTH, "host-7", "y"));
     web.run(report(SOUTH, "more", "x"));
+  }
+
+  @Test
+  void aWipedHostIsForgottenAndItsCommandIsPrinted() {
+    web.run(report(SOUTH, "pve1", "x"));
+    web.cluster.pass(Duration.ofMinutes(5));
+
+    assertThat(web.administer(new RegionCommand.ReplaceMachine(SOUTH, 1, true, Optional.empty())))
+        .isEmpty();
+
+    assertThat(hosts()).isEmpty();
+    assertThat(web.cluster.state.all(Operation.class, Operation.KIND).toString())
+        .contains("host pve1", "sealift image follow web --into incus");
+  }
+
+  @Test
+  void oneRegionCannotFillTheBackupWithLongReports() {
+    String error = "一".repeat(1000);
+    for (int n = 0; n < 180; n++) {
+      web.cluster.command(ACME, report(NORTH, "host-" + n, error));
+    }
+    var padded =
+        new FollowApi.HostReport(
+            "web:" + "1".repeat(60_000),
+            SOUTH,
+            "a",
+            "b",
+            true,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+
+    assertThat(web.refusal(report(NORTH, "one-more", error)))
+        .contains("account acme in " + NORTH, "512 KiB");
+    assertThat(web.refusal(new NameCommand.ReportHost(padded))).contains("without a version");
+    web.run(report(NORTH, "host-7", "shorter"));
+    web.run(report(SOUTH, "other", error));
   }
 }

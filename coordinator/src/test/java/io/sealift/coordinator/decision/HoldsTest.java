@@ -186,4 +186,14 @@ class HoldsTest {
     assertThat(web.refusal(add(first, "/vm1"))).contains("can have 1000 holds");
     assertThat(web.refusal(delete(first, false))).contains("and 999 more");
   }
+
+  @Test
+  void oneKeyReachesItsOwnLimitFirst() {
+    for (int i = 0; i < 420; i++) {
+      cluster.command(ACME, add(first, "/" + i + "x".repeat(500)));
+    }
+
+    assertThat(web.refusal(add(first, "/vm1"))).contains("access key ak-host");
+    web.run(new CatalogCommand.AddHold(first.imageId(), new UUID(0, 2), "pve2", "/vm", "ak-other"));
+  }
 }

@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The access key that a join token brings. */
 class JoinedKeysTest {
@@ -185,5 +187,25 @@ class JoinedKeysTest {
     put(shops.withAccessKeys(keys.subList(0, 1)));
     assertThat(use("first", "first", "")).isEmpty();
     assertThat(web.cluster.state.accessKeys().ownerOf("first")).contains(shops.accountId());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"restore replace", "replace restore", "restore replace restore replace"})
+  void theChoiceSurvivesRecoveriesInAnyOrderButNoTokenDoes(String steps) {
+    replace();
+    join("first", "");
+    for (String step : steps.split(" ", -1)) {
+      if (step.equals("replace")) {
+        replace();
+      } else {
+        web.stores.backUp();
+        web.stores.restore();
+        assertThat(web.administer(new Command.ConfirmRestore(List.of()))).isEmpty();
+      }
+    }
+
+    assertThat(new JoinedKeys(web.cluster.state, SOUTH).defaultAccount(new AccountId("another")))
+        .contains(Account.FIRST_ADMINISTRATOR);
+    assertThat(use("first", "again", "")).contains("unknown");
   }
 }

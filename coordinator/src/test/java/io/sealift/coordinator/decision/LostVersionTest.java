@@ -59,7 +59,7 @@ final class LostVersionTest {
     web.key(FakeRegions.WEST, "prod");
     web.set(TestRule.to(SOUTH).key(FakeRegions.WEST, "prod"));
 
-    assertThat(replace(SOUTH)).endsWith("key ring; rules will bring back 1 image");
+    assertThat(replace(SOUTH)).endsWith("key ring; rules will try to bring back 1 image");
     assertThat(replace(FakeRegions.WEST)).endsWith("1 image and 1 snapshot are lost");
     assertThat(replace(NORTH)).endsWith("1 image and 1 snapshot are lost");
   }

@@ -348,7 +348,7 @@ class ReplicationTest {
             TestName.change(VersionAction.WITHDRAW, "web:2"),
             TestName.delete("web:2", empty(), false))) {
       assertThat(web.refusal(command))
-          .contains("web:2 has no earlier version that is complete in all required regions");
+          .contains("web:2 has no earlier version that is complete in " + SOUTH);
     }
     web.run(new NameCommand.ChangeVersion("web", VersionAction.ROLLBACK, true));
     assertThat(web.latest()).isEqualTo(1);

@@ -227,13 +227,16 @@ class SiteViewTest {
   }
 
   @Test
-  void aDecisionSendsOnlyThePagesOfItsVersionAndOfTheLatest() {
+  void aDecisionSendsOnlyThePagesOfItsVersionTheLatestAndTheRevocations() {
     web.imports(7);
     publish();
 
     web.run(VersionAction.WITHDRAW, "web:3");
 
-    assertThat(publish()).filteredOn(ViewPage.class::isInstance).hasSizeBetween(1, 2);
+    assertThat(publish())
+        .filteredOn(ViewPage.class::isInstance)
+        .hasSizeBetween(1, 3)
+        .anyMatch(page -> page.toString().contains("BUILD"));
   }
 
   @Test

@@ -27,6 +27,7 @@ import io.sealift.protocol.KeyDescription;
 import io.sealift.protocol.ManifestProblem;
 import io.sealift.protocol.Quotation;
 import io.sealift.protocol.ReportMessage;
+import io.sealift.protocol.SignedRevocations;
 import io.sealift.protocol.SnapshotCommit;
 import io.sealift.protocol.TaskHead;
 import io.sealift.protocol.TaskMessage;
@@ -48,6 +49,7 @@ final class TestStores {
   final Map<SnapshotId, ManifestProblem> problems = new HashMap<>();
   final List<KeyDescription> keys = new ArrayList<>();
 
+  final Map<RegionId, List<SignedRevocations>> revocations = new HashMap<>();
   private Map<String, Entity> backup = Map.of();
 
   TestStores(FakeRegions cluster) {
@@ -143,6 +145,10 @@ final class TestStores {
         last = Optional.of(id);
       }
     }
+    revocations
+        .getOrDefault(head.region(), List.of())
+        .forEach(
+            list -> reports.add(new ReportMessage.RevocationsSeen(AGENT, head.region(), list)));
     reports.add(new ReportMessage.ManifestsRead(head, attempt, AGENT, last));
     return reports;
   }

@@ -30,6 +30,7 @@ import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Revocations;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.StoreKeys;
@@ -49,6 +50,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StoreId;
 import io.sealift.protocol.JournalHistory;
+import io.sealift.view.DecisionStamp;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -173,6 +175,18 @@ final class TestRecovery {
             List.of(problem),
             List.of(release),
             Optional.of("no answer")));
+    all.put(
+        "revocations",
+        new Revocations(
+            Optional.empty(),
+            List.of(
+                new Revocations.Entry(
+                    Revocations.Kind.ACCESS_KEY,
+                    "ak-host",
+                    Optional.empty(),
+                    true,
+                    new DecisionStamp(1, 2),
+                    Optional.of(new Revocations.Recovery("ak-host", TestEntities.SOUTH, 3))))));
     all.put("quota", new Quota(account, new RegionId("south-1"), 1L << 40));
     all.put("access-key-use", new AccessKeyUse("ak-host", TestEntities.AT));
     all.put(

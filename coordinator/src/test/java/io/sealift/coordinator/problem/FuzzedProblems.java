@@ -17,7 +17,7 @@ public final class FuzzedProblems {
   public static List<Problem> of(
       ClusterState state, RegionReader regions, CatalogPolicy policy, Instant now) {
     List<Finding> found = new ArrayList<>();
-    ImageChecks images = new ImageChecks(state);
+    ImageChecks images = new ImageChecks(state, (source, target) -> false);
     List<RegionJson> all = regions.withoutTargets(state, now);
     for (RegionJson region : all) {
       new RegionChecks(state, region, false, found).run(regions.agents(), now);

@@ -28,6 +28,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -328,5 +330,17 @@ final class NotifierTest {
     assertThat(Webhook.servedBy(state, "two")).isEmpty();
     state.apply(Restore.KEY, new Restore(now, List.of(), false, 0, Optional.empty()));
     assertThat(Webhook.servedBy(state, "one")).isEmpty();
+  }
+
+  @Test
+  void theProblemsOfHostsSilenceNoOther() {
+    pass(
+        320,
+        Stream.concat(
+                IntStream.range(0, Webhook.MOST).mapToObj(i -> problem("HOST_LATE", "web" + i)),
+                Stream.of(SOUTH))
+            .toArray(Problem[]::new));
+
+    assertThat(receiver.events()).contains(BEGAN);
   }
 }

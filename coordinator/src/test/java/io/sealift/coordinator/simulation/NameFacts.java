@@ -6,6 +6,7 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Version;
 import io.sealift.model.RegionId;
@@ -84,6 +85,12 @@ record NameFacts(
     return images(number)
         .anyMatch(
             image -> image.region().equals(region) && image.status() == ImageStatus.AVAILABLE);
+  }
+
+  boolean isUsable(ClusterState state, RegionId region, int number) {
+    return images(number)
+        .anyMatch(
+            image -> image.region().equals(region) && new NamedVersions(state, id).isUsable(image));
   }
 
   boolean isAnywhere(int number) {

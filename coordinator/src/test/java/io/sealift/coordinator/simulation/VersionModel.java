@@ -124,8 +124,14 @@ final class VersionModel {
       return;
     }
     for (RegionId region : after.required(regions)) {
+      // A step back may leave a region behind, but must not take its only released version.
+      boolean losesNothing =
+          latest < before.latest()
+              && (after.released().stream().anyMatch(number -> after.has(region, number))
+                  || before.released().stream()
+                      .noneMatch(number -> before.isUsable(state, region, number)));
       require(
-          after.has(region, latest),
+          after.has(region, latest) || losesNothing,
           "latest moved to a version that a region lacks",
           region,
           command,

@@ -29,6 +29,10 @@ public final class Sealift {
 
     // TLS clients keep their key store in memory only, so its password needs no protection.
     System.setProperty("keystore.pkcs12.keyPbeIterationCount", "1");
+    // JNA would unpack its code into this cache, which may be another user's after sudo -E.
+    if (System.getenv("XDG_CACHE_HOME") != null) {
+      System.getProperties().putIfAbsent("jna.tmpdir", System.getProperty("java.io.tmpdir"));
+    }
     // Unlike System.in, this stream can be interrupted while it waits for a pipe.
     InputStream input = new FileInputStream(FileDescriptor.in);
     System.exit(programFor(System.getenv(), input, arguments).execute(arguments));

@@ -109,16 +109,10 @@ class LauncherTest {
     assertThat(Files.exists(directory.resolve("was-built"))).isEqualTo(builds);
   }
 
-  /** Only short commands save the time of the verification. */
   @ParameterizedTest
-  @CsvSource({
-    "region-agent, true",
-    "coordinator, true",
-    "kafka, true",
-    "image serve, true",
-    "status, false"
-  })
-  void serversVerifyTheirBytecode(String command, boolean verifies) throws Exception {
+  @ValueSource(
+      strings = {"region-agent", "coordinator", "kafka", "image serve", "image follow", "status"})
+  void javaKeepsItsProtections(String command) throws Exception {
     Files.writeString(directory.resolve("deploy/site/target/lib/sealift.jsa"), "classes");
     Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"17.0.1\"");
     program("java", "echo \"$*\"");
@@ -126,7 +120,8 @@ class LauncherTest {
     String line = printed("C.UTF-8", "exec bash \"$0\" " + command);
 
     assertThat(line).contains("SharedArchiveFile");
-    assertThat(line.contains("-BytecodeVerificationRemote")).isEqualTo(!verifies);
+    assertThat(line)
+        .doesNotContain("BytecodeVerification", "ArchiveRelocationMode", "bootclasspath");
   }
 
   @Test

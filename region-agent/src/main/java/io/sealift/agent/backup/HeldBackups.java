@@ -8,6 +8,7 @@ import io.sealift.view.ViewMessage;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 
 /** The head office's backups at this site, and the one that is arriving. Confined to one thread. */
@@ -60,7 +61,8 @@ final class HeldBackups {
       if (!isOfHeadOffice(backup, pinned)) {
         throw new IOException("it does not belong to the pinned recovery key");
       }
-      directory.add(backup, clock.instant());
+      directory.pruneAround(
+          certain.instant(), List.of(), () -> directory.add(backup, clock.instant()));
       expect(Optional.empty(), 0);
     }
     if (isComplete || look) {

@@ -4,7 +4,6 @@ import io.sealift.doctor.RecentLog;
 import io.sealift.doctor.Redaction;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
-import io.sealift.file.Owners;
 import io.sealift.protocol.AgentMessage;
 import io.sealift.protocol.Quotation;
 import io.sealift.protocol.StrictJson;
@@ -92,7 +91,6 @@ public final class Notebook {
     saved = Optional.of(notes);
     try {
       AtomicFile.writePrivate(file.get(), StrictJson.bytes(notes));
-      Owners.inherit(file.get());
     } catch (IOException e) {
       // The check of this disk names the cause, and the log in memory still reaches the head
       // office.

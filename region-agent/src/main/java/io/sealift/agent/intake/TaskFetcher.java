@@ -144,7 +144,7 @@ public final class TaskFetcher implements Runnable {
         health.unreachable();
         consumer.close(Duration.ZERO);
       }
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       LOGGER.atWarn().addKeyValue("reason", e.toString()).log("cannot take tasks, trying again");
       health.report(PART, e.toString());
       pause(PAUSE_AFTER_ERROR_MILLIS);

@@ -117,7 +117,7 @@ final class PatchJob {
       work.run(worker);
     } catch (FailureException e) {
       fail(e);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       LOGGER.atError().setCause(e).log("a patch ended by a defect");
       queue.fail(new FailureException(FailureCode.INTERNAL, "internal error", e));
     } finally {

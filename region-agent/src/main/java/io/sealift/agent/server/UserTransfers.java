@@ -222,7 +222,7 @@ public final class UserTransfers implements AutoCloseable {
                   vertx.cancelTimer(timer.get());
                   try {
                     work.run();
-                  } catch (Exception e) {
+                  } catch (Exception | Error e) {
                     answers.fail(e);
                   } finally {
                     end.run();

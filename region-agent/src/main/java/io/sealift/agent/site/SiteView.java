@@ -7,6 +7,7 @@ import io.sealift.api.Refusal;
 import io.sealift.api.RefusedException;
 import io.sealift.digest.DiskDigest;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.SignedRevocations;
 import io.sealift.view.HostApi.ImageChoice;
 import io.sealift.view.HostKey;
 import io.sealift.view.SignedImage;
@@ -56,6 +57,12 @@ final class SiteView {
 
   List<KeyJson> keys() {
     return keys;
+  }
+
+  List<SignedRevocations> revocations() {
+    return pages.values().stream()
+        .flatMap(each -> each.page().revocations().orElse(List.of()).stream())
+        .toList();
   }
 
   List<SignedImage> namingHigherVersions() {

@@ -83,7 +83,7 @@ public record AttemptRunner(
       return tasks.run(context, task);
     } catch (FailureException e) {
       return failed(context, e);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       LOGGER
           .atError()
           .addKeyValue("taskId", context.head().taskId())

@@ -10,6 +10,8 @@ import io.sealift.cli.argument.RecoveryKeyOption;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.client.ApiClient;
+import io.sealift.client.NoCoordinatorException;
+import io.sealift.client.RestFailure;
 import io.sealift.client.StoredBackups;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
@@ -75,7 +77,7 @@ public final class BackupCheck extends ClientCommand {
   }
 
   private static Checked check(StoredBackups backups, MachineBackupJson machine)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     Optional<BackupFileJson> last =
         backups.ofMachine(machine.region()).filter(BackupFileJson::inUse).findFirst();
     Optional<String> failure = Optional.empty();
@@ -84,6 +86,11 @@ public final class BackupCheck extends ClientCommand {
           last.orElseThrow(() -> new IOException(machine.reason().orElse("there is no backup"))),
           OutputStream.nullOutputStream());
     } catch (IOException e) {
+      // An outage says nothing about the backup.
+      if (e instanceof NoCoordinatorException
+          || (e instanceof RestFailure answer && !answer.isDecision())) {
+        throw e;
+      }
       failure = Optional.of(CommandFailures.message(e));
     }
     return new Checked(machine.region(), last.map(BackupFileJson::storedAt), failure);

@@ -1,9 +1,11 @@
 package io.sealift.cli.command.copy;
 
+import io.sealift.cli.argument.PathConverter;
 import io.sealift.cli.command.ClientOptions;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.kafka.Topics;
+import io.sealift.privilege.OpenedFile;
 import io.sealift.protocol.CancelRequest;
 import io.sealift.protocol.CopyRequest;
 import io.sealift.protocol.JsonMessageCodec;
@@ -15,7 +17,6 @@ import io.sealift.signature.RecordSignature;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -49,7 +50,8 @@ public final class RequestSign extends Subcommand {
   @Parameters(
       paramLabel = "FILE",
       arity = "0..1",
-      description = "JSON of the request; standard input by default.")
+      description = "JSON of the request; standard input by default.",
+      converter = PathConverter.Anywhere.class)
   private @Nullable Path file;
 
   @Option(
@@ -104,7 +106,7 @@ public final class RequestSign extends Subcommand {
     if (file == null) {
       given = readInput(MAX_BYTES + 1);
     } else {
-      try (InputStream stream = Files.newInputStream(file)) {
+      try (InputStream stream = OpenedFile.newInputStream(file)) {
         given = stream.readNBytes(MAX_BYTES + 1);
       }
     }

@@ -7,11 +7,11 @@ import io.sealift.cli.argument.TrustOption;
 import io.sealift.client.follow.DiskBus;
 import io.sealift.client.follow.FollowEntry;
 import io.sealift.client.follow.HostPrograms;
-import io.sealift.client.follow.RootPaths;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.trust.TrustFile;
 import io.sealift.file.Directories;
 import io.sealift.model.RegionId;
+import io.sealift.privilege.RootPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -189,7 +189,7 @@ final class FollowOptions {
       return Optional.empty();
     }
     Path file = Path.of(trust).toAbsolutePath().normalize();
-    RootPaths.require(file, "--trust", "copy it to a directory of root");
+    RootPaths.requireOnlyRoot(file, "--trust", "copy it to a directory of root");
     if (!Files.isRegularFile(file)) {
       throw CommandFailure.usage("--trust: %s: %s".formatted(file, Directories.whyNoFile(file)));
     }
@@ -231,7 +231,7 @@ final class FollowOptions {
         throw CommandFailure.usage(
             "--set sshkeys: %s: %s".formatted(file, Directories.whyNoFile(file)));
       }
-      RootPaths.require(file, "--set sshkeys", "copy it to a directory of root");
+      RootPaths.requireOnlyRoot(file, "--set sshkeys", "copy it to a directory of root");
       all.put(SSH_KEYS, file.toString());
     }
     return all;

@@ -18,12 +18,12 @@ import io.sealift.client.follow.FollowTimers.Saved;
 import io.sealift.client.follow.HostPrograms;
 import io.sealift.client.follow.LastPass;
 import io.sealift.client.follow.Platform;
-import io.sealift.client.follow.RootPaths;
 import io.sealift.client.follow.SeenDecisions;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.site.Sites;
 import io.sealift.file.Directories;
+import io.sealift.privilege.RootPaths;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -220,11 +220,11 @@ public final class ImageFollow extends ClientCommand {
    * Checked before, because creating it follows links, and after, because another user may have
    * been faster.
    */
-  private static void createCache(Path directory) throws IOException, CommandFailure {
+  private static void createCache(Path directory) throws IOException {
     String advice = "remove that, or set XDG_CACHE_HOME to a directory of root";
-    RootPaths.require(directory, "the cache", advice);
+    RootPaths.requireOnlyRoot(directory, "the cache", advice);
     Directories.createPrivate(directory);
-    RootPaths.require(directory, "the cache", advice);
+    RootPaths.requireOnlyRoot(directory, "the cache", advice);
   }
 
   private static FileChannel lock(FollowEntry entry, HostPrograms programs)

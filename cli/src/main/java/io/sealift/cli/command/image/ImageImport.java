@@ -14,6 +14,7 @@ import io.sealift.api.KeyPermission;
 import io.sealift.api.Reason;
 import io.sealift.api.TransferApi;
 import io.sealift.api.VersionJson;
+import io.sealift.cli.argument.PathConverter;
 import io.sealift.cli.command.FollowingCommand;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.Wording;
@@ -82,7 +83,8 @@ public final class ImageImport extends FollowingCommand {
       paramLabel = "KEY",
       description =
           "Sign the version with this SSH key, for hosts and rules with --trust. For a key in"
-              + " ssh-agent, name its .pub file.")
+              + " ssh-agent, name its .pub file.",
+      converter = PathConverter.Anywhere.class)
   private @Nullable Path keyFile;
 
   @Mixin private FileOptions files;

@@ -9,6 +9,7 @@ import io.sealift.api.SignatureJson;
 import io.sealift.api.VersionApi;
 import io.sealift.api.VersionApi.VersionSignature;
 import io.sealift.cli.argument.ObjectFinder;
+import io.sealift.cli.argument.PathConverter;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.version.NameLookup;
 import io.sealift.client.ApiClient;
@@ -22,6 +23,7 @@ import io.sealift.digest.ImageDigest;
 import io.sealift.model.AccountId;
 import io.sealift.model.Counted;
 import io.sealift.model.SnapshotGeometry;
+import io.sealift.privilege.OpenedFile;
 import io.sealift.publisher.ImageStatement;
 import io.sealift.publisher.PublisherSignature;
 import java.io.IOException;
@@ -61,7 +63,8 @@ public final class ImageSign extends ClientCommand {
   @Option(
       names = "--sign",
       paramLabel = "KEY",
-      description = "The SSH key, as for 'image import'; ~/.ssh/id_ed25519 by default.")
+      description = "The SSH key, as for 'image import'; ~/.ssh/id_ed25519 by default.",
+      converter = PathConverter.Anywhere.class)
   private @Nullable Path keyFile;
 
   @Mixin private MachineOptions machine = new MachineOptions();
@@ -165,7 +168,7 @@ public final class ImageSign extends ClientCommand {
     if (given instanceof DiskInput.FromFile file
         && Files.isRegularFile(file.path())
         && Files.size(file.path()) < KEY_BYTES
-        && Files.readString(file.path(), StandardCharsets.ISO_8859_1)
+        && new String(OpenedFile.readAllBytes(file.path()), StandardCharsets.ISO_8859_1)
             .matches("(?s)(-----BEGIN |ssh-|ecdsa-).*")) {
       throw CommandFailure.usage(
               "FILE: must be the disk that you have built, and %s is a key".formatted(file.path()))

@@ -9,6 +9,7 @@ import io.sealift.client.download.WebClient;
 import io.sealift.client.input.DiskInput;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.Notes;
+import io.sealift.privilege.OpenedFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -105,7 +106,7 @@ final class SourceOptions {
           "--checksum: must be sha256: with 64 digits, sha512: with 128 digits, or the URL or path"
               + " of a list");
     }
-    try (InputStream stream = Files.newInputStream(Path.of(list))) {
+    try (InputStream stream = OpenedFile.newInputStream(Path.of(list))) {
       byte[] content = stream.readNBytes(ChecksumList.MAX_BYTES + 1);
       if (content.length > ChecksumList.MAX_BYTES) {
         throw CommandFailure.usage(

@@ -35,6 +35,11 @@ public final class AcceptStoreCommand extends ClientCommand {
         "Start the region's agents again (in a trial, restart 'up'). Your rules then copy their"
             + " versions back. For other images: "
             + program().command("image repair", "NAME", "--region", region));
+    printout.line(
+        "Both need a region with ports that %s can reach. If only sites behind NAT have a version, import its file again: "
+                .formatted(region)
+            + program()
+                .command("image import", "FILE", "--name", "NAME:VERSION", "--region", region));
   }
 
   /** Prints the losses that an operation lists, and its result. */

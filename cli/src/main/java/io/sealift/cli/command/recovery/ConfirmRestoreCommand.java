@@ -20,11 +20,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -38,7 +40,8 @@ import picocli.CommandLine.Option;
       "A head office that has lost decisions asks for this, too.",
       "Lists the access keys, shares and replication rules first. They do not work until you"
           + " confirm.",
-      "Some of them may have been withdrawn after the backup. Name these with --except.",
+      "A withdrawal after the backup stays if a site proves it. Name other withdrawn rights with"
+          + " --except.",
       "Administrators only."
     })
 public final class ConfirmRestoreCommand extends ClientCommand {
@@ -55,6 +58,8 @@ public final class ConfirmRestoreCommand extends ClientCommand {
       names = {"-y", "--yes"},
       description = "Confirm. Without this option, the command only lists.")
   private boolean yes;
+
+  private final Set<RestoreJson.RecoveredRevocation> printed = new HashSet<>();
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
@@ -75,6 +80,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
                   change.subject().orElse(""),
                   change.account()));
     }
+    printRecovered(restore);
     Confirmation confirmation = new Confirmation(Optional.of(except));
     if (restore.confirmed() && (yes || except.isEmpty())) {
       if (!except.isEmpty()) {
@@ -88,10 +94,11 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     List<List<String>> rights = rights(restore);
     if (!rights.isEmpty()) {
       printout.line("");
-      printout.table(List.of("SUSPENDED", "NAME", "ACCOUNT", "GIVES"), rights);
+      printout.table(
+          List.of("SUSPENDED", "NAME", "ACCOUNT", "GIVES", "PROOF"), marked(rights, 1, restore));
       printout.line("");
     }
-    printRules(restore.rules());
+    printRules(restore);
     if (!yes) {
       printout.result(restore);
       throw CommandFailure.refused(
@@ -100,25 +107,30 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     }
 
     client.call(RecoveryApi.CONFIRM_RESTORE, confirmation);
-    int withdrawn = Set.copyOf(except).size();
+    RestoreJson answered = awaitSites(client, restore.suspendedRegions());
+    printRecovered(answered);
+    Set<String> ended = new HashSet<>(except);
+    answered.recovered().orElse(List.of()).forEach(proof -> ended.add(proof.name()));
+    int withdrawn = ended.size();
     printout.line(
         "The restore is confirmed. Rights that work again: %d. Withdrawn: %d."
-            .formatted(rights.size() - withdrawn, withdrawn));
-    awaitSites(client, restore.suspendedRegions());
+            .formatted(
+                rights.stream().filter(row -> !ended.contains(row.get(1))).count(), withdrawn));
     printout.result(
         restore,
         Map.of("confirmed", true),
+        Map.of("recovered", answered.recovered().orElse(List.of())),
         confirmation,
         sites().behind(region -> withdrawn > 0, "may still honour the withdrawn rights"));
   }
 
   /** Suspended sites may connect only now. An import before their answers would skip numbers. */
-  private void awaitSites(ApiClient client, List<RegionId> suspended)
+  private RestoreJson awaitSites(ApiClient client, List<RegionId> suspended)
       throws IOException, InterruptedException {
+    RestoreJson restore =
+        await(client, site -> !site.compared() && suspended.contains(site.region()));
     List<RegionId> silent =
-        await(client, site -> !site.compared() && suspended.contains(site.region()))
-            .regions()
-            .stream()
+        restore.regions().stream()
             .filter(site -> !site.compared())
             .map(RegionComparison::region)
             .toList();
@@ -127,6 +139,31 @@ public final class ConfirmRestoreCommand extends ClientCommand {
           "No list of images has come from %s yet. Until then, new versions skip 1,000 numbers, because a site may have versions that the head office does not know."
               .formatted(Wording.list(silent)));
     }
+    return restore;
+  }
+
+  private void printRecovered(RestoreJson restore) {
+    for (RestoreJson.RecoveredRevocation proof : restore.recovered().orElse(List.of())) {
+      if (printed.add(proof)) {
+        printout.line(
+            "%s: has proved that %s %s was withdrawn, so it stays withdrawn"
+                .formatted(proof.provedBy(), proof.kind(), proof.name()));
+      }
+    }
+  }
+
+  /** Adds the column {@code PROOF} to rows that have their names in this column. */
+  private static List<List<String>> marked(
+      List<List<String>> rows, int column, RestoreJson restore) {
+    List<List<String>> marked = new ArrayList<>();
+    for (List<String> row : rows) {
+      // An older head office takes no proofs.
+      boolean isDoubtful =
+          restore.doubtful().map(names -> names.contains(row.get(column))).orElse(true);
+      marked.add(
+          Stream.concat(row.stream(), Stream.of(isDoubtful ? "doubtful" : "sites agree")).toList());
+    }
+    return marked;
   }
 
   private static boolean runs(RegionComparison region) {
@@ -165,17 +202,21 @@ public final class ConfirmRestoreCommand extends ClientCommand {
                 : operation.flatMap(OperationJson::failure).orElse(unfinished)));
   }
 
-  private void printRules(List<HeldRule> rules) {
+  private void printRules(RestoreJson restore) {
+    List<HeldRule> rules = restore.rules();
     printout.line(
-        "If the journal was lost, so are recent pins, rollbacks, withdrawals and changes of"
-            + " rules: repeat them first.");
+        "Doubtful: the sites have not shown whether it was withdrawn after the backup. A later"
+            + " proof still counts.");
+    printout.line(
+        "If the journal was lost, so are recent pins, changes of rules, and withdrawals without a"
+            + " proof: repeat them first.");
     printout.line("Recent holds may be lost, too: pin the versions of such linked disks first.");
     printout.line("Without a rule, the newest version that came back is the latest already.");
     if (!rules.isEmpty()) {
       printout.line("");
       printout.table(
-          List.of("RULE OF", "LATEST", "WAITING", "KEEP", "WILL DELETE"),
-          rules.stream().map(ConfirmRestoreCommand::row).toList());
+          List.of("RULE OF", "LATEST", "WAITING", "KEEP", "WILL DELETE", "PROOF"),
+          marked(rules.stream().map(ConfirmRestoreCommand::row).toList(), 0, restore));
     }
     printout.line("");
   }

@@ -1,6 +1,9 @@
 package io.sealift.cli.command.region;
 
+import io.sealift.api.AgentJson;
+import io.sealift.api.OperationAccepted;
 import io.sealift.api.OperationJson;
+import io.sealift.api.Reason;
 import io.sealift.api.RegionApi;
 import io.sealift.api.RegionApi.AddedRegion;
 import io.sealift.api.RegionApi.NewRegion;
@@ -15,13 +18,17 @@ import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
 import io.sealift.cli.command.account.AccountList;
 import io.sealift.client.ApiClient;
+import io.sealift.client.RestFailure;
 import io.sealift.client.StoredBackups;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.kafka.Principals;
 import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
+import io.sealift.schedule.Backoff;
+import io.sealift.schedule.Retries;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +49,9 @@ import picocli.CommandLine.Parameters;
       "Administrators only."
     })
 public final class RegionAdd extends ClientCommand {
+  /** Longer than a resting agent may be silent. */
+  private static final Duration SILENCE = Duration.ofMinutes(4);
+
   @Parameters(paramLabel = "REGION", description = "Name of the region.")
   private String region = "";
 
@@ -156,10 +166,46 @@ public final class RegionAdd extends ClientCommand {
     var request =
         new RegionApi.Replacement(Optional.of(force), handover.map(KeyRingHandover::ringId));
     OperationJson losses =
-        new Operations(this, client).ended(client.call(RegionApi.REPLACE_MACHINE.of(id), request));
+        new Operations(this, client).ended(replaceWhenSilent(client, id, request));
     losses.lines().orElse(List.of()).forEach(this::note);
     losses.result().ifPresent(this::note);
     printCommand(client, id, "The old machine of %s has no access any more.".formatted(id));
+  }
+
+  /**
+   * A machine that has just died still counts as running. So this waits, unless an agent speaks
+   * again.
+   */
+  private OperationAccepted replaceWhenSilent(
+      ApiClient client, RegionId id, RegionApi.Replacement request)
+      throws IOException, InterruptedException {
+    Retries retries = new Retries(Backoff.CONNECTION, SILENCE);
+    List<Instant> heard = heartbeats(client, id);
+    for (boolean isFirst = true; ; isFirst = false) {
+      try {
+        return client.call(RegionApi.REPLACE_MACHINE.of(id), request);
+      } catch (RestFailure e) {
+        if (!e.is(Reason.AGENT_RUNS)
+            || retries.isOver()
+            || !heard.containsAll(heartbeats(client, id))) {
+          throw e;
+        }
+      }
+      if (isFirst) {
+        note(
+            "%s was heard a moment ago. Waiting up to 3 minutes, to be sure that its machine is dead."
+                .formatted(id));
+      }
+      retries.pause();
+    }
+  }
+
+  private static List<Instant> heartbeats(ApiClient client, RegionId id)
+      throws IOException, InterruptedException {
+    return client.call(RegionApi.LIST_AGENTS).agents().stream()
+        .filter(agent -> agent.region().equals(id))
+        .map(AgentJson::at)
+        .toList();
   }
 
   private void printCommand(ApiClient client, RegionId id, String done)

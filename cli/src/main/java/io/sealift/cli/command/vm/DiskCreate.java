@@ -5,6 +5,7 @@ import io.sealift.api.ImageJson;
 import io.sealift.api.Open;
 import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.argument.ObjectArgument;
+import io.sealift.cli.argument.PathConverter;
 import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.argument.TrustOption;
@@ -63,7 +64,8 @@ public final class DiskCreate extends ClientCommand {
       paramLabel = "SOCKET",
       description =
           "Copy nothing: the disk reads the image from this socket of 'image serve'. It holds the"
-              + " image until 'disk detach'.")
+              + " image until 'disk detach'.",
+      converter = PathConverter.Anywhere.class)
   private @Nullable Path socket;
 
   @Option(

@@ -2,6 +2,7 @@ package io.sealift.cli.command.vm;
 
 import io.sealift.api.ImageJson;
 import io.sealift.api.ImageJson.ImageHold;
+import io.sealift.cli.argument.PathConverter;
 import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
@@ -31,7 +32,8 @@ public final class DiskHold extends ClientCommand {
       paramLabel = "SOCKET",
       description =
           "First link the disk to this socket, and to the present copy of its version. Stop the VM"
-              + " before.")
+              + " before.",
+      converter = PathConverter.Anywhere.class)
   private @Nullable Path socket;
 
   @Override

@@ -1,5 +1,6 @@
 package io.sealift.cli.command.vm;
 
+import io.sealift.cli.argument.PathConverter;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
@@ -15,7 +16,10 @@ import picocli.CommandLine.Parameters;
     name = "key",
     description = "Print a disk's passphrase for libvirt or QEMU. Its key must be enabled.")
 public final class DiskKeyCommand extends ClientCommand {
-  @Parameters(paramLabel = "FILE", description = "The disk. FILE.key must be next to it.")
+  @Parameters(
+      paramLabel = "FILE",
+      description = "The disk. FILE.key must be next to it.",
+      converter = PathConverter.Anywhere.class)
   private Path file = Path.of("");
 
   @Override

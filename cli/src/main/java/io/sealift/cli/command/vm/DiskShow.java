@@ -1,5 +1,6 @@
 package io.sealift.cli.command.vm;
 
+import io.sealift.cli.argument.PathConverter;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
@@ -19,7 +20,8 @@ import picocli.CommandLine.Parameters;
 public final class DiskShow extends ClientCommand {
   @Parameters(
       paramLabel = "FILE",
-      description = "The system disk. Further disks of its image beside it are shown, too.")
+      description = "The system disk. Further disks of its image beside it are shown, too.",
+      converter = PathConverter.Anywhere.class)
   private Path file = Path.of("");
 
   @Override

@@ -12,6 +12,7 @@ import io.sealift.file.AtomicFile;
 import io.sealift.file.CompanionFile;
 import io.sealift.file.Directories;
 import io.sealift.model.ImageId;
+import io.sealift.privilege.OpenedFile;
 import io.sealift.protocol.JsonMessageCodec;
 import io.sealift.protocol.MessageFormatException;
 import io.sealift.protocol.UnknownFields;
@@ -65,7 +66,7 @@ record VmDiskFile(Path path, KeyFile content) {
   /** Reads the key file of a disk. The disk itself may be missing or unreadable. */
   static VmDiskFile read(Path disk) throws IOException, CommandFailure {
     Path file = keyFileOf(disk);
-    try (InputStream input = Files.newInputStream(file)) {
+    try (InputStream input = OpenedFile.newInputStream(file)) {
       return new VmDiskFile(disk, CODEC.decode(input.readNBytes(MAX_KEY_FILE_BYTES)));
     } catch (NoSuchFileException e) {
       throw CommandFailure.notFound(
@@ -116,7 +117,7 @@ record VmDiskFile(Path path, KeyFile content) {
     // The header begins with the magic number, the version and the offset of the backing file's
     // name.
     int length = 2 * Long.BYTES;
-    try (InputStream input = Files.newInputStream(path)) {
+    try (InputStream input = OpenedFile.newInputStream(path)) {
       ByteBuffer header = ByteBuffer.wrap(input.readNBytes(length));
       if (header.limit() < length || header.getInt() != Qcow2Layout.MAGIC) {
         throw CommandFailure.refused(path + " is not a qcow2 file");

@@ -132,7 +132,12 @@ public final class Routes {
   }
 
   public Routes open(ApiRoute<?, ?> route, Function<Call, Response> endpoint) {
-    return add(route, Access.OPEN, 0, Set.of(), atOnce(endpoint));
+    return openLater(route, atOnce(endpoint));
+  }
+
+  /** Like {@link #open}, for an endpoint that may answer later. */
+  public Routes openLater(ApiRoute<?, ?> route, RouteHandler endpoint) {
+    return add(route, Access.OPEN, 0, Set.of(), endpoint);
   }
 
   private static RouteHandler atOnce(Function<Call, Response> endpoint) {

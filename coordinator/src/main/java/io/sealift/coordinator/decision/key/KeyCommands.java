@@ -61,6 +61,9 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
       throw RefusedException.invalid("action", "must not be " + change.action());
     }
     KeyDescription key = changeable(account, change.keyId(), change.action());
+    if (change.action() == KeyAction.ROTATE) {
+      new KeyBudget(state, account, key.region()).requireRoomInBackup();
+    }
     boolean scheduling = change.action() == KeyAction.SCHEDULE_DELETION;
     if (scheduling != change.deletionDays().isPresent()) {
       throw RefusedException.invalid(

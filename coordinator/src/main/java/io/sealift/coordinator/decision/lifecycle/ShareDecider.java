@@ -94,7 +94,11 @@ public record ShareDecider(DecisionContext context) implements Decider {
     Share.withSuspended(state(), subject).stream()
         .filter(share -> share.account().value().equals(account))
         .filter(share -> subject.number().isEmpty() || share.subject().equals(subject))
-        .forEach(this::end);
+        .forEach(
+            share -> {
+              new RevocationLog(context).share(share);
+              end(share);
+            });
   }
 
   /**
@@ -112,7 +116,8 @@ public record ShareDecider(DecisionContext context) implements Decider {
     Share.withSuspended(state(), Subject.of(imageId)).forEach(this::end);
   }
 
-  private void end(Share share) {
+  /** Ends a share, also a suspended one. */
+  public void end(Share share) {
     changes().remove(share.key());
     changes().remove(new Suspended.OfShare(share).key());
     changes().tell(events().share("removed", state(), share));

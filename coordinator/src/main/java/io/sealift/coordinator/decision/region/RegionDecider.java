@@ -1,6 +1,7 @@
 package io.sealift.coordinator.decision.region;
 
 import io.sealift.api.OperationState;
+import io.sealift.api.Reason;
 import io.sealift.api.RefusedException;
 import io.sealift.api.RegionChange;
 import io.sealift.coordinator.command.JoinTokenCommand;
@@ -8,6 +9,7 @@ import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.decision.lifecycle.RevocationLog;
 import io.sealift.coordinator.decision.scrub.Scrubs;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.CatalogChange;
@@ -42,6 +44,7 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.UnreadSnapshots;
 import io.sealift.model.AccountId;
+import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
@@ -117,10 +120,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
     RegionId region = FieldRules.region("region", command.region().value(), state().regions());
     Region record = Region.active(state(), region).orElseThrow();
     if (roster().mayRun(region, engineTime())) {
-      throw RefusedException.conflict(
-          "region",
-          "%s has a running agent; check the name, or stop its agents first. An agent that has just died counts for up to 3 minutes"
-              .formatted(region));
+      throw new RefusedException(Reason.AGENT_RUNS, "region", region);
     }
     Optional<KeyRingId> ring = KeyRingRecord.of(state(), region).ringId();
     boolean keepsRing = ring.isPresent() && ring.equals(command.keyRingId());
@@ -146,15 +146,29 @@ public record RegionDecider(DecisionContext context) implements Decider {
             : new KeyRingReplacement(context).giveUp(caller, region, Operation.Effect.ADD, true);
     Stream.of(RegionStore.KIND, UnknownStore.KIND, UnreadSnapshots.KIND)
         .forEach(kind -> changes().remove(kind + region));
+    Operation losses = state().operation(new CopyJobId(operation)).orElseThrow();
+    changes().put(losses.withKind(RegionLoss.withCommandsOf(hostsIn(region), losses.kind())));
     endAccess(record, command);
     return operation;
   }
 
   /** Ends the logins and the certificates of all machines that have joined so far. */
   private void endAccess(Region record, RegionCommand.ReplaceMachine command) {
-    apply(new JoinedKeys(state(), record.region()).disable());
+    forgetMachines(record.region());
     changes().put(record.replaced(command.generation(), now()));
     tell("replaced", record.region());
+  }
+
+  /** A host that still works reports again within an hour. */
+  private void forgetMachines(RegionId region) {
+    JoinedKeys keys = new JoinedKeys(state(), region);
+    keys.ids().forEach(id -> new RevocationLog(context).accessKey(id, true));
+    apply(keys.disable());
+    hostsIn(region).forEach(host -> changes().remove(host.key()));
+  }
+
+  private List<Follower> hostsIn(RegionId region) {
+    return matching(Follower.class, Follower.KIND, host -> host.report().region().equals(region));
   }
 
   private void change(RegionId region, RegionChange change) {
@@ -204,7 +218,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
     removeAll(CopyTask.class, CopyTask.KIND, task -> task.region().equals(region));
     removeAll(Garbage.class, Garbage.KIND, garbage -> garbage.region().equals(region));
     removeAll(Mismatch.class, Mismatch.KIND, report -> report.reporter().isRegion(region));
-    removeAll(Follower.class, Follower.KIND, host -> host.report().region().equals(region));
+
     removeAll(Quota.class, Quota.KIND, quota -> quota.region().equals(region));
     removeAll(KeyAlias.class, KeyAlias.KIND, alias -> alias.region().equals(region));
     for (RegionKey key : state().references().keysIn(region)) {
@@ -218,7 +232,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
     Hubs.behind(state(), region)
         .forEach(other -> changes().put(RegionSettings.of(state(), other).direct()));
     OF_REGION.forEach(kind -> changes().remove(kind + region));
-    apply(new JoinedKeys(state(), region).disable());
+    forgetMachines(region);
     changes().put(record.removed());
     Restore.of(state()).ifPresent(new Restoring(context)::keepOrEnd);
     tell("removed", region);

@@ -1,10 +1,12 @@
 package io.sealift.coordinator.decision.region;
 
 import io.sealift.api.ImageStatus;
+import io.sealift.api.Remedy;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Follower;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NamedVersions;
@@ -45,7 +47,7 @@ record RegionLoss(DecisionContext context) implements Decider {
     Stream<String> lines(String verb) {
       return Stream.concat(
               lost.stream().map(image -> "%s %s lost".formatted(image.words(), verb)),
-              refilled.stream().map(image -> "a rule will bring back " + image.words()))
+              refilled.stream().map(image -> "a rule will try to bring back " + image.words()))
           .limit(MAX_LINES);
     }
 
@@ -58,7 +60,7 @@ record RegionLoss(DecisionContext context) implements Decider {
                     Counted.of(lost.size(), "image"), Counted.of(snapshots, "snapshot"), verb));
       }
       if (!refilled.isEmpty()) {
-        parts.add("rules will bring back " + Counted.of(refilled.size(), "image"));
+        parts.add("rules will try to bring back " + Counted.of(refilled.size(), "image"));
       }
       return String.join("; ", parts)
           + (lost.size() + refilled.size() > MAX_LINES
@@ -141,6 +143,29 @@ record RegionLoss(DecisionContext context) implements Decider {
     return kept.wants(image.version(), region)
         && kept.named().images(image.version()).anyMatch(kept.named()::isUsable)
         && !(key.isCustomerKey() && loss == FailureCode.KEY_NOT_FOUND);
+  }
+
+  /**
+   * Adds the commands that the hosts of a replaced machine must repeat. A backup may know no host.
+   */
+  static Operation.Kind withCommandsOf(List<Follower> hosts, Operation.Kind losses) {
+    Stream<String> commands =
+        hosts.isEmpty()
+            ? Stream.of(
+                Remedy.of("repeat for each image", "image follow", "NAME", "--into", "PLATFORM")
+                    .after("a new machine follows no image"))
+            : hosts.stream()
+                .map(
+                    host ->
+                        host.repetition()
+                            .after("host %s is no longer counted".formatted(host.report().host())))
+                .limit(MAX_LINES);
+    return losses instanceof Operation.KeyRingReplacement ring
+        ? new Operation.KeyRingReplacement(
+            ring.effect(), Stream.concat(ring.lines().stream(), commands).toList())
+        : new Operation.StoreReplacement(
+            Stream.concat(((Operation.StoreReplacement) losses).lines().stream(), commands)
+                .toList());
   }
 
   String report(AccountId account, RegionId region, Operation.Kind kind, String result) {

@@ -103,6 +103,8 @@ public final class RestoreMark {
         records.put(share.key(), Optional.empty());
       } else if (entity instanceof Region region) {
         put.accept(new Suspended.OfRegion(region.region()));
+      } else if (entity instanceof JoinTokens tokens) {
+        put.accept(tokens.voided());
       } else if (entity instanceof Operation operation) {
         put.accept(
             operation.failed("the cluster was restored from a backup; check the result", now));

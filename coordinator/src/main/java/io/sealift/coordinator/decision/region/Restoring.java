@@ -6,6 +6,7 @@ import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.key.KeyCommands;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.Rebuilding;
+import io.sealift.coordinator.decision.lifecycle.RevocationLog;
 import io.sealift.coordinator.rules.AccessKeyLegacy;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.state.Account;
@@ -16,6 +17,7 @@ import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Revocations;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.AccountId;
@@ -97,6 +99,13 @@ public record Restoring(DecisionContext context) implements Decider {
     List<Suspended> rights = Suspended.all(state());
     Set<String> unknown = new TreeSet<>(command.except());
     rights.forEach(right -> unknown.remove(right.name()));
+    for (Revocations.Entry proved : Revocations.recovered(state()).toList()) {
+      // The administrator's own decision counts even if the proof turns out to be outdated.
+      if (unknown.remove(proved.recovery().orElseThrow().subject())
+          && proved.kind() == Revocations.Kind.ACCESS_KEY) {
+        new RevocationLog(context).accessKey(proved.id(), true);
+      }
+    }
     if (!unknown.isEmpty()) {
       throw RefusedException.notFound(
           "except",
@@ -114,7 +123,10 @@ public record Restoring(DecisionContext context) implements Decider {
         }
       } else if (except.contains(right.name())) {
         state().account(right.account()).ifPresent(weakened::add);
-        if (right instanceof Suspended.AccessKey) {
+        if (right instanceof Suspended.OfShare held) {
+          new RevocationLog(context).share(held.share());
+        } else {
+          new RevocationLog(context).accessKey(right.name(), true);
           new AccessKeyLegacy(state(), right.account(), right.name())
               .distrustedVersions()
               .forEach(changes()::put);
@@ -146,12 +158,7 @@ public record Restoring(DecisionContext context) implements Decider {
       }
     } else {
       Account account = state().account(right.account()).orElseThrow();
-      changes()
-          .put(
-              account.withAccessKeys(
-                  account.accessKeys().stream()
-                      .map(key -> key.id().equals(right.name()) ? key.withEnabled(true) : key)
-                      .toList()));
+      changes().put(account.withKeyEnabled(right.name(), true));
     }
   }
 

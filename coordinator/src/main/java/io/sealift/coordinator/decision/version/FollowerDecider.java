@@ -21,9 +21,19 @@ record FollowerDecider(DecisionContext context, AccountId account) implements De
   /** For one image in each region, so that one site's access key cannot crowd out other sites. */
   private static final int MOST_HOSTS = 200;
 
+  /**
+   * For all images in each region: 2,500 reports without errors. A branch takes backups of 4 MiB.
+   */
+  private static final int MOST_BYTES = 512 << 10;
+
+  private static final int MOST_IMAGE_CHARACTERS = 256;
+
   String note(HostReport report) {
     NameId nameId = ImageReference.require(state(), account, report.image()).named().id();
     RegionId region = FieldRules.region("region", report.region().value(), state().regions());
+    if (report.image().length() > MOST_IMAGE_CHARACTERS) {
+      throw RefusedException.invalid("image", "must be a name without a version");
+    }
     requireName("host", report.host());
     requireName("entry", report.entry());
     if (!report.version().map(VersionId::isNumber).orElse(true)) {
@@ -46,8 +56,37 @@ record FollowerDecider(DecisionContext context, AccountId account) implements De
               "--host",
               "HOST");
     }
+    requireRoom(follower);
     changes().put(follower);
     return nameId.name();
+  }
+
+  private void requireRoom(Follower follower) {
+    RegionId region = follower.report().region();
+    long added =
+        follower.bytes()
+            - state().find(Follower.class, follower.key()).map(Follower::bytes).orElse(0L);
+    if (added > 0 && state().counts().reportBytes(account, region) + added > MOST_BYTES) {
+      // No command can name the reports of a deleted image.
+      Follower.of(state(), account).stream()
+          .filter(host -> state().names().numbers(host.nameId()).findAny().isEmpty())
+          .forEach(host -> changes().remove(host.key()));
+      if (state().counts().reportBytes(account, region) + added > MOST_BYTES) {
+        throw RefusedException.conflict(
+                "host",
+                "the hosts of account %s in %s have used up their %d KiB for reports"
+                    .formatted(account, region, MOST_BYTES >> 10))
+            .remedy(
+                "to forget one",
+                "image follow",
+                "NAME",
+                "--region",
+                region,
+                "--stop",
+                "--host",
+                "HOST");
+      }
+    }
   }
 
   private static void requireName(String field, String name) {

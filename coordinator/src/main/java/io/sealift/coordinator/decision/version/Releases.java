@@ -3,6 +3,7 @@ package io.sealift.coordinator.decision.version;
 import io.sealift.api.RefusedException;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.decision.lifecycle.RevocationLog;
 import io.sealift.coordinator.rules.DueReleases;
 import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.state.HeldName;
@@ -163,6 +164,7 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
    * wait like new versions.
    */
   void endWithdrawal(int number) {
+    new RevocationLog(context).version(named.id().version(number), false);
     NameRecord record = NameRecord.of(state(), named.id());
     Stream<Integer> equal =
         record.withdrawn().stream()
@@ -216,15 +218,20 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
       if (equal.number() == latest()) {
         stepBack(equal, force);
       }
-      ledger().move(equal, Status.WITHDRAWN);
+      markWithdrawn(equal);
     }
   }
 
   public void withdraw(Version version, boolean force) {
     for (Version equal : withdrawnWith(version)) {
       leave(equal, force);
-      ledger().move(equal, Status.WITHDRAWN);
+      markWithdrawn(equal);
     }
+  }
+
+  private void markWithdrawn(Version version) {
+    ledger().move(version, Status.WITHDRAWN);
+    new RevocationLog(context).version(version.id(), true);
   }
 
   /**
@@ -277,7 +284,7 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
         && named.rollbackObstacles(version.id(), required()).isEmpty();
   }
 
-  /** Skips the released versions between the latest and the next complete one. */
+  /** Goes to the version that was the latest before, and skips it only if no region can use it. */
   private void stepBack(Version latest, boolean force) {
     List<Version> earlier = earlier(latest);
     if (earlier.stream().anyMatch(this::canFollowRollback)) {
@@ -288,8 +295,14 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
     } else if (!force) {
       throw RefusedException.conflict(
               FIELD,
-              "%1$s has no earlier version that is complete%2$s"
-                  .formatted(latest.id(), required().isEmpty() ? "" : " in all required regions"))
+              earlier.isEmpty()
+                  ? "%s has no earlier version that is complete".formatted(latest.id())
+                  : "%s has no earlier version that is complete in %s"
+                      .formatted(
+                          latest.id(),
+                          named.rollbackObstacles(earlier.get(0).id(), required()).stream()
+                              .map(RegionId::value)
+                              .collect(Collectors.joining(","))))
           .remedy("to withdraw it anyway", "image withdraw", latest.id(), "--force");
     }
   }

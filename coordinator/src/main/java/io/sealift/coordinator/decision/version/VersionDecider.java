@@ -9,6 +9,7 @@ import io.sealift.coordinator.command.NameCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.ImageRemoval;
+import io.sealift.coordinator.decision.lifecycle.RevocationLog;
 import io.sealift.coordinator.decision.lifecycle.ShareDecider;
 import io.sealift.coordinator.rules.DeletionRules;
 import io.sealift.coordinator.rules.FieldRules;
@@ -205,6 +206,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
             new NameRecord(
                     named.id(), id.number(), record.rule(), record.withdrawn(), record.decided())
                 .withWithdrawn(id.number(), Stream.concat(Stream.of(plain), builds)));
+    new RevocationLog(context).version(id, true);
     return id;
   }
 

@@ -3,6 +3,7 @@ package io.sealift.coordinator.state.index;
 import io.sealift.api.JobState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Follower;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
@@ -31,6 +32,9 @@ public final class StateCounts {
   private final Map<AccountId, Map<ImageId, Long>> holdsOfAccounts = new HashMap<>();
   private final Map<RegionId, Long> holdsInRegions = new HashMap<>();
 
+  private final Map<String, Long> holdBytesOfKeys = new HashMap<>();
+  private final Map<Map.Entry<AccountId, RegionId>, Long> reportBytes = new HashMap<>();
+
   void changed(@Nullable Entity before, @Nullable Entity after) {
     count(before, -1);
     count(after, 1);
@@ -46,6 +50,11 @@ public final class StateCounts {
           .computeIfAbsent(hold.account(), any -> new TreeMap<>())
           .merge(hold.imageId(), more, StateCounts::sum);
       holdsInRegions.merge(hold.region(), more, StateCounts::sum);
+      hold.accessKeys()
+          .forEach(key -> holdBytesOfKeys.merge(key, more * hold.bytes(), StateCounts::sum));
+    } else if (entity instanceof Follower host) {
+      reportBytes.merge(
+          Map.entry(host.account(), host.report().region()), more * host.bytes(), StateCounts::sum);
     } else if (entity instanceof TargetCopy target) {
       targets
           .computeIfAbsent(target.region(), region -> new HashMap<>())
@@ -84,5 +93,15 @@ public final class StateCounts {
 
   public long holds(RegionId region) {
     return holdsInRegions.getOrDefault(region, 0L);
+  }
+
+  /** The sum of {@link Hold#bytes} for the holds of an access key. */
+  public long holdBytes(String accessKeyId) {
+    return holdBytesOfKeys.getOrDefault(accessKeyId, 0L);
+  }
+
+  /** The sum of {@link Follower#bytes} for an account's hosts in a region. */
+  public long reportBytes(AccountId account, RegionId region) {
+    return reportBytes.getOrDefault(Map.entry(account, region), 0L);
   }
 }

@@ -40,18 +40,20 @@ export function ReviewRestore({ onClose, onDone }) {
   return value?.restoredAt && html`<${Confirm} ...${value} onClose=${onClose} onDone=${onDone} />`;
 }
 
-function Confirm({ accessKeys, shares, suspendedRegions, rules, onClose, onDone }) {
+function Confirm({ accessKeys, shares, suspendedRegions, rules, recovered = [], doubtful = [], onClose, onDone }) {
+  const mark = (id) => doubtful.includes(id) && html`<em class="soft">${t('restore.doubtful')}</em>`;
   const keys = accessKeys.map(({ accessKeyId, accountId }) => ({ id: accessKeyId, text: html`<span>${accountId} <code>${accessKeyId}</code></span>` }));
   const shared = shares.map(({ share, ...about }) => ({ id: share, text: t('restore.share', { region: t('region.all'), ...about }) }));
   const sites = suspendedRegions.map((region) => ({ id: 'region:' + region, text: region }));
   const confirm = (form) => api.post('/v1/restore/confirm', { except: [...keys, ...shared, ...sites].map(({ id }) => id).filter((id) => !form.has(id)) }).then(onDone);
   const group = (title, rights) => rights.length > 0 && html`<fieldset><legend>${title}</legend>
-    ${rights.map(({ id, text }) => html`<label key=${id} class="row"><input type="checkbox" name=${id} defaultChecked /> ${text}</label>`)}</fieldset>`;
+    ${rights.map(({ id, text }) => html`<label key=${id} class="row"><input type="checkbox" name=${id} defaultChecked /> ${text} ${mark(id)}</label>`)}</fieldset>`;
   return html`<${Asking} title=${t('restore.confirm')} go=${t('restore.confirm')} ready onClose=${onClose} onDo=${confirm}>
-    ${keys.length + shared.length + sites.length > 0 && html`<p class="soft">${t('restore.hint')}</p>`}
+    ${keys.length + shared.length + sites.length > 0 && html`<p class="soft">${t('restore.hint')} ${doubtful.length > 0 && t('restore.doubtful.hint')}</p>`}
+    ${recovered.length > 0 && html`<p>${t('restore.recovered', { names: recovered.map(({ name }) => name).join(', ') })}</p>`}
     ${group(t('accounts.keys'), keys)}${group(t('restore.shares'), shared)}${group(t('nav.regions'), sites)}
     <p class="soft">${t('restore.rules.hint')}</p>
-    ${rules.length > 0 && html`<ul>${rules.map((rule) => html`<li key=${rule.owner + '/' + rule.name}><strong>${rule.owner}/${rule.name}</strong> <span>${ruleText(rule)}</span></li>`)}</ul>`}<//>`;
+    ${rules.length > 0 && html`<ul>${rules.map((rule) => html`<li key=${rule.owner + '/' + rule.name}><strong>${rule.owner}/${rule.name}</strong> <span>${ruleText(rule)}</span> ${mark(rule.owner + '/' + rule.name)}</li>`)}</ul>`}<//>`;
 }
 
 const ruleText = ({ latest, waiting, keep, expiring }) => [

@@ -2,9 +2,11 @@ package io.sealift.site.broker;
 
 import io.sealift.connection.OwnSockets;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -17,6 +19,8 @@ import java.util.concurrent.locks.LockSupport;
 import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +42,9 @@ public final class EmbeddedKafka implements AutoCloseable {
   // A disk may be full for a moment only. Repeated failures have another cause.
   private static final int MAX_FAILURES = 5;
   private static final Duration SETTLED = Duration.ofMinutes(1);
+
+  /** The version of all record batches since Kafka 0.11. */
+  private static final byte RECORD_FORMAT = 2;
 
   private final BrokerStorage storage;
   private final BrokerGuard connections;
@@ -86,7 +93,7 @@ public final class EmbeddedKafka implements AutoCloseable {
     start();
     int period = BrokerGuard.PERIOD_SECONDS;
     var unused =
-        keeper.scheduleWithFixedDelay(connections::nextPeriod, 1, period, TimeUnit.SECONDS);
+        keeper.scheduleWithFixedDelay(vital(connections::nextPeriod), 1, period, TimeUnit.SECONDS);
   }
 
   /**
@@ -117,6 +124,22 @@ public final class EmbeddedKafka implements AutoCloseable {
    */
   public static void setAside(Path directory) throws IOException {
     BrokerStorage.setAside(directory);
+  }
+
+  /**
+   * Loads the libraries of all kinds of compression, which a broker loads only when it meets one.
+   */
+  public static void loadNativeCode() {
+    for (String kind : List.of("lz4", "snappy", "zstd")) {
+      try (OutputStream output =
+          Compression.of(kind)
+              .build()
+              .wrapForOutput(new ByteBufferOutputStream(1), RECORD_FORMAT)) {
+        output.write(0);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
   }
 
   /** The value of {@code bootstrap.servers} for clients. */
@@ -158,7 +181,7 @@ public final class EmbeddedKafka implements AutoCloseable {
     if (starting) {
       end(storage.shortage().orElse("it failed while it started"));
     }
-    keeper.execute(this::rest);
+    keeper.execute(vital(this::rest));
   }
 
   private void rest() {
@@ -189,7 +212,7 @@ public final class EmbeddedKafka implements AutoCloseable {
   private void restart() {
     if (storage.shortage().isPresent()) {
       ScheduledFuture<?> unused =
-          keeper.schedule(this::restart, LOOK_FOR_ROOM_MILLIS, TimeUnit.MILLISECONDS);
+          keeper.schedule(vital(this::restart), LOOK_FOR_ROOM_MILLIS, TimeUnit.MILLISECONDS);
       return;
     }
     try {
@@ -208,6 +231,18 @@ public final class EmbeddedKafka implements AutoCloseable {
       stopping.shutdown();
       stopping.awaitShutdown();
     }
+  }
+
+  /** The keeper would swallow a failure, and the process would live on without a working broker. */
+  @SuppressWarnings("checkstyle:IllegalCatch")
+  private static Runnable vital(Runnable work) {
+    return () -> {
+      try {
+        work.run();
+      } catch (RuntimeException | Error e) {
+        end(e.toString());
+      }
+    };
   }
 
   /** Ends the process, as Kafka would, but logs the reason. */

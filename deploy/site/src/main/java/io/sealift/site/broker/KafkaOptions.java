@@ -1,9 +1,11 @@
 package io.sealift.site.broker;
 
 import io.sealift.authority.RoleCertificate;
+import io.sealift.cli.argument.PathConverter;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.kafka.KafkaSettings;
+import io.sealift.privilege.RootPaths;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -29,7 +31,8 @@ public final class KafkaOptions {
       description = {
         "The rights of a Kafka super user: the directory 'admin' of 'init certificates', or a file"
             + " with client properties (security.protocol, ssl.*)."
-      })
+      },
+      converter = PathConverter.Anywhere.class)
   private @Nullable Path config;
 
   /**
@@ -73,6 +76,9 @@ public final class KafkaOptions {
 
   private Map<String, String> properties() throws IOException {
     Map<String, String> properties = new TreeMap<>();
+    if (config != null) {
+      RootPaths.requireSafeContent(config);
+    }
     if (config != null && Files.isDirectory(config)) {
       properties.putAll(RoleCertificate.clientProperties(config));
     } else if (config != null) {

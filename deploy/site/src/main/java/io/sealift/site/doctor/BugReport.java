@@ -6,10 +6,10 @@ import io.sealift.config.ConfigKey;
 import io.sealift.config.ConfigType;
 import io.sealift.config.ConfigValues;
 import io.sealift.doctor.Redaction;
-import io.sealift.file.Owners;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.model.AgentId;
 import io.sealift.network.MachineAddresses;
+import io.sealift.privilege.ActingUser;
 import io.sealift.protocol.ForeignText;
 import io.sealift.protocol.Quotation;
 import io.sealift.site.layout.Role;
@@ -99,7 +99,7 @@ final class BugReport {
                 "/proc/meminfo"),
             SystemTools.output("getconf", "GNU_LIBC_VERSION"),
             Runtime.getRuntime().availableProcessors() + " processors",
-            Owners.isRoot() ? "as root" : "not as root"));
+            ActingUser.isRoot() ? "as root" : "not as root"));
     all.put("Checks", checks);
     all.put(
         "Variables that are set",

@@ -17,6 +17,8 @@ import io.sealift.doctor.MachineChecks;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
 import io.sealift.model.RegionId;
+import io.sealift.privilege.ActingUser;
+import io.sealift.privilege.ServiceUser;
 import io.sealift.protocol.CheckResult;
 import io.sealift.protocol.Quotation;
 import io.sealift.site.layout.MachineLayout;
@@ -43,6 +45,7 @@ import picocli.CommandLine.Option;
       "Checks services, settings, disks, clock, certificates, names, ports and packet size.",
       "Changes nothing. The exit code is 1 if a check fails."
     })
+@SuppressWarnings("try") // A scope of a user only has to be open.
 public final class DoctorCommand extends Subcommand {
   private static final Path SERVE = MachineLayout.PACKAGE.settings().resolve("serve.env");
 
@@ -121,7 +124,16 @@ public final class DoctorCommand extends Subcommand {
 
   private void startChecks() throws IOException, InterruptedException {
     RoleChecks roles = new RoleChecks(list, report, environment());
-    roles.startIn(directory == null ? MachineLayout.PACKAGE : MachineLayout.in(directory));
+    MachineLayout layout = directory == null ? MachineLayout.PACKAGE : MachineLayout.in(directory);
+    try (ActingUser.Scope services = layout.actAsServices()) {
+      roles.startIn(layout);
+    } catch (IOException e) {
+      list.add(
+          CheckResult.failed(
+              "service",
+              Directories.reason(e),
+              "runuser -u %s -- sealift doctor".formatted(ServiceUser.NAME)));
+    }
     if (directory == null) {
       startOnHost();
     } else {

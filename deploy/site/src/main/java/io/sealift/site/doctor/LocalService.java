@@ -70,7 +70,9 @@ record LocalService(Role role, Optional<Path> file, List<PathCheck> ports) {
         isUnit ? SystemTools.unit(role.service()).filter(CheckResult::hasFailed) : Optional.empty();
     boolean isClosed = false;
     for (PathCheck port : ports) {
-      Optional<PathFault> fault = port.fault();
+      // This check shows no certificate, so a broker's refusal is its answer.
+      Optional<PathFault> fault =
+          port.fault().filter(found -> found.cause() != PathFault.Cause.NOT_ADMITTED);
       if (fault.filter(found -> found.cause() != PathFault.Cause.REFUSED).isPresent()) {
         return CheckResult.failed(
             "service",

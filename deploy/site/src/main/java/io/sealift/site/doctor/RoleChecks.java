@@ -141,14 +141,8 @@ final class RoleChecks {
         directory,
         () -> {
           CheckResult result = MachineChecks.disk(directory, reserve);
-          return !result.hasFailed()
-                  && isService
-                  && SystemTools.isDeniedTo(role.service(), directory)
-              ? CheckResult.failed(
-                  "disk",
-                  "%s may not write to %s".formatted(role.service(), directory),
-                  "give it to the user sealift, check the unit's ReadWritePaths, and restart the"
-                      + " service")
+          return !result.hasFailed() && isService
+              ? SystemTools.checkAsService(role.service(), directory, result)
               : result;
         });
   }

@@ -2,8 +2,10 @@ package io.sealift.site.doctor;
 
 import io.sealift.cli.terminal.PackageUpgrade;
 import io.sealift.client.ClusterFinder;
-import io.sealift.file.Owners;
 import io.sealift.model.ReadableTime;
+import io.sealift.privilege.ActingUser;
+import io.sealift.privilege.ServiceUser;
+import io.sealift.privilege.Subprocesses;
 import io.sealift.protocol.CheckResult;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +39,11 @@ final class SystemTools {
   static String output(String... command) {
     try {
       Process process =
-          new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+          ActingUser.asRoot(
+              () ->
+                  Subprocesses.systemTool(List.of(command))
+                      .redirectError(ProcessBuilder.Redirect.DISCARD)
+                      .start());
       CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS, Runnable::run)
           .execute(process::destroyForcibly);
       try (InputStream output = process.getInputStream()) {
@@ -59,6 +66,10 @@ final class SystemTools {
                     "ActiveState,SubState,UnitFileState,StatusText,InvocationID",
                     name)
                 : "");
+    if (hasSystemd() && !unit.containsKey("ActiveState")) {
+      return Optional.of(
+          CheckResult.notChecked("service", "systemd gives no answer about " + name));
+    }
     String state = unit.getOrDefault("ActiveState", "inactive");
     String status = unit.getOrDefault("StatusText", "");
     if (state.equals("active") && status.startsWith(PackageUpgrade.NEEDS_RESTART)) {
@@ -108,14 +119,15 @@ final class SystemTools {
         .orElse("this user finds no cause in the journal");
   }
 
-  /** Root may write everywhere, and a service keeps the mounts that it had at its start. */
-  static boolean isDeniedTo(String unit, Path directory) {
-    if (!Owners.isRoot() || !hasSystemd()) {
-      return false;
+  /** Asks inside the sandbox of a service, which keeps the mounts that it had at its start. */
+  static CheckResult checkAsService(String unit, Path directory, CheckResult ifWritable) {
+    if (!ActingUser.isSwitched() || !hasSystemd()) {
+      return ifWritable;
     }
     String process = output("systemctl", "show", "--value", "-p", "MainPID", unit);
-    String user = Owners.SERVICE_USER;
-    return output(
+    String user = ServiceUser.NAME;
+    String answer =
+        output(
             "nsenter",
             "--mount",
             "--target=" + (process.equals("0") ? "1" : process),
@@ -125,9 +137,20 @@ final class SystemTools {
             "--init-groups",
             "sh",
             "-c",
-            "test -w \"$0\" || echo denied",
-            directory.toString())
-        .equals("denied");
+            "test -w \"$0\" && echo writable || echo denied",
+            directory.toString());
+    return switch (answer) {
+      case "writable" -> ifWritable;
+      case "denied" ->
+          CheckResult.failed(
+              "disk",
+              "%s may not write to %s".formatted(unit, directory),
+              "give it to the user sealift, check the unit's ReadWritePaths, and restart the"
+                  + " service");
+      default ->
+          CheckResult.notChecked(
+              "disk", "whether the sandbox of %s lets it write to %s".formatted(unit, directory));
+    };
   }
 
   static CheckResult stopped(String unit) {

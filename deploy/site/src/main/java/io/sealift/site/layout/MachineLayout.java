@@ -8,17 +8,16 @@ import io.sealift.coordinator.engine.JournalMark;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.DataFormat;
 import io.sealift.file.Directories;
-import io.sealift.file.Owners;
+import io.sealift.privilege.ActingUser;
+import io.sealift.privilege.RootPaths;
+import io.sealift.privilege.ServiceUser;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -32,6 +31,7 @@ import java.util.stream.Stream;
  * @param settings contains the settings of the roles, and their certificates in {@code tls}
  * @param data contains the files that the roles write
  */
+@SuppressWarnings("try") // A scope of a user only has to be open.
 public record MachineLayout(Path settings, Path data) {
   /** The directories of the Debian package. */
   public static final MachineLayout PACKAGE =
@@ -39,6 +39,9 @@ public record MachineLayout(Path settings, Path data) {
 
   /** The directory of this machine's agent among the certificates. */
   public static final String AGENT = "agent";
+
+  /** Among the settings, the directory with the key ring's password. */
+  private static final String KEY_RING = "key-ring";
 
   /** The set-up has no option to move this file, so its path shows where a site was set up. */
   private static final Pattern OWN_CERTIFICATE = Pattern.compile("(/.+)/tls/" + AGENT + "/[^/]+");
@@ -66,68 +69,86 @@ public record MachineLayout(Path settings, Path data) {
     return new RoleCertificate(certificates().resolve(AGENT));
   }
 
+  private Optional<ServiceUser> serviceUser() throws IOException {
+    return isPackage() ? ServiceUser.find() : Optional.empty();
+  }
+
+  /**
+   * Makes this thread act as the user of the package's services, who controls their directories.
+   * Does nothing for another layout, or without root.
+   */
+  public ActingUser.Scope actAsServices() throws IOException {
+    Optional<ServiceUser> services = serviceUser();
+    return services.isPresent() ? services.get().user().enter() : () -> {};
+  }
+
+  /** The same, after the services have got the files that an operator has copied in as root. */
+  public ActingUser.Scope handOverToServices() throws IOException {
+    Optional<ServiceUser> services = serviceUser();
+    if (services.isPresent()) {
+      Directories.list(certificates()).forEach(services.get()::giveAll);
+      services.get().giveAll(settings.resolve(KEY_RING));
+      Stream.of("keys", "coordinator", "kafka").map(data::resolve).forEach(services.get()::giveAll);
+    }
+    return actAsServices();
+  }
+
   /**
    * Creates the missing directories of the machine and of its roles. Gives empty ones to the
    * services.
    */
   public void createDirectories(Collection<Path> ofRoles) throws IOException {
-    for (Path shared : List.of(settings, certificates())) {
-      if (!Files.exists(shared)) {
-        Directories.create(shared);
-        // The services must reach their files with any umask.
-        Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Owners.inherit(shared);
-      }
-    }
-    // An operator may have copied the key ring's password here, as root.
-    Path ofPassword = settings.resolve("key-ring");
-    Owners.createDirectory(ofPassword);
-    if (isPackage()) {
-      Owners.giveToServices(ofPassword, true);
-    }
-    Owners.inheritAll(ofPassword);
-    for (Path directory :
-        Stream.concat(Stream.of(data.resolve("audit")), ofRoles.stream()).toList()) {
-      Directories.create(directory.resolveSibling(""));
-      Owners.createDirectory(directory);
-      if (isPackage() && isEmpty(directory)) {
-        Owners.giveToServices(directory, true);
-      }
-    }
-  }
-
-  /** A new file system has only {@code lost+found}. */
-  private static boolean isEmpty(Path directory) throws IOException {
-    return Directories.list(directory).stream().allMatch(file -> file.endsWith("lost+found"));
-  }
-
-  /** Lets the services read and renew their certificates. */
-  public void giveCertificatesToServices() throws IOException {
-    if (isPackage()) {
-      try (DirectoryStream<Path> roles = Files.newDirectoryStream(certificates())) {
-        for (Path role : roles) {
-          Owners.giveToServices(role, true);
+    try (ActingUser.Scope root = ActingUser.enterRoot()) {
+      Directories.createMissingPublic(settings);
+      Directories.createMissingPublic(certificates());
+      Optional<ServiceUser> services = serviceUser();
+      for (Path directory :
+          Stream.concat(
+                  Stream.of(settings.resolve(KEY_RING), data.resolve("audit")), ofRoles.stream())
+              .toList()) {
+        boolean isExposed = services.isPresent() && RootPaths.flaw(directory).isPresent();
+        try (ActingUser.Scope creator = isExposed ? services.get().user().enter() : () -> {}) {
+          Directories.createMissingPublic(Directories.of(directory));
+          Directories.createMissingPrivate(directory);
+        }
+        if (services.isPresent()) {
+          services.get().giveIfEmpty(directory);
         }
       }
     }
-    Owners.inheritAll(certificates());
+  }
+
+  /** Only root can add a role's directory to the package's certificates. */
+  public void createCertificateDirectories(Collection<String> roles) throws IOException {
+    if (isPackage()) {
+      createDirectories(roles.stream().map(certificates()::resolve).toList());
+    }
   }
 
   /** Replaces a role's settings. The services can only read them. */
   public void writeSettings(Path file, String text) throws IOException {
-    writeIfChanged(file, text);
-    if (isPackage()) {
-      Owners.giveToServices(file, false);
-    } else {
-      Owners.inherit(file);
+    writeSettings(file, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** The same for any file beside the settings. */
+  public void writeSettings(Path file, byte[] content) throws IOException {
+    try (ActingUser.Scope root = ActingUser.enterRoot()) {
+      writeIfChanged(file, content);
+      Optional<ServiceUser> services = serviceUser();
+      if (services.isPresent()) {
+        services.get().letRead(file);
+      }
     }
   }
 
   /** Lets a trial on a full disk get as far as Kafka, which explains what to do. */
   public static void writeIfChanged(Path file, String text) throws IOException {
-    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    writeIfChanged(file, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static void writeIfChanged(Path file, byte[] bytes) throws IOException {
     if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), bytes)) {
-      AtomicFile.writePrivate(file, text);
+      AtomicFile.writePrivate(file, bytes);
     }
   }
 
@@ -136,7 +157,7 @@ public record MachineLayout(Path settings, Path data) {
    * for directories in other places. Other problems of the file are left to the coordinator.
    */
   public void requireCurrentFormat() throws IOException {
-    try {
+    try (ActingUser.Scope services = actAsServices()) {
       JournalMark.open(new CoordinatorFiles(data.resolve("coordinator")).journalMark());
     } catch (IOException e) {
       DataFormat.rethrowRefusal(e);

@@ -5,7 +5,10 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ShellWord;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
-import io.sealift.file.Owners;
+import io.sealift.privilege.ActingUser;
+import io.sealift.privilege.ServiceUser;
+import io.sealift.privilege.Subprocesses;
+import io.sealift.protocol.ForeignText;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import java.io.IOException;
@@ -41,7 +44,7 @@ public record SystemServices(MachineLayout layout) {
   private String command(String program, SettingsFile settings) {
     return "%s%s %s --config %s"
         .formatted(
-            hasUnits() ? "runuser -u %s -- ".formatted(Owners.SERVICE_USER) : "",
+            hasUnits() ? "runuser -u %s -- ".formatted(ServiceUser.NAME) : "",
             program,
             settings.role().command(),
             ShellWord.quoted(settings.path().toString()));
@@ -116,15 +119,20 @@ public record SystemServices(MachineLayout layout) {
   }
 
   private static String property(String service, String name) throws IOException {
-    Process show = new ProcessBuilder("systemctl", "show", "--value", "-p", name, service).start();
+    Process show =
+        Subprocesses.systemTool(List.of("systemctl", "show", "--value", "-p", name, service))
+            .start();
     return new String(show.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
   }
 
   /** Lets the services write the directories of restored settings, once they are enabled. */
+  @SuppressWarnings("try") // The scope only has to be open.
   public void allowDirectories() throws IOException {
-    if (canStart() && Owners.isRoot()) {
-      for (Role role : Role.configuredIn(layout.settings()).keySet()) {
-        allowDirectories(new SettingsFile(role, layout));
+    try (ActingUser.Scope root = ActingUser.enterRoot()) {
+      if (canStart() && ActingUser.isRoot()) {
+        for (Role role : Role.configuredIn(layout.settings()).keySet()) {
+          allowDirectories(new SettingsFile(role, layout));
+        }
       }
     }
   }
@@ -155,7 +163,15 @@ public record SystemServices(MachineLayout layout) {
     }
   }
 
-  private List<String> quoted(String prefix, List<Path> directories) {
+  private List<String> quoted(String prefix, List<Path> directories) throws IOException {
+    // The settings may come from a backup, and a line break would add a command to the unit.
+    for (Path directory : directories) {
+      if (!ForeignText.isPrintable(directory.toString())) {
+        throw new IOException(
+            "the settings name a directory with a control character; correct them in "
+                + layout.settings());
+      }
+    }
     return directories.stream()
         .filter(path -> !path.startsWith(layout.data()))
         .map(
@@ -177,13 +193,12 @@ public record SystemServices(MachineLayout layout) {
   }
 
   private static boolean systemctl(String... arguments) throws IOException, InterruptedException {
-    return new ProcessBuilder(
+    ProcessBuilder program =
+        Subprocesses.systemTool(
                 Stream.concat(Stream.of("systemctl", "--quiet"), Stream.of(arguments)).toList())
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start()
-            .waitFor()
-        == 0;
+            .redirectError(ProcessBuilder.Redirect.INHERIT);
+    return ActingUser.asRoot(program::start).waitFor() == 0;
   }
 
   /** Prints how to start the roles, and returns the commands. */

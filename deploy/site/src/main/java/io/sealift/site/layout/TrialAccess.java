@@ -5,9 +5,9 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ShellWord;
 import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
-import io.sealift.file.Owners;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
+import io.sealift.privilege.ActingUser;
 import io.sealift.signature.Hashes;
 import java.io.Closeable;
 import java.io.IOException;
@@ -33,7 +33,7 @@ public record TrialAccess(TrialLayout trial) {
   private static final String MARK = "mark";
   private static final int MAX_MARK_BYTES = 256;
 
-  /** Refuses the directory of another user. Only root may back it up and restore it. */
+  /** Refuses the directory of another user. */
   public void requireOwner() throws IOException {
     Path directory = trial.root();
     if ((isForeign(directory) && !isOfRoot(directory))
@@ -42,7 +42,7 @@ public record TrialAccess(TrialLayout trial) {
           "cannot use %s: it belongs to another user; run this as that user, or name a new directory"
               .formatted(directory));
     }
-    if (!Owners.isRoot()) {
+    if (!ActingUser.isRoot()) {
       for (RegionId region : trial.regions()) {
         requireWritable(trial.site(region).data().resolve("kafka"));
       }
@@ -107,7 +107,6 @@ public record TrialAccess(TrialLayout trial) {
       if (root.endsWith(TrialLayout.DEFAULT)
           && receipt(environment).filter(Files::exists).isEmpty()) {
         AtomicFile.writePrivate(root.resolve(MARK), new RandomIdSource().next());
-        Owners.inherit(root.resolve(MARK));
         Path receipt = receipt(environment).orElseThrow(() -> new IOException("HOME is not set"));
         Directories.createPrivate(Directories.of(receipt));
         AtomicFile.writePrivate(receipt, "");
@@ -223,7 +222,6 @@ public record TrialAccess(TrialLayout trial) {
     Path file = trial.root().resolve(LOCK);
     FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    Owners.inherit(file);
     try {
       if (channel.tryLock() != null) {
         return Optional.of(channel);

@@ -8,8 +8,11 @@ import io.sealift.config.ConfigValues;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.certificate.AuthoritySettings;
+import io.sealift.delta.NativeCode;
 import io.sealift.model.RegionId;
+import io.sealift.privilege.ActingUser;
 import io.sealift.site.broker.BrokerConfig;
+import io.sealift.site.broker.EmbeddedKafka;
 import io.sealift.site.broker.KafkaOptions;
 import io.sealift.site.layout.MachineLayout;
 import io.sealift.site.layout.Role;
@@ -46,6 +49,22 @@ record Installation(
     List<SettingsPart> sites =
         regions.stream().map(region -> SettingsPart.of(trial, region)).toList();
     return new Installation(sites, Optional.of(trial), List.of(), Map.of(), options);
+  }
+
+  private boolean isPackage() {
+    return sites.stream().anyMatch(site -> site.layout().isPackage());
+  }
+
+  /**
+   * Makes this thread, and the broker that it may start, act as the user of the package's services.
+   */
+  ActingUser.Scope actAsServices() throws IOException {
+    if (!isPackage()) {
+      return () -> {};
+    }
+    NativeCode.load();
+    EmbeddedKafka.loadNativeCode();
+    return MachineLayout.PACKAGE.handOverToServices();
   }
 
   /** Returns the parts besides the sites' settings. */
@@ -136,7 +155,7 @@ record Installation(
       if (!confirm) {
         steps.add("# If it runs, and a region has no agent, stop it first.");
       }
-    } else if (sites.stream().anyMatch(site -> site.layout().isPackage())) {
+    } else if (isPackage()) {
       steps.add(
           "systemctl enable --now "
               + Role.configuredIn(MachineLayout.PACKAGE.settings()).keySet().stream()

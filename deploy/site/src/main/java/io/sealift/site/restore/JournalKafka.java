@@ -4,7 +4,6 @@ import io.sealift.api.Remedy;
 import io.sealift.client.report.Advised;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.file.Directories;
-import io.sealift.file.Owners;
 import io.sealift.kafka.KafkaRoute;
 import io.sealift.kafka.KafkaSettings;
 import io.sealift.site.broker.BrokerConfig;
@@ -75,7 +74,7 @@ record JournalKafka(
       throws IOException, CommandFailure {
     boolean started = false;
     try {
-      Owners.createDirectory(own.data());
+      Directories.createMissingPrivate(own.data());
       if (replace) {
         EmbeddedKafka.setAside(own.data());
       }
@@ -86,7 +85,6 @@ record JournalKafka(
           () -> {
             try (lock) {
               kafka.close();
-              Owners.inheritAll(own.data());
               Directories.syncAll(own.data());
             }
           });
@@ -97,9 +95,7 @@ record JournalKafka(
           e);
     } finally {
       if (!started) {
-        try (lock) {
-          Owners.inheritAll(own.data());
-        }
+        lock.close();
       }
     }
   }

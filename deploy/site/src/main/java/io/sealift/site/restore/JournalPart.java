@@ -17,7 +17,7 @@ import io.sealift.coordinator.engine.JournalMark;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Region;
 import io.sealift.file.AtomicFile;
-import io.sealift.file.Owners;
+import io.sealift.file.Directories;
 import io.sealift.model.Generation;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.ReadableTime;
@@ -100,8 +100,6 @@ record JournalPart(CoordinatorFiles files, short replicas, JournalKafka kafka) i
           .changed(
               NAME, "restored (backup of %s)".formatted(ReadableTime.withSeconds(backup.at())));
       run.report().awaitsConfirmation();
-    } finally {
-      Owners.inheritAll(files.directory());
     }
   }
 
@@ -182,7 +180,7 @@ record JournalPart(CoordinatorFiles files, short replicas, JournalKafka kafka) i
    * stay as last lines.
    */
   private void replaceSecrets(BackupContents contents, RestoreRun run) throws IOException {
-    Owners.createDirectory(files.directory());
+    Directories.createMissingPrivate(files.directory());
     // First, because a repeated restore would find the right secrets and stop.
     restoreAdministrator(contents, run);
     List<String> all =
@@ -223,7 +221,7 @@ record JournalPart(CoordinatorFiles files, short replicas, JournalKafka kafka) i
             .distinct()
             .toList();
     if (!all.equals(present)) {
-      Owners.createDirectory(files.directory());
+      Directories.createMissingPrivate(files.directory());
       AtomicFile.writePrivate(files.secrets(), String.join("\n", all) + "\n");
       run.report()
           .changed(

@@ -3,6 +3,7 @@ package io.sealift.site.restore;
 import io.sealift.backup.BackupDirectory;
 import io.sealift.backup.RecoveryKey;
 import io.sealift.backup.SealedBackup;
+import io.sealift.cli.argument.PathConverter;
 import io.sealift.cli.argument.RecoveryKeyOption;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.command.Subcommand;
@@ -10,9 +11,10 @@ import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.file.Owners;
+import io.sealift.file.Directories;
 import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
+import io.sealift.privilege.ActingUser;
 import io.sealift.site.broker.KafkaOptions;
 import io.sealift.site.layout.MachineLayout;
 import io.sealift.site.layout.Role;
@@ -53,7 +55,8 @@ public final class RestoreCommand extends Subcommand {
       paramLabel = "FILE",
       description =
           "A backup of the head office; for a directory, its newest one. Each branch has them in"
-              + " /var/lib/sealift/keys/backups.")
+              + " /var/lib/sealift/keys/backups.",
+      converter = PathConverter.Anywhere.class)
   private Path source = Path.of("");
 
   @Mixin private RecoveryKeyOption recoveryKey = new RecoveryKeyOption();
@@ -72,7 +75,7 @@ public final class RestoreCommand extends Subcommand {
   private @Nullable String host;
 
   @Override
-  @SuppressWarnings("try") // The stop only has to be open.
+  @SuppressWarnings("try") // The stop and the scope only have to be open.
   protected void run() throws IOException, InterruptedException, CommandFailure {
 
     host = host == null ? null : HostOptions.ofServer(host, printout::line);
@@ -85,8 +88,10 @@ public final class RestoreCommand extends Subcommand {
             .formatted(
                 ReadableTime.withSeconds(backup.at()), Amounts.age(backup.at(), Instant.now())));
     RestoreRun run = new RestoreRun(backup, replaceJournal, Instant.now(), report);
-    try (GracefulStop stop = GracefulStop.ofThisThread()) {
-      Installation installation = installation(run);
+    Installation found = options.installation(environment(), backup.has(SavedFiles.SETTINGS));
+    try (GracefulStop stop = GracefulStop.ofThisThread();
+        ActingUser.Scope services = found.actAsServices()) {
+      Installation installation = withSettings(found, run);
       if (host != null) {
         move(installation, host);
       }
@@ -119,10 +124,9 @@ public final class RestoreCommand extends Subcommand {
   }
 
   /** Finds this machine's roles. On a new machine, only the backup knows them. */
-  private Installation installation(RestoreRun run)
+  private Installation withSettings(Installation found, RestoreRun run)
       throws IOException, InterruptedException, CommandFailure {
-    Installation installation =
-        options.installation(environment(), run.chosen().has(SavedFiles.SETTINGS));
+    Installation installation = found;
     if (installation.trial().isPresent()) {
       installation = withSavedSites(installation.trial().get(), installation.options(), run);
     }
@@ -158,7 +162,7 @@ public final class RestoreCommand extends Subcommand {
     } else if (!regions.isEmpty() && trial.server().isEmpty()) {
       TrialAccess access = new TrialAccess(trial);
       access.makePrivate();
-      Owners.createDirectory(trial.sites());
+      Directories.createMissingPrivate(trial.sites());
       access.mark(environment()).ifPresent(line -> CommandFailures.print(err(), line));
     }
     return Installation.ofTrial(trial, regions, kafka);

@@ -4,6 +4,7 @@ import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
+import io.sealift.privilege.RootPaths;
 import io.sealift.site.broker.KafkaOptions;
 import io.sealift.site.layout.MachineLayout;
 import io.sealift.site.layout.Role;
@@ -58,6 +59,7 @@ final class RestoreOptions implements ProgramName.SiteOption {
         Optional.ofNullable(directory).or(() -> ClusterFinder.namedDirectory(environment));
     if (named.isPresent() && configs.isEmpty()) {
       Path root = named.get();
+      RootPaths.requireSafeLocation(root);
       isSite =
           !Role.configuredIn(root).isEmpty()
               || (hasSiteBackup && !new TrialLayout(root).hasSites());

@@ -4,8 +4,9 @@ import io.sealift.authority.CertificateDirectory;
 import io.sealift.authority.RoleCertificate;
 import io.sealift.backup.BackupContents;
 import io.sealift.file.AtomicFile;
-import io.sealift.file.Owners;
+import io.sealift.file.Directories;
 import io.sealift.model.ReadableTime;
+import io.sealift.site.layout.MachineLayout;
 import io.sealift.site.layout.SavedFiles;
 import io.sealift.site.restore.part.OpenedBackup;
 import io.sealift.site.restore.part.RestoreRun;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -34,6 +36,17 @@ record SavedCertificates(Path directory) {
 
   /** Enough for the processes to start. They then renew their certificates as usual. */
   private static final Duration UNTIL_RENEWAL = Duration.ofDays(1);
+
+  /**
+   * Returns the names of the directories that a backup has, such as {@code ca} and {@code agent}.
+   */
+  static List<String> rolesIn(BackupContents saved) {
+    return saved.files().keySet().stream()
+        .filter(name -> name.matches(PREFIX + "\\w[\\w.-]*/.+"))
+        .map(name -> name.split("/", -1)[1])
+        .distinct()
+        .toList();
+  }
 
   /** Whether both this directory and the backup have an authority, and the two differ. */
   boolean hasOtherAuthority(BackupContents saved, Instant now) throws IOException {
@@ -67,8 +80,7 @@ record SavedCertificates(Path directory) {
       if (entry.getKey().startsWith(PREFIX)
           && file.startsWith(directory.normalize())
           && !Files.exists(file)) {
-        Owners.createDirectory(file.resolveSibling(""));
-        AtomicFile.writePrivate(file, entry.getValue());
+        write(file, entry.getValue());
         restored++;
       }
     }
@@ -76,8 +88,17 @@ record SavedCertificates(Path directory) {
     if (present.hasAuthority()) {
       present.renewAll();
     }
-    Owners.inheritAll(directory);
     return restored;
+  }
+
+  /** An operator's own certificate may be directly in the directory, which only root can write. */
+  private void write(Path file, byte[] content) throws IOException {
+    if (Directories.of(file).equals(MachineLayout.PACKAGE.certificates())) {
+      MachineLayout.PACKAGE.writeSettings(file, content);
+    } else {
+      Directories.createMissingPrivate(Directories.of(file));
+      AtomicFile.writePrivate(file, content);
+    }
   }
 
   /** Returns the chosen backup, or a newer one if the authorities have changed since. */

@@ -32,8 +32,9 @@ record SettingsPart(MachineLayout layout, String name) implements Part {
     requireOwn(saved);
     Collection<Path> configured = SavedFiles.settingsOf(layout);
     layout.createDirectories(List.of());
+    layout.createCertificateDirectories(SavedCertificates.rolesIn(saved));
     int restored = new SavedCertificates(layout.certificates()).restore(name, run);
-    layout.giveCertificatesToServices();
+
     for (Path file :
         Stream.concat(Stream.of(layout.s3Credentials()), Role.filesIn(directory()).stream())
             .toList()) {

@@ -19,6 +19,13 @@ public final class Foreground {
    * loggers: the checks before a start may have created some.
    */
   public static void logTo(String configuration) {
+    // Java's own handler bypasses the log, and so 'region logs' and the report of the doctor.
+    Thread.setDefaultUncaughtExceptionHandler(
+        (thread, defect) ->
+            LoggerFactory.getLogger(Foreground.class)
+                .atError()
+                .setCause(defect)
+                .log("a thread ended by a defect"));
     if (System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null) {
       return;
     }

@@ -2,6 +2,7 @@ package io.sealift.site.run;
 
 import io.sealift.agent.RegionAgentConfig;
 import io.sealift.agent.RegionAgentSettings;
+import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeyRingCopy;
 import io.sealift.agent.kms.local.KeyRingPlace;
 import io.sealift.agent.kms.local.KeySettings;
@@ -14,7 +15,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.config.ConfigException;
 import io.sealift.coordinator.backup.SavedKeyRings;
 import io.sealift.file.DataFormat;
-import io.sealift.file.Owners;
+import io.sealift.file.Directories;
 import io.sealift.model.ClusterId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.StoreIdentity;
@@ -22,12 +23,12 @@ import io.sealift.site.layout.StoreAndKeySettings;
 import io.sealift.site.restore.part.Part;
 import io.sealift.site.restore.part.RestoreRun;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -78,11 +79,20 @@ public record KeyRingPart(
     return SavedKeyRings.PREFIX + region;
   }
 
-  /** Whether there is a readable ring of the region. */
-  public boolean opens() {
+  /** Whether a failure is one of Vault or a bucket, which says nothing about the key ring. */
+  public static boolean isOutage(IOException failure) {
+    return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+        .anyMatch(cause -> cause instanceof KmsException keys && keys.isOutage());
+  }
+
+  /** Whether there is a readable ring of the region. Throws only in an outage. */
+  public boolean opens() throws IOException {
     try {
       return ring().isPresent();
     } catch (IOException e) {
+      if (isOutage(e)) {
+        throw e;
+      }
       return false;
     }
   }
@@ -185,7 +195,7 @@ public record KeyRingPart(
     try (StoreLocation location = location()) {
       KeyRingPlace place = place(location);
       for (KeyRingCopy copy : copies(rings, place)) {
-        Owners.createDirectory(keys.directory());
+        Directories.createMissingPrivate(keys.directory());
         KeyRingCopy.Restored restored = copy.restoreTo(place, Instant.now());
         restored.changes().forEach(changes);
         hasChanged |= !restored.changes().isEmpty();
@@ -195,11 +205,6 @@ public record KeyRingPart(
         if (retiresVersions) {
           copy.retireVersions(place);
         }
-      }
-    } finally {
-      Owners.inheritAll(keys.directory());
-      if (Files.exists(keys.passwordFile())) {
-        Owners.inherit(keys.passwordFile());
       }
     }
     return hasChanged;

@@ -17,6 +17,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.network.Proxies;
+import io.sealift.privilege.ActingUser;
 import io.sealift.release.LaterPrefix;
 import io.sealift.release.NewerReleaseException;
 import io.sealift.schedule.Backoff;
@@ -54,6 +55,7 @@ import picocli.CommandLine.Parameters;
           + " stays here.",
       "It also saves a login for you, which can pull the region's images."
     })
+@SuppressWarnings("try") // A scope of a user only has to be open.
 public final class JoinCommand extends Subcommand {
   private static final int MAX_TOKEN_BYTES = 1024;
   private static final int ID_CHARACTERS = 6;
@@ -114,18 +116,25 @@ public final class JoinCommand extends Subcommand {
     if (!server.getScheme().equals("https")) {
       throw CommandFailure.usage("URL: must start with https://");
     }
-    if (tokenText == null) {
-      follow(server);
-    } else if (certificateOnly == null) {
-      join(server, token(tokenText));
-    } else {
+    if (tokenText != null && certificateOnly != null) {
       fetchCertificate(server, token(tokenText), certificateOnly);
+      return;
+    }
+    Optional<JoinToken> token =
+        tokenText == null ? Optional.empty() : Optional.of(token(tokenText));
+    MachineLayout layout = options.layout();
+    try (ActingUser.Scope services = layout.handOverToServices()) {
+      if (token.isPresent()) {
+        join(layout, server, token.get());
+      } else {
+        follow(layout, server);
+      }
     }
   }
 
   /** Needs no token, because the site keeps its certificate, and knows the cluster's authority. */
-  private void follow(URI server) throws IOException, InterruptedException, CommandFailure {
-    MachineLayout layout = options.layout();
+  private void follow(MachineLayout layout, URI server)
+      throws IOException, InterruptedException, CommandFailure {
     SettingsFile agent = new SettingsFile(Role.AGENT, layout);
     if (agent.isNew() || certificateOnly != null || !options.given().values().isEmpty()) {
       throw CommandFailure.usage(
@@ -138,13 +147,15 @@ public final class JoinCommand extends Subcommand {
     String address = address(agent, server);
     RecoveryPin.of(agent, cluster.recoveryKeys(), force).checked().save(printout);
     String region = agent.get(SettingsFile.REGION);
-    if (SavedContexts.directory(environment()).filter(Files::exists).isPresent()) {
-      JoinedLogin.of(environment(), layout, region, printout::line).move(server);
-    }
-    agent.save();
     SystemServices services = new SystemServices(layout);
-    if (services.canStart()) {
-      services.run("restart", agent);
+    try (ActingUser.Scope root = ActingUser.enterRoot()) {
+      if (SavedContexts.directory(environment()).filter(Files::exists).isPresent()) {
+        JoinedLogin.of(environment(), layout, region, printout::line).move(server);
+      }
+      agent.save();
+      if (services.canStart()) {
+        services.run("restart", agent);
+      }
     }
     printout.line("Region %s now uses the server %s.".formatted(region, server));
     Optional<List<String>> start =
@@ -218,9 +229,8 @@ public final class JoinCommand extends Subcommand {
         "%s has a certificate for the agents of region %s.".formatted(directory, status.region()));
   }
 
-  private void join(URI server, JoinToken token)
+  private void join(MachineLayout layout, URI server, JoinToken token)
       throws IOException, InterruptedException, CommandFailure {
-    MachineLayout layout = options.layout();
     SettingsFile agent = new SettingsFile(Role.AGENT, layout);
     options.given().applyTo(List.of(agent));
     setHost(agent);
@@ -237,17 +247,20 @@ public final class JoinCommand extends Subcommand {
         store.check(1, new RegionFit(agent, status, force, lineKey.isPresent())::lostParts);
     Optional<JoinedLogin> login = Optional.empty();
     if (status.imagesOf().isPresent()) {
-      login =
-          Optional.of(
-              JoinedLogin.of(environment(), layout, status.region().value(), printout::line));
-      client = client.asking(login.get().prepare(token));
+      try (ActingUser.Scope root = ActingUser.enterRoot()) {
+        login =
+            Optional.of(
+                JoinedLogin.of(environment(), layout, status.region().value(), printout::line));
+        client = client.asking(login.get().prepare(token));
+      }
     }
 
     layout.createDirectories(agent.directories());
+    layout.createCertificateDirectories(List.of(MachineLayout.AGENT));
     if (!key.hasCertificate()) {
       key.certify(client);
     }
-    layout.giveCertificatesToServices();
+
     Optional<Saved> saved =
         login.isPresent()
             ? save(login.get(), server, client, status.imagesOf().orElseThrow())
@@ -263,7 +276,9 @@ public final class JoinCommand extends Subcommand {
     }
     pin.save(printout);
     agent.save();
-    finish(new SystemServices(layout), agent, address, client, lost, saved);
+    try (ActingUser.Scope root = ActingUser.enterRoot()) {
+      finish(new SystemServices(layout), agent, address, client, lost, saved);
+    }
   }
 
   private Optional<Saved> save(JoinedLogin login, URI server, JoinClient client, AccountId account)
@@ -277,7 +292,11 @@ public final class JoinCommand extends Subcommand {
       return Optional.empty();
     }
     AccessKey key = new AccessKey(id.get(), client.login().orElseThrow().secret());
-    return Optional.of(new Saved(login, login.save(server, client.authorities(), key), account));
+    return Optional.of(
+        new Saved(
+            login,
+            ActingUser.asRoot(() -> login.save(server, client.authorities(), key)),
+            account));
   }
 
   private void requireSameCluster(

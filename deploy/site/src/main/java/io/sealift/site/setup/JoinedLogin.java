@@ -6,7 +6,6 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.SavedContexts;
-import io.sealift.client.follow.RootPaths;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.Notes;
 import io.sealift.client.site.Site;
@@ -15,6 +14,7 @@ import io.sealift.file.AtomicFile;
 import io.sealift.file.Directories;
 import io.sealift.model.AccountId;
 import io.sealift.model.RandomIdSource;
+import io.sealift.privilege.RootPaths;
 import io.sealift.schedule.Backoff;
 import io.sealift.schedule.Retries;
 import io.sealift.signature.AccessKey;
@@ -58,7 +58,7 @@ record JoinedLogin(
                         "HOME is not set: set it, because 'join' saves a login there"))
             .resolve("joined")
             .toAbsolutePath();
-    RootPaths.require(directory, "HOME", "use sudo -H or sudo -i");
+    RootPaths.requireOnlyRoot(directory, "HOME", "use sudo -H or sudo -i");
     String site = Hashes.sha256Hex(layout.settings().toString().getBytes(StandardCharsets.UTF_8));
     return new JoinedLogin(
         environment,

@@ -106,7 +106,7 @@ record RegionFit(SettingsFile agent, JoinStatusJson status, boolean force, boole
     try {
       return own.hasRing(status.keyRingId().orElseThrow().value());
     } catch (IOException e) {
-      if (mayBeLost()) {
+      if (mayBeLost() && !KeyRingPart.isOutage(e)) {
         return false;
       }
       throw CommandFailure.refused(String.valueOf(e.getMessage()), e);

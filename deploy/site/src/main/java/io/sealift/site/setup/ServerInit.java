@@ -12,9 +12,9 @@ import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ShellWord;
 import io.sealift.coordinator.account.AccessKeyFile;
-import io.sealift.file.Owners;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
+import io.sealift.privilege.ActingUser;
 import io.sealift.site.layout.MachineLayout;
 import io.sealift.site.layout.SettingsFile;
 import io.sealift.site.layout.SystemServices;
@@ -39,6 +39,7 @@ import picocli.CommandLine.Option;
       "It creates the cluster's authority, starts the services, logs you in, and prints the"
           + " recovery key. It can be repeated."
     })
+@SuppressWarnings("try") // A scope of a user only has to be open.
 public final class ServerInit extends Subcommand {
 
   @Option(
@@ -82,10 +83,17 @@ public final class ServerInit extends Subcommand {
   protected void run() throws IOException, InterruptedException, CommandFailure {
     host = HostOptions.ofServer(host, printout::line);
     MachineLayout layout = options.layout();
+    try (ActingUser.Scope services = layout.handOverToServices()) {
+      setUp(layout);
+    }
+  }
+
+  private void setUp(MachineLayout layout)
+      throws IOException, InterruptedException, CommandFailure {
     RegionId own = region(layout);
     region = own.value();
     layout.requireCurrentFormat();
-    SavedContexts contexts = SavedContexts.of(environment());
+    SavedContexts contexts = ActingUser.asRoot(() -> SavedContexts.of(environment()));
     ServerSetup server = ServerSetup.of(layout, host, own);
     URI oldUrl = ClientSettings.endpoint("--host", server.asSaved().url());
     server.apply(options.given());
@@ -113,12 +121,13 @@ public final class ServerInit extends Subcommand {
             url,
             AccessKeyFile.openOrCreate(keyFile, new RandomIdSource()),
             Optional.of(server.authorities()));
-    Owners.inherit(keyFile);
     // The user may have rotated the first key, and the context may have the only copy of the new
     // one.
     ClientSettings login = isRepeated ? contexts.withSavedKey(first, oldUrl) : first;
-    contexts.save(contexts.nameFor(login), login);
-    finish(new SystemServices(layout), server, first, login);
+    try (ActingUser.Scope root = ActingUser.enterRoot()) {
+      contexts.save(contexts.nameFor(login), login);
+      finish(new SystemServices(layout), server, first, login);
+    }
   }
 
   private RegionId region(MachineLayout layout) throws IOException, CommandFailure {
@@ -160,7 +169,10 @@ public final class ServerInit extends Subcommand {
       printout.line("The authority is new. Join each other site again, with --force.");
     }
     // Last, so that no failure comes between the key and its only output.
-    Optional<String> recoveryKey = server.createRecoveryKey(newRecoveryKey).map(RecoveryKey::text);
+    Optional<String> recoveryKey;
+    try (ActingUser.Scope owner = server.layout().actAsServices()) {
+      recoveryKey = server.createRecoveryKey(newRecoveryKey).map(RecoveryKey::text);
+    }
     printout.result(new SetUp(region, server.url(), services.canStart(), start, recoveryKey));
     recoveryKey.ifPresent(key -> ServerSetup.printRecoveryKey(key, printout));
     if (newRecoveryKey) {

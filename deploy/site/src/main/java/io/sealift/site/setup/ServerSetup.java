@@ -275,6 +275,7 @@ public record ServerSetup(
     String present = ofAgent.isPresent() ? TlsCertificate.commonNameOf(ofAgent.read()) : "";
     String agentName = Principals.isAgent(present, region) ? present : Principals.agent(region);
     if (newAuthority || !certificates.hasAuthority()) {
+      layout.createCertificateDirectories(List.of(CertificateDirectory.AUTHORITY));
       certificates.createAuthority();
       certificates.removeOldAuthorities();
     }
@@ -285,6 +286,7 @@ public record ServerSetup(
                 Stream.of(
                     Principals.ADMIN, Principals.PRODUCER, Principals.MONITOR, MachineLayout.AGENT))
             .toList();
+    layout.createCertificateDirectories(names);
     for (String name : names) {
       String holder = name.equals(MachineLayout.AGENT) ? agentName : name;
       Set<String> hosts =
@@ -301,7 +303,6 @@ public record ServerSetup(
     }
     certificates.writeAuthorities(names);
     certificates.renewAll();
-    layout.giveCertificatesToServices();
   }
 
   /**

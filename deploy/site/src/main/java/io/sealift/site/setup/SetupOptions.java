@@ -1,7 +1,8 @@
 package io.sealift.site.setup;
 
+import io.sealift.cli.argument.PathConverter;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.file.Owners;
+import io.sealift.privilege.ActingUser;
 import io.sealift.site.layout.MachineLayout;
 import io.sealift.site.layout.SettingsFile;
 import io.sealift.site.layout.StoreAndKeySettings;
@@ -29,7 +30,8 @@ final class SetupOptions {
   @Option(
       names = "--key-ring",
       paramLabel = "DIR",
-      description = "Directory for the region's keys; by default /var/lib/sealift/keys.")
+      description = "Directory for the region's keys; by default /var/lib/sealift/keys.",
+      converter = PathConverter.Anywhere.class)
   private @Nullable Path keyRing;
 
   @Option(
@@ -45,7 +47,7 @@ final class SetupOptions {
   private @Nullable Path directory;
 
   MachineLayout layout() throws IOException, CommandFailure {
-    if (directory == null && !Owners.isRoot()) {
+    if (directory == null && !ActingUser.isRoot()) {
       throw CommandFailure.usage(
           "only root can set up the services: use sudo, or name a directory of your own with"
               + " --dir");

@@ -115,14 +115,14 @@ final class WaitingRegions implements AutoCloseable {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       giveUp(start, e);
     } finally {
       waiting.remove(start.region());
     }
   }
 
-  private void giveUp(Start start, Exception problem) {
+  private void giveUp(Start start, Throwable problem) {
     if (!threads.isShutdown()) {
       failures.accept(start.region(), problem.getMessage() + "; correct this, and start again");
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.file.Directories;
-import io.sealift.file.Owners;
+import io.sealift.privilege.ActingUser;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,7 +62,7 @@ class TrialAccessTest {
 
   @Test
   void aMarkedDirectoryOfAnotherUserIsRefused() throws IOException {
-    assumeMachine(Owners.isRoot(), "only root can give a directory away");
+    assumeMachine(ActingUser.isRoot(), "only root can give a directory away");
 
     assertIsNotUsedUnnamed(Files.setAttribute(marked("project"), "unix:uid", 65_533));
   }
@@ -79,7 +79,7 @@ class TrialAccessTest {
 
   @Test
   void theDirectoryOfAnotherUserIsRefused() throws IOException {
-    assumeMachine(Owners.isRoot(), "only root can give a directory away");
+    assumeMachine(ActingUser.isRoot(), "only root can give a directory away");
     Path planted = Files.createDirectory(parent.resolve("planted"));
     Files.setAttribute(planted, "unix:uid", 65_533);
     Path link = Files.createSymbolicLink(parent.resolve("link"), planted);
@@ -111,14 +111,11 @@ class TrialAccessTest {
     Path root = openToAll();
 
     for (int start = 0; start < 2; start++) {
+      // Root refuses a directory that others can write.
+      Files.setAttribute(root, "unix:mode", ActingUser.isRoot() ? 0755 : 0777);
       access(root).lock().close();
       assertThat(mode(root)).isEqualTo("rwx------");
-      openAgain(root);
     }
-  }
-
-  private static void openAgain(Path root) throws IOException {
-    Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxrwxrwx"));
   }
 
   @Test
@@ -152,12 +149,12 @@ class TrialAccessTest {
   }
 
   @Test
-  void theLockThatRootCreatesBelongsToTheOwnerOfTheDirectory() throws IOException {
+  void rootCreatesNoLockInTheTrialOfAnotherUser() throws IOException {
     assumeMachine(Files.getOwner(parent).getName().equals("root"), "needs root");
     Files.setAttribute(parent, "unix:uid", 64_055);
 
-    access(parent).lock().close();
+    assertThatThrownBy(() -> access(parent).lock()).hasMessageContaining("runuser");
 
-    assertThat(Files.getAttribute(parent.resolve("lock"), "unix:uid")).isEqualTo(64_055);
+    assertThat(parent).isEmptyDirectory();
   }
 }

@@ -10,8 +10,8 @@ import io.sealift.authority.JoinToken;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.SavedContexts;
-import io.sealift.file.Owners;
 import io.sealift.model.AccountId;
+import io.sealift.privilege.ActingUser;
 import io.sealift.signature.AccessKey;
 import io.sealift.site.layout.MachineLayout;
 import java.net.URI;
@@ -89,7 +89,7 @@ class JoinedLoginTest {
 
   @Test
   void rootRefusesALinkToADirectoryThatOthersCanChange() throws Exception {
-    assumeMachine(Owners.isRoot(), "needs root");
+    assumeMachine(ActingUser.isRoot(), "needs root");
     Path open = Files.createDirectory(home.resolve("open"));
     Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxrwxrwx"));
     Files.createSymbolicLink(home.resolve(".config"), open);

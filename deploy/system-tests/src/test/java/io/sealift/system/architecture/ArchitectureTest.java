@@ -103,10 +103,9 @@ class ArchitectureTest {
                         call.getOriginOwner().getSimpleName() + "." + call.getOrigin().getName()))
         .containsOnly(
             "AccessKeyLegacy.versions", // One account's versions, when its key is changed.
-            "AccountRules.changeKey", // Accounts, until it finds an administrator.
+            "AccountRules.isAdministeredWith", // Accounts, until it finds an administrator.
             "EngineTime.after", // Tasks, once at a takeover.
-            "JoinedKeys.accountOfKeys",
-            "JoinedKeys.disable", // Accounts, when a region is replaced or removed.
+            "JoinedKeys.accounts", // Accounts, when a region is replaced or removed.
             "KeyDirectives.all", // Keys, once at a takeover.
             "KeyDirectives.changed", // Regions, at each step of a restore.
             "LostState.suspend", // Everything, once for each loss.

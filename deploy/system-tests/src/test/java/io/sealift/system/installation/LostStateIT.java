@@ -93,7 +93,10 @@ class LostStateIT {
     assertRefused("thief");
     shop().run(exports("host"), "cmp web.raw /mnt/2.raw");
 
-    confirmExcept("thief");
+    assertThat(confirm())
+        .contains("shop: has proved that access key", "version administrator/web:3");
+    assertThat(office().fail("sealift image import /mnt/3.raw --name web --region north"))
+        .contains("withdrawn");
     assertThat(office().run(imports(4))).contains("web:4");
     await().untilAsserted(() -> shop().run(exports("host"), "cmp web.raw /mnt/4.raw"));
     assertRefused("thief");
@@ -113,7 +116,7 @@ class LostStateIT {
     assertThat(awaitLoss()).contains("Kafka's files", "confirm-restore");
     assertRefused("host");
 
-    confirmExcept("host");
+    assertThat(confirm()).contains("has proved that access key");
     await()
         .untilAsserted(
             () ->
@@ -141,9 +144,11 @@ class LostStateIT {
     return office().fail("sealift status");
   }
 
-  private void confirmExcept(String host) {
-    assertThat(office().run("sealift confirm-restore --yes --except " + keyOf(host)))
-        .contains("has lost decisions", "Withdrawn: 1");
+  /** Names no exception, so only the sites' proofs keep the revocations. */
+  private String confirm() {
+    String output = office().run("sealift confirm-restore --yes");
+    assertThat(output).contains("has lost decisions");
+    return output;
   }
 
   private void assertRefused(String host) {

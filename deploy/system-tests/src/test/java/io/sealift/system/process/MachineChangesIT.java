@@ -1,13 +1,16 @@
 package io.sealift.system.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.api.RegionApi;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.cluster.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -57,9 +60,16 @@ class MachineChangesIT {
     // An overloaded machine stalls like this. It must not count as dead.
     sites.signal(SOUTH, AGENT, "STOP");
     until(() -> user.get("/v1/agents").findValuesAsText("alive").contains("false"));
+    assertThatThrownBy(
+            () ->
+                user.client()
+                    .call(
+                        RegionApi.REPLACE_MACHINE.of(SOUTH),
+                        new RegionApi.Replacement(Optional.of(true), Optional.empty())))
+        .hasStackTraceContaining("has a running agent");
+    sites.signal(SOUTH, AGENT, "CONT");
     assertThat(user.runHere("region", "add", SOUTH, "--replace", "--force").err())
         .contains("has a running agent");
-    sites.signal(SOUTH, AGENT, "CONT");
     sites.stop(SOUTH, AGENT);
     until(() -> user.runHere("region", "add", SOUTH, "--replace").exitCode() == 0);
     assertThat(user.runHere("account", "list").out()).contains("pull in south (disabled)");

@@ -1,9 +1,12 @@
 package io.sealift.agent.kms.local;
 
+import io.sealift.privilege.ActingUser;
+import io.sealift.privilege.Subprocesses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -20,6 +23,13 @@ final class PasswordCommand {
    * @param directory the value of {@code CREDENTIALS_DIRECTORY}
    */
   static byte[] credential(String name, Optional<String> directory) throws IOException {
+    if (name.contains("/")) {
+      throw new IOException("keys.password.credential must be a name, and not a path");
+    }
+    return ActingUser.asRoot(() -> readCredential(name, directory));
+  }
+
+  private static byte[] readCredential(String name, Optional<String> directory) throws IOException {
     Path plain = Path.of(directory.orElse("/etc/credstore"), name);
     if (Files.isReadable(plain)) {
       return Files.readAllBytes(plain);
@@ -34,8 +44,14 @@ final class PasswordCommand {
 
   /** Returns the standard output, which must fit into a pipe. Errors use the name. */
   static byte[] output(String name, String... command) throws IOException {
+    // The command may need a secret for its own store of passwords, but none of Sealift's.
     Process process =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+        Subprocesses.builder(
+                List.of(command),
+                System.getenv(),
+                variable -> !(variable.startsWith("SEALIFT_") && Subprocesses.isSecret(variable)))
+            .redirectError(ProcessBuilder.Redirect.DISCARD)
+            .start();
     try (InputStream output = process.getInputStream()) {
       process.getOutputStream().close();
       if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {

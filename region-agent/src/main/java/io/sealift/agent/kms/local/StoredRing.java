@@ -242,6 +242,11 @@ final class StoredRing {
   }
 
   private KmsException unavailable(Exception cause) {
+    // Java gives no error number. These are the texts of EIO and ESTALE, which may pass.
+    if (String.valueOf(cause.getMessage()).matches(".*(Input/output error|Stale file handle)")) {
+      return KmsException.outage(
+          "cannot read key ring %s: %s".formatted(fileName(), cause.getMessage()));
+    }
     return new KmsException(
         FailureCode.KEY_SERVICE_UNAVAILABLE,
         "cannot open key ring %s: %s".formatted(fileName(), cause.getMessage()),

@@ -7,6 +7,7 @@ import io.sealift.http.ByteRange;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -255,7 +256,7 @@ final class Bucket implements SharedFiles, AutoCloseable {
    * Returns the id of a lifecycle rule that deletes objects of the store. Empty also if the server
    * does not tell, because the agent's access key needs no right to ask.
    */
-  Optional<String> expiringRule() {
+  Optional<String> expiringRule() throws StoreException {
     try {
       return client
           .getBucketLifecycleConfiguration(
@@ -269,6 +270,10 @@ final class Bucket implements SharedFiles, AutoCloseable {
           .findFirst()
           .map(rule -> Objects.toString(rule.id(), ""));
     } catch (SdkException e) {
+      if (BucketErrors.mistake(e).isEmpty()
+          && status(e) != HttpURLConnection.HTTP_NOT_IMPLEMENTED) {
+        throw BucketErrors.of("read the lifecycle rules of", url, e);
+      }
       return Optional.empty();
     }
   }

@@ -111,6 +111,11 @@ final class BucketHealth {
                 .map(StoreException::getMessage));
   }
 
+  /** A full bucket may fail each write, and only deletions end that. */
+  boolean isReadable() {
+    return readProblem.isEmpty();
+  }
+
   void requireReadable() throws StoreException {
     requireNone(readProblem);
   }

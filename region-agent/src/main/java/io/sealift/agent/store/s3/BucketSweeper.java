@@ -41,7 +41,7 @@ final class BucketSweeper implements Runnable {
   @Override
   public void run() {
     Instant now = rules.clock().instant();
-    if (Duration.between(sweptAt, now).abs().compareTo(PERIOD) < 0 || health.outage().isPresent()) {
+    if (Duration.between(sweptAt, now).abs().compareTo(PERIOD) < 0 || !health.isReadable()) {
       return;
     }
     sweptAt = now;

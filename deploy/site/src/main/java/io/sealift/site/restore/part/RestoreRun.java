@@ -3,6 +3,7 @@ package io.sealift.site.restore.part;
 import io.sealift.backup.BackupDirectory;
 import io.sealift.backup.SealedBackup;
 import io.sealift.file.Directories;
+import io.sealift.privilege.ActingUser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -17,7 +18,7 @@ import java.util.Optional;
 public record RestoreRun(OpenedBackup chosen, boolean replaceJournal, Instant now, Report report) {
   /** Returns the files that follow the chosen one in its directory, the newest first. */
   public List<Path> newerFiles() throws IOException {
-    List<Path> all = new BackupDirectory(Directories.of(chosen.file())).files();
+    List<Path> all = ActingUser.asRoot(new BackupDirectory(Directories.of(chosen.file()))::files);
     return all.subList(0, Math.max(0, all.indexOf(chosen.file().toAbsolutePath())));
   }
 
@@ -28,10 +29,10 @@ public record RestoreRun(OpenedBackup chosen, boolean replaceJournal, Instant no
    * @throws IOException also if it is damaged, or needs another recovery key
    */
   public Optional<OpenedBackup> openNewer(Path file) throws IOException {
-    SealedBackup.Label label = SealedBackup.read(file).label();
+    SealedBackup.Label label = ActingUser.asRoot(() -> SealedBackup.read(file)).label();
     return label.series().equals(chosen.sealed().label().series())
             && !label.at().isBefore(chosen.at())
-        ? Optional.of(OpenedBackup.of(file, chosen.key()))
+        ? Optional.of(ActingUser.asRoot(() -> OpenedBackup.of(file, chosen.key())))
         : Optional.empty();
   }
 

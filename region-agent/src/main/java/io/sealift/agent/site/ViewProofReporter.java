@@ -4,14 +4,15 @@ import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.attempt.Reporter;
 import io.sealift.model.TraceParent;
 import io.sealift.protocol.ReportMessage;
+import io.sealift.protocol.SignedRevocations;
 import io.sealift.view.SignedImage;
 import java.util.List;
 
 /**
- * Adds the version numbers that only the site's view knows to each list of the store, so that a
- * restored head office does not give them to other images. Safe for use by many threads.
+ * Adds what only the site's view knows to each list of the store: version numbers that a restored
+ * head office must not give again, and revocations that it must not forget. Thread-safe.
  */
-public record SeenNumbersReporter(Reporter next, HostAccess access) implements Reporter {
+public record ViewProofReporter(Reporter next, HostAccess access) implements Reporter {
   @Override
   public void hint(ReportMessage message) {
     next.hint(message);
@@ -26,12 +27,15 @@ public record SeenNumbersReporter(Reporter next, HostAccess access) implements R
             new ReportMessage.NumberSeen(
                 end.agentId(), end.region(), entry.text(), entry.signature()));
       }
+      for (SignedRevocations list : access.view().map(SiteView::revocations).orElse(List.of())) {
+        next.publish(new ReportMessage.RevocationsSeen(end.agentId(), end.region(), list));
+      }
     }
     next.publish(message);
   }
 
   @Override
   public Reporter in(TraceParent trace) {
-    return new SeenNumbersReporter(next.in(trace), access);
+    return new ViewProofReporter(next.in(trace), access);
   }
 }

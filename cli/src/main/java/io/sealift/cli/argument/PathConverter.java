@@ -1,0 +1,38 @@
+package io.sealift.cli.argument;
+
+import io.sealift.client.download.Address;
+import io.sealift.privilege.RootPaths;
+import java.io.IOException;
+import java.nio.file.Path;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Converts each path argument. For root, it refuses one that another user can redirect. */
+public final class PathConverter implements ITypeConverter<Path> {
+  @Override
+  public Path convert(String text) throws IOException {
+    Path path = new Anywhere().convert(text);
+    if (!text.equals("-")) {
+      RootPaths.requireSafeLocation(path);
+    }
+    return path;
+  }
+
+  /**
+   * Also takes a path in another user's directory. The command must read it as an {@code
+   * OpenedFile}, or act as that user.
+   */
+  public static final class Anywhere implements ITypeConverter<Path> {
+    @Override
+    public Path convert(String text) {
+      if (Address.isUrl(text.strip())) {
+        throw new TypeConversionException("must be a local path, not a URL");
+      }
+      // An unset variable gives an empty path, which would mean the working directory.
+      if (text.isBlank()) {
+        throw new TypeConversionException("must not be empty");
+      }
+      return Path.of(text);
+    }
+  }
+}

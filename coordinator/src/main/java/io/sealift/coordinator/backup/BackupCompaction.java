@@ -1,0 +1,74 @@
+package io.sealift.coordinator.backup;
+
+import io.sealift.coordinator.engine.JournalCodec;
+import io.sealift.coordinator.state.CommandOutcome;
+import io.sealift.coordinator.state.Follower;
+import io.sealift.coordinator.state.Hold;
+import io.sealift.coordinator.state.Mismatch;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.header.Headers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Leaves the superseded records of hosts out of a backup. Kafka compacts the journal only after an
+ * hour, so any host's key could otherwise inflate the backup by repeating one request. Confined to
+ * one thread.
+ */
+final class BackupCompaction {
+  private static final List<String> KINDS = List.of(Follower.KIND, Hold.KIND, Mismatch.KIND);
+
+  private interface Pending {
+    void write() throws IOException;
+  }
+
+  private final BackupWriter writer;
+  private final Map<String, Pending> pending = new LinkedHashMap<>();
+  private final Set<String> written = new HashSet<>();
+  private byte[] generation = {};
+
+  BackupCompaction(BackupWriter writer) {
+    this.writer = writer;
+  }
+
+  /** Takes each record of the journal in order. A null value is a tombstone. */
+  void write(String key, byte @Nullable [] value, Headers headers) throws IOException {
+    // Whether a record is valid depends on the owners before it, so none passes one of another
+    // owner.
+    var header = headers.lastHeader(JournalCodec.GENERATION_HEADER);
+    byte[] owner = header == null ? new byte[0] : header.value();
+    if (!Arrays.equals(owner, generation)) {
+      flush();
+      generation = owner;
+    }
+    if (key.startsWith(CommandOutcome.KIND)) {
+      return; // After a restore, no request waits for its answer.
+    }
+    if (KINDS.stream().noneMatch(key::startsWith)) {
+      writer.write(key, value, headers);
+    } else if (value == null && !written.contains(key)) {
+      pending.remove(key);
+    } else {
+      pending.put(key, () -> writer.write(key, value, headers));
+    }
+  }
+
+  private void flush() throws IOException {
+    for (Pending record : pending.values()) {
+      record.write();
+    }
+    written.addAll(pending.keySet());
+    pending.clear();
+  }
+
+  /** Like {@link BackupWriter#end}. */
+  long end() throws IOException {
+    flush();
+    return writer.end();
+  }
+}

@@ -1,0 +1,78 @@
+package io.sealift.coordinator.decision.lifecycle;
+
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.state.JournalRevision;
+import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.Revocations;
+import io.sealift.coordinator.state.Revocations.Kind;
+import io.sealift.coordinator.state.Share;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.signature.Hashes;
+import io.sealift.view.DecisionStamp;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/** Writes the decisions of users into the {@link Revocations}, so that no restore forgets them. */
+public record RevocationLog(DecisionContext context) implements Decider {
+  /** Notes that an access key was disabled or deleted, or that it was enabled again. */
+  public void accessKey(String id, boolean revoked) {
+    note(Optional.empty(), Kind.ACCESS_KEY, id, Optional.empty(), revoked);
+  }
+
+  /** Notes the end of a share. A new share has another id, so this is never undone. */
+  public void share(Share share) {
+    note(Optional.of(share.name(state())), Kind.SHARE, share.id(), Optional.empty(), true);
+  }
+
+  /** Call it while the version is withdrawn: after its withdrawal, or before the end of that. */
+  public void version(VersionId id, boolean revoked) {
+    for (NameRecord.Withdrawn withdrawn : NameRecord.of(state(), id.nameId()).withdrawn()) {
+      if (withdrawn.number() == id.number()) {
+        // One statement for all numbers, because a withdrawal is of the build.
+        byte[] statement =
+            id.nameId()
+                .version(1)
+                .statement(withdrawn.build())
+                .text()
+                .getBytes(StandardCharsets.UTF_8);
+        note(
+            Optional.of(id.nameId()),
+            Kind.BUILD,
+            Hashes.shortName(Hashes.newSha256().digest(statement)),
+            Optional.of(withdrawn),
+            revoked);
+      }
+    }
+  }
+
+  private void note(
+      Optional<NameId> name,
+      Kind kind,
+      String id,
+      Optional<NameRecord.Withdrawn> build,
+      boolean revoked) {
+    Revocations list = Revocations.of(state(), name);
+    if (revoked || list.find(kind, id).isPresent()) {
+      changes()
+          .put(
+              list.with(
+                  new Revocations.Entry(
+                      kind, id, build, revoked, nextStamp(list), Optional.empty())));
+    }
+  }
+
+  /**
+   * Follows the clock, so that a head office with older files does not count the same numbers
+   * again.
+   */
+  private DecisionStamp nextStamp(Revocations list) {
+    DecisionStamp byClock =
+        new DecisionStamp(JournalRevision.journal(state()), now().toEpochMilli());
+    if (list.entries().isEmpty() || list.entries().get(0).stamp().isBefore(byClock)) {
+      return byClock;
+    }
+    DecisionStamp newest = list.entries().get(0).stamp();
+    return new DecisionStamp(newest.journal(), newest.sequence() + 1);
+  }
+}

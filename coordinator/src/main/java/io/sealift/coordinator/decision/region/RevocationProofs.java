@@ -1,0 +1,171 @@
+package io.sealift.coordinator.decision.region;
+
+import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.decision.lifecycle.ShareDecider;
+import io.sealift.coordinator.rules.AccessKeyLegacy;
+import io.sealift.coordinator.rules.AccountRules;
+import io.sealift.coordinator.rules.Numbering;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.JournalRevision;
+import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.NamedVersions;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Revocations;
+import io.sealift.coordinator.state.Revocations.Entry;
+import io.sealift.coordinator.state.Share;
+import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.UsedNumber;
+import io.sealift.coordinator.state.Version;
+import io.sealift.model.AccountId;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.SignedRevocations;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Repeats the revocations that the journal has lost, and that a site proves during its comparison.
+ * A proof only takes rights away, or undoes the effect of an outdated proof. So a hostile site gets
+ * no more than by staying silent.
+ */
+public record RevocationProofs(DecisionContext context, RegionId region) implements Decider {
+  public void shown(SignedRevocations proof) {
+    boolean isAsked =
+        state().work().rebuild(region).stream()
+            .anyMatch(
+                running -> ((Operation.Rebuild) running.kind()).effect() == Operation.Effect.ADD);
+    if (isAsked
+        && context
+            .signatures()
+            .verifies(SignedRevocations.PURPOSE, proof.text(), proof.signature())) {
+      Revocations.parse(proof.text()).ifPresent(this::merge);
+    }
+  }
+
+  private void merge(Revocations proved) {
+    Changes.Mark before = changes().mark();
+    for (Entry entry : proved.entries()) {
+      Revocations own = Revocations.of(state(), proved.name());
+      Optional<Entry> known = own.find(entry.kind(), entry.id());
+      boolean isNewer = known.isEmpty() || known.get().stamp().isBefore(entry.stamp());
+      // An entry that is too old for a full list may have been undone by one that has dropped out.
+      if (isNewer && own.with(entry).entries().contains(entry)) {
+        changes()
+            .put(own.with(entry.with(apply(proved.name(), entry, known.flatMap(Entry::recovery)))));
+      }
+    }
+    rights().endLost(lifecycle(), changes().weakened(before));
+    Restore.of(state()).ifPresent(restore -> changes().ensure(restore.plusWitness(region)));
+  }
+
+  /** Returns the recovery that is in effect afterwards. */
+  private Optional<Revocations.Recovery> apply(
+      Optional<NameId> name, Entry entry, Optional<Revocations.Recovery> earlier) {
+    long journal = JournalRevision.journal(state());
+    Optional<Revocations.Recovery> undoable =
+        earlier.filter(recovery -> recovery.journal() == journal);
+    if (!entry.revoked()) {
+      undoable.ifPresent(any -> undo(name, entry));
+      return Optional.empty();
+    }
+    Optional<String> changed =
+        switch (entry.kind()) {
+          case ACCESS_KEY -> disable(entry.id());
+          case SHARE -> unshare(name.orElseThrow(), entry.id());
+          case BUILD -> withdraw(name.orElseThrow(), entry.build().orElseThrow());
+        };
+    return changed
+        .map(subject -> new Revocations.Recovery(subject, region, journal))
+        .or(() -> undoable);
+  }
+
+  private Optional<String> disable(String id) {
+    Optional<Account> owner = state().accessKeys().ownerOf(id).flatMap(state()::account);
+    if (owner.isEmpty()) {
+      return Optional.empty();
+    }
+    Account disabled = owner.get().withKeyEnabled(id, false);
+    boolean isSuspended = state().find(Suspended.AccessKey.key(id)).isPresent();
+    // A late proof must not lock out an administrator who has given up all other keys since.
+    if (!isSuspended
+        && (disabled.equals(owner.get()) || !AccountRules.isAdministeredWith(state(), disabled))) {
+      return Optional.empty();
+    }
+    changes().remove(Suspended.AccessKey.key(id));
+    changes().ensure(disabled);
+    new AccessKeyLegacy(state(), disabled.accountId(), id)
+        .distrustedVersions()
+        .forEach(changes()::put);
+    rights().endLost(lifecycle(), List.<Entity>of(owner.get()));
+    return Optional.of(id);
+  }
+
+  private Optional<String> unshare(NameId name, String id) {
+    Share.Subject whole = Share.Subject.of(name);
+    Optional<Share> share =
+        Stream.concat(Stream.of(whole), whole.images(state()).map(Share.Subject::of))
+            .flatMap(subject -> Share.withSuspended(state(), subject).stream())
+            .filter(each -> each.id().equals(id))
+            .findAny();
+    share.ifPresent(new ShareDecider(context)::end);
+    return share.map(ended -> new Suspended.OfShare(ended).name());
+  }
+
+  /** Goes by the build, because the number may have been given to another one meanwhile. */
+  private Optional<String> withdraw(NameId name, NameRecord.Withdrawn proved) {
+    NameRecord record = NameRecord.of(state(), name);
+    if (record.withdrawnAs(proved.build()).findAny().isPresent()) {
+      return Optional.empty();
+    }
+    NamedVersions named = new NamedVersions(state(), name);
+    List<Version> versions =
+        named
+            .newestFirst()
+            .filter(version -> named.claimedBuilds(version.id()).anyMatch(proved.build()::isSameAs))
+            .toList();
+    versions.forEach(version -> ledger().move(version, Version.Status.WITHDRAWN));
+    if (!versions.isEmpty()) {
+      return Optional.of(name + ":" + versions.get(0).number());
+    }
+    // Another site may still bring the version, and a CI job may import its build again.
+    boolean isTaken =
+        named.find(proved.number()).isPresent() || record.hasWithdrawn(proved.number());
+    int number = isTaken ? Numbering.next(state(), name).number() : proved.number();
+    changes().put(record.withWithdrawn(number, Stream.of(proved.build())).afterDecision(now(), 0));
+    changes().ensure(new UsedNumber(name, Math.max(number, UsedNumber.of(state(), name))));
+    return Optional.of(name + ":" + number);
+  }
+
+  private void undo(Optional<NameId> name, Entry entry) {
+    if (entry.build().isPresent()) {
+      NamedVersions named = new NamedVersions(state(), name.orElseThrow());
+      for (int number :
+          NameRecord.of(state(), named.id()).withdrawnAs(entry.build().get().build()).toList()) {
+        named
+            .find(number)
+            .ifPresent(
+                version ->
+                    ledger().move(version, NameRecord.of(state(), named.id()).firstStatus()));
+        ledger().noteWithdrawal(named.id().version(number));
+      }
+      return;
+    }
+    Optional<Account> owner = state().accessKeys().ownerOf(entry.id()).flatMap(state()::account);
+    if (owner.isPresent()) {
+      AccountId account = owner.get().accountId();
+      changes()
+          .put(
+              Restore.isUnconfirmed(state())
+                  ? new Suspended.AccessKey(account, entry.id())
+                  : owner.get().withKeyEnabled(entry.id(), true));
+      new AccessKeyLegacy(state(), account, entry.id())
+          .versions()
+          .forEach(version -> changes().ensure(version.withTrust(true)));
+    }
+  }
+}

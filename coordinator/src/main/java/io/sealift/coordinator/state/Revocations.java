@@ -1,0 +1,122 @@
+package io.sealift.coordinator.state;
+
+import io.sealift.model.RegionId;
+import io.sealift.protocol.JsonMessageCodec;
+import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.StrictJson;
+import io.sealift.view.DecisionStamp;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The last revocations of access keys, or those of one name's builds and shares. Sites keep a
+ * signed copy, and show it to a head office that has lost decisions. Two lists are merged subject
+ * by subject, and the later entry wins, so the order in which sites answer does not matter.
+ *
+ * @param name empty for the list of the access keys
+ * @param entries at most one for each subject, the newest first
+ */
+public record Revocations(Optional<NameId> name, List<Entry> entries) implements Entity {
+  public static final String KIND = "revocations/";
+
+  /** For each kind. A site downloads the whole list at each change. */
+  public static final int MOST = 64;
+
+  /** What was revoked. */
+  public enum Kind {
+    ACCESS_KEY,
+    SHARE,
+    BUILD
+  }
+
+  /**
+   * The last decision about one subject.
+   *
+   * @param id of the access key or the share, or a hash of the build
+   * @param build with the number of its version; only for {@link Kind#BUILD}
+   * @param revoked false if a later decision has allowed it again
+   * @param recovery present if the journal had lost this revocation, and a site has brought it back
+   */
+  public record Entry(
+      Kind kind,
+      String id,
+      Optional<NameRecord.Withdrawn> build,
+      boolean revoked,
+      DecisionStamp stamp,
+      Optional<Recovery> recovery) {
+    public Entry with(Optional<Recovery> other) {
+      return new Entry(kind, id, build, revoked, stamp, other);
+    }
+  }
+
+  /**
+   * A site's proof that has changed something.
+   *
+   * @param subject as {@code confirm-restore} lists it
+   * @param journal the {@link JournalRevision#journal} that took the proof
+   */
+  public record Recovery(String subject, RegionId provedBy, long journal) {}
+
+  public Revocations {
+    entries = List.copyOf(entries);
+  }
+
+  public static Revocations of(ClusterState state, Optional<NameId> name) {
+    Revocations none = new Revocations(name, List.of());
+    return state.find(Revocations.class, none.key()).orElse(none);
+  }
+
+  /** Returns the entries that sites have brought back since the last restore. */
+  public static Stream<Entry> recovered(ClusterState state) {
+    long journal = JournalRevision.journal(state);
+    return state.all(Revocations.class, KIND).stream()
+        .flatMap(list -> list.entries.stream())
+        .filter(entry -> entry.recovery.isPresent() && entry.recovery.get().journal == journal);
+  }
+
+  @Override
+  public String key() {
+    return KIND + name.map(id -> "name/" + id).orElse("access-keys");
+  }
+
+  public Optional<Entry> find(Kind kind, String id) {
+    return entries.stream().filter(entry -> entry.kind == kind && entry.id.equals(id)).findAny();
+  }
+
+  /**
+   * Puts an entry in place of its subject's one. In a full list, the oldest of its kind drops out.
+   */
+  public Revocations with(Entry added) {
+    List<Entry> all = new ArrayList<>(entries);
+    find(added.kind, added.id).ifPresent(all::remove);
+    all.add(added);
+    all.sort(Comparator.comparing(Entry::stamp).reversed());
+    all.removeAll(all.stream().filter(entry -> entry.kind == added.kind).skip(MOST).toList());
+    return new Revocations(name, all);
+  }
+
+  /** Whether the list is so long that older entries may have dropped out. */
+  public boolean mayHaveDropped() {
+    return entries.size() >= MOST;
+  }
+
+  /** Returns the JSON that sites keep. It does not name the sites that have given proofs. */
+  public String text() {
+    List<Entry> shown = entries.stream().map(entry -> entry.with(Optional.empty())).toList();
+    return StrictJson.text(new Revocations(name, shown));
+  }
+
+  /** Reads what {@link #text} writes. Empty if this release cannot read it. */
+  public static Optional<Revocations> parse(String text) {
+    try {
+      return Optional.of(
+          JsonMessageCodec.outline(text.getBytes(StandardCharsets.UTF_8), Revocations.class));
+    } catch (MessageFormatException e) {
+      return Optional.empty();
+    }
+  }
+}
