@@ -86,6 +86,15 @@ java_options() {
         [ "$1" = doctor ] || options+=(-Djava.io.tmpdir=/dev/shm)
       fi ;;
   esac
+  # These commands act as the services' user for a while, who could replace native code that is unpacked meanwhile. In a
+  # directory of root, such a library fails instead. The program deletes the directory.
+  local private
+  case "$EUID ${1-}" in
+    "0 join" | "0 server" | "0 restore")
+      if [[ $chosen != *java.io.tmpdir* ]] && private=$(mktemp -d /tmp/sealift-XXXXXXXX 2>/dev/null); then
+        options+=(-Djava.io.tmpdir="$private" -Dsealift.private.tmpdir="$private")
+      fi ;;
+  esac
   # Here agents run under G1. In smaller regions, each block's buffer is a huge object that may start a collection.
   case "${1-}" in up | demo) options+=(-XX:G1HeapRegionSize=4m) ;; esac
   library_permissions

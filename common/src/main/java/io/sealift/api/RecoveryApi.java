@@ -34,8 +34,10 @@ public final class RecoveryApi {
   /**
    * @param except the access keys and shares that stay withdrawn, by {@code accessKeyId} and {@code
    *     share}
+   * @param onlyRegions true only admits the suspended regions. Confirm again without it when they
+   *     have reported, so that no access key works before they could prove its revocation
    */
-  public record Confirmation(Optional<List<String>> except) {}
+  public record Confirmation(Optional<List<String>> except, Optional<Boolean> onlyRegions) {}
 
   private RecoveryApi() {}
 }

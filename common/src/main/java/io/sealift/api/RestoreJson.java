@@ -22,7 +22,7 @@ import java.util.Optional;
  * @param keyChanges the changes of keys that were unfinished in the backup, and may never be made
  * @param recovered the revocations that the head office had lost, and that sites have proved
  * @param doubtful the suspended rights, and the rules as {@code OWNER/NAME}, for which such a proof
- *     may be missing: a site has not reported, or none has kept the revocations
+ *     may be missing: a site has not reported, or has not kept the revocations
  */
 public record RestoreJson(
     Optional<Instant> restoredAt,

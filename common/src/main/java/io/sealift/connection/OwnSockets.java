@@ -112,4 +112,9 @@ public final class OwnSockets {
       }
     }
   }
+
+  /** Loads the library that the other methods would load at their first call. */
+  public static void loadNativeCode() {
+    boolean unused = Epoll.isAvailable();
+  }
 }

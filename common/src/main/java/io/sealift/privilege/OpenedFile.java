@@ -1,5 +1,7 @@
 package io.sealift.privilege;
 
+import com.sun.jna.LastErrorException;
+import com.sun.jna.Native;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,42 +10,66 @@ import java.nio.channels.SeekableByteChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A file that root may read although another user controls its directory. From that directory on,
- * it is opened name by name, and no link is followed. So the user can offer only files that are
- * really there. All other paths are used as they are.
+ * no link is followed. So the user can offer only files that are really there. All other paths are
+ * used as they are.
  *
  * <p>Each way to open one throws {@link UntrustedPathException} at such a link.
  */
 public final class OpenedFile implements Closeable {
   private final Path path;
   private final Closeable descriptor;
+  private final AtomicBoolean isClosed = new AtomicBoolean();
 
   private OpenedFile(Path path, Closeable descriptor) {
     this.path = path;
     this.descriptor = descriptor;
   }
 
-  /** Opens a file or directory for callers that need a path. Only one thread may have it open. */
+  /** Opens a file, a directory or a socket for callers that need a path. */
   public static OpenedFile of(Path file) throws IOException {
     Optional<RootPaths.Exposure> exposure = RootPaths.exposure(file);
     if (exposure.isEmpty()) {
       return new OpenedFile(file, () -> {});
     }
-    SeekableByteChannel channel = openWithoutLinks(file, exposure.get());
+    requireNoLink(file, file.toRealPath(), exposure.get());
+    Path descriptors = Path.of("/proc/self/fd").toRealPath();
+    int number;
     try {
-      return new OpenedFile(descriptorOf(exposure.get().resolved()), channel);
+      number = Descriptors.open(exposure.get().resolved().toString(), Descriptors.ONLY_PATH);
+    } catch (LastErrorException | LinkageError e) {
+      throw new IOException("cannot open %s: %s".formatted(file, e.getMessage()), e);
+    }
+    OpenedFile opened =
+        new OpenedFile(
+            descriptors.resolve(Integer.toString(number)), () -> Descriptors.close(number));
+    try {
+      // Linux tells where the opened file really is.
+      requireNoLink(file, Files.readSymbolicLink(opened.path), exposure.get());
+      return opened;
     } catch (IOException e) {
-      channel.close();
+      opened.close();
       throw e;
+    }
+  }
+
+  private static void requireNoLink(Path file, Path real, RootPaths.Exposure exposure)
+      throws UntrustedPathException {
+    if (!real.equals(exposure.resolved())) {
+      throw new UntrustedPathException(
+          RootPaths.refusal(
+              file,
+              "it passes a link, and " + exposure.cause(),
+              "if the link is yours, name its target"));
     }
   }
 
@@ -71,13 +97,7 @@ public final class OpenedFile implements Closeable {
       throws IOException {
     Path whole = exposure.resolved();
     // These checks only give a clear message. What follows them is safe by itself.
-    if (!file.toRealPath().equals(whole)) {
-      throw new UntrustedPathException(
-          RootPaths.refusal(
-              file,
-              "it passes a link, and " + exposure.cause(),
-              "if the link is yours, name its target"));
-    }
+    requireNoLink(file, file.toRealPath(), exposure);
     if (Files.readAttributes(whole, BasicFileAttributes.class).isOther()) {
       throw new UntrustedPathException(
           RootPaths.refusal(file, exposure.cause(), "only a regular file can be read there"));
@@ -104,24 +124,6 @@ public final class OpenedFile implements Closeable {
     }
   }
 
-  /** Java hides the number of a descriptor, but Linux lists each with the real path of its file. */
-  private static Path descriptorOf(Path real) throws IOException {
-    Path descriptors = Path.of("/proc/self/fd").toRealPath();
-    try (DirectoryStream<Path> all = Files.newDirectoryStream(descriptors)) {
-      for (Path descriptor : all) {
-        try {
-          if (Files.readSymbolicLink(descriptor).equals(real)) {
-            return descriptor;
-          }
-        } catch (NoSuchFileException e) {
-          // Another thread has closed this descriptor after it was listed.
-        }
-      }
-    }
-    throw new UntrustedPathException(
-        RootPaths.refusal(real, "it was moved while it was opened", "try again"));
-  }
-
   /**
    * Whether the opened file has no other name. Without {@code fs.protected_hardlinks}, a user can
    * link any file of root into a directory, and remove that link again at any moment.
@@ -135,6 +137,25 @@ public final class OpenedFile implements Closeable {
 
   @Override
   public void close() throws IOException {
-    descriptor.close();
+    if (!isClosed.getAndSet(true)) {
+      descriptor.close();
+    }
+  }
+
+  /**
+   * Java hides the number of a descriptor. Streams need none, which saves short commands this
+   * library.
+   */
+  private static final class Descriptors {
+    /** O_PATH and O_CLOEXEC from asm-generic/fcntl.h. Such an opening has no effect on the file. */
+    static final int ONLY_PATH = 010000000 | 02000000;
+
+    static {
+      Native.register(Descriptors.class, "c");
+    }
+
+    static native int open(String path, int flags) throws LastErrorException;
+
+    static native int close(int descriptor);
   }
 }

@@ -83,7 +83,8 @@ public final class RootPaths {
           refusal(
               path,
               flaw.get(),
-              "use a directory that only root can write, or run this with: runuser -u USER --"));
+              "use a directory that only root can write, or run this as that user, with runuser or"
+                  + " setpriv"));
     }
   }
 
@@ -100,7 +101,9 @@ public final class RootPaths {
     try {
       return walk(path.toAbsolutePath(), demand, 0).map(Exposure::cause);
     } catch (NoSuchFileException e) {
-      return Optional.empty();
+      // Java creates missing/../name as if the first two parts were absent.
+      Path normal = path.toAbsolutePath().normalize();
+      return normal.equals(path.toAbsolutePath()) ? Optional.empty() : flaw(normal, demand);
     }
   }
 
@@ -115,7 +118,8 @@ public final class RootPaths {
 
   /** Follows the path as the kernel does, and looks at each directory and link on the way. */
   private static Optional<Exposure> walk(Path path, Demand demand, int links) throws IOException {
-    if (!ActingUser.isRoot()) {
+    if (!ActingUser.isRoot()
+        || !path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
       return Optional.empty();
     }
     Entry parent = Entry.of(Objects.requireNonNull(path.getRoot()));
@@ -191,8 +195,11 @@ public final class RootPaths {
       if ((mode & OTHERS_WRITE) != 0) {
         return Optional.of("all users can write to " + path);
       }
+      // A user's private group has the same number as the user.
+      boolean isPrivateGroup =
+          isOfCaller(demand, "SUDO_GID", gid) && isOfCaller(demand, "SUDO_UID", gid);
       // Also root's group counts: this bit is set if an access control list lets any user write.
-      return (mode & GROUP_WRITE) != 0 && !isOfCaller(demand, "SUDO_GID", gid)
+      return (mode & GROUP_WRITE) != 0 && !isPrivateGroup
           ? Optional.of("a group can write to " + path)
           : Optional.empty();
     }

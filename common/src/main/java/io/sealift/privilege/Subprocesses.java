@@ -69,7 +69,7 @@ public final class Subprocesses {
     for (String folder : program.contains("/") ? List.of("") : folders(searchPath)) {
       Path file = Path.of(folder).resolve(program).toAbsolutePath().normalize();
       if (Files.isRegularFile(file) && Files.isExecutable(file)) {
-        Optional<String> flaw = RootPaths.flaw(file);
+        Optional<String> flaw = flaw(file);
         if (flaw.isEmpty()) {
           return file;
         }
@@ -86,12 +86,19 @@ public final class Subprocesses {
   public static String trusted(String searchPath) throws IOException {
     List<String> trusted = new ArrayList<>();
     for (String folder : folders(searchPath)) {
-      if (Files.isDirectory(Path.of(folder)) && RootPaths.flaw(Path.of(folder)).isEmpty()) {
+      if (Files.isDirectory(Path.of(folder)) && flaw(Path.of(folder)).isEmpty()) {
         trusted.add(folder);
       }
     }
     // An empty PATH would mean the working directory.
     return trusted.isEmpty() ? USUAL_PATH : String.join(":", trusted);
+  }
+
+  /**
+   * Also asks for root while this thread acts as another user, because root may start the program.
+   */
+  private static Optional<String> flaw(Path path) throws IOException {
+    return ActingUser.asRoot(() -> RootPaths.flaw(path));
   }
 
   private static List<String> folders(String searchPath) {

@@ -113,4 +113,20 @@ class ForeignDirectoryTest {
     assertThat(ownerOf(secret)).isEqualTo(0);
     assertThat(ownerOf(Directories.of(secret))).isEqualTo(0);
   }
+
+  @Test
+  void aMissingNameHidesNoForeignDirectory() {
+    assertThatThrownBy(
+            () -> RootPaths.requireSafeLocation(foreign.resolveSibling("missing/../foreign/link")))
+        .isInstanceOf(UntrustedPathException.class);
+  }
+
+  @Test
+  void noProgramIsChosenForRootWhileItActsAsThatUser() throws IOException {
+    Files.setAttribute(Files.createFile(foreign.resolve("systemctl")), "unix:mode", 0755);
+    try (ActingUser.Scope other = OTHER.enter()) {
+      assertThatThrownBy(() -> Subprocesses.find("systemctl", foreign.toString()))
+          .hasMessageContaining("root does not run");
+    }
+  }
 }

@@ -7,6 +7,7 @@ import io.sealift.client.report.Notes;
 import io.sealift.client.trust.DigestCheck;
 import io.sealift.client.trust.TrustFile;
 import io.sealift.client.trust.UntrustedImageException;
+import io.sealift.privilege.RootPaths;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -22,8 +23,7 @@ public final class TrustOption {
       names = "--trust",
       paramLabel = "FILE",
       description =
-          "Accept only a version that one of the public SSH keys in this file has signed.",
-      converter = PathConverter.Anywhere.class)
+          "Accept only a version that one of the public SSH keys in this file has signed.")
   private @Nullable Path file;
 
   /** Checks an image before its first byte is read. */
@@ -36,6 +36,9 @@ public final class TrustOption {
    * result checks only the digest.
    */
   public Check open(Notes notes) throws IOException, CommandFailure {
+    if (file != null) {
+      RootPaths.requireSafeContent(file);
+    }
     Optional<TrustFile> trust = file == null ? Optional.empty() : Optional.of(TrustFile.read(file));
     return (typed, image) -> {
       DigestCheck.require(typed, image);

@@ -4,8 +4,10 @@ import io.sealift.client.format.ImageInspector;
 import io.sealift.client.format.ImageRefusedException;
 import io.sealift.client.nbd.NbdAddress;
 import io.sealift.client.nbd.NbdClient;
+import io.sealift.file.Directories;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
+import io.sealift.privilege.OpenedFile;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -91,10 +93,11 @@ public final class NbdSnapshot implements LocalDisk {
   }
 
   private NbdClient connect() throws IOException {
-    try {
-      channel.connect(UnixDomainSocketAddress.of(address.socket()));
+    try (OpenedFile socket = OpenedFile.of(address.socket())) {
+      channel.connect(UnixDomainSocketAddress.of(socket.path()));
     } catch (IOException e) {
-      throw new IOException(e.getMessage() + "; check the socket, and that its server runs", e);
+      throw new IOException(
+          Directories.reason(e) + "; check the socket, and that its server runs", e);
     }
     return NbdClient.open(channel, address.export());
   }

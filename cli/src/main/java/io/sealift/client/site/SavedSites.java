@@ -14,6 +14,7 @@ import io.sealift.client.UpgradeNeededException;
 import io.sealift.file.Directories;
 import io.sealift.model.RegionId;
 import io.sealift.privilege.OpenedFile;
+import io.sealift.privilege.RootPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -171,6 +172,7 @@ public final class SavedSites {
               < 0) {
         return false;
       }
+      RootPaths.requireSafeLocation(file.get());
       Files.setLastModifiedTime(file.get(), FileTime.from(now));
       return true;
     } catch (IOException e) {

@@ -155,10 +155,16 @@ public sealed interface Command
    * Outcome: the time of the restore.
    *
    * @param except the names of the suspended rights that stay withdrawn
+   * @param onlyRegions true for a first step that only admits the regions
    */
-  record ConfirmRestore(List<String> except) implements Command {
+  record ConfirmRestore(List<String> except, Optional<Boolean> onlyRegions) implements Command {
     public ConfirmRestore {
       except = List.copyOf(except);
+    }
+
+    /** The whole confirmation. */
+    public ConfirmRestore(List<String> except) {
+      this(except, Optional.empty());
     }
   }
 

@@ -96,10 +96,9 @@ public record Restore(
                 .toList()));
   }
 
-  /** Whether all these regions have reported, and one of them had kept the revocations. */
+  /** Whether all these regions have reported, and had kept the revocations. */
   public boolean hasHeard(Collection<RegionId> regions) {
-    return compared.containsAll(regions)
-        && witnesses.orElse(List.of()).stream().anyMatch(regions::contains);
+    return compared.containsAll(regions) && witnesses.orElse(List.of()).containsAll(regions);
   }
 
   /** Says how the head office has noticed a loss, while that waits for its confirmation. */

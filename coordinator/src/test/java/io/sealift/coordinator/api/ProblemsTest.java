@@ -354,7 +354,8 @@ final class ProblemsTest extends ProblemsFixture {
     JsonNode closed = problem(ALICE_KEY, ProblemCode.LINK_CLOSED);
     assertThat(closed.path("severity").asText()).isEqualTo("NEEDS_PERSON");
     assertThat(closed.path("detail").asText()).contains("east cannot reach west at 127.0.0.1:7002");
-    assertThat(remedy(ProblemCode.LINK_CLOSED)).isEqualTo("region set east --via HUB");
+    assertThat(remedy(ProblemCode.LINK_CLOSED))
+        .isEqualTo("image import FILE --name NAME:VERSION --region east");
 
     probeWestFromEast(empty());
     assertThat(listed(ADMIN_KEY)).isEmpty();

@@ -17,6 +17,7 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.Revocations;
 import io.sealift.coordinator.state.Share;
+import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.TestSigner;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.SignedRevocations;
@@ -110,6 +111,7 @@ class RevocationProofsTest {
     change(end);
     web.share(web.image(2, NORTH), false);
     web.run(VersionAction.ROLLBACK, "web:2");
+    sendView(NORTH);
     sendView(SOUTH);
 
     RestoreJson shown = restore();
@@ -220,5 +222,19 @@ class RevocationProofsTest {
     web.recover(SOUTH);
 
     assertRevoked(true);
+  }
+
+  @Test
+  void theSitesAreAdmittedWhileTheKeysAreStillSuspended() {
+    restore();
+    Suspended site = new Suspended.OfRegion(SOUTH);
+    state.apply(site.key(), site);
+
+    assertThat(web.administer(new Command.ConfirmRestore(List.of(), Optional.of(true)))).isEmpty();
+
+    assertThat(Suspended.OfRegion.isSet(state, SOUTH)).isFalse();
+    assertThat(works(KEY)).isFalse();
+    confirm();
+    assertRevoked(false);
   }
 }

@@ -13,6 +13,7 @@ import io.sealift.site.setup.JoinCommand;
 import io.sealift.site.setup.ServerInit;
 import io.sealift.site.trial.DemoCommand;
 import io.sealift.site.trial.UpCommand;
+import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.InputStream;
@@ -32,6 +33,11 @@ public final class Sealift {
     // JNA would unpack its code into this cache, which may be another user's after sudo -E.
     if (System.getenv("XDG_CACHE_HOME") != null) {
       System.getProperties().putIfAbsent("jna.tmpdir", System.getProperty("java.io.tmpdir"));
+    }
+    String temporary = System.getProperty("sealift.private.tmpdir");
+    if (temporary != null) {
+      // Java deletes in reverse order, so the files of libraries go first.
+      new File(temporary).deleteOnExit();
     }
     // Unlike System.in, this stream can be interrupted while it waits for a pipe.
     InputStream input = new FileInputStream(FileDescriptor.in);

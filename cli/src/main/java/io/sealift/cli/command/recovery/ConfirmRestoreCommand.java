@@ -81,7 +81,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
                   change.account()));
     }
     printRecovered(restore);
-    Confirmation confirmation = new Confirmation(Optional.of(except));
+    Confirmation confirmation = new Confirmation(Optional.of(except), Optional.empty());
     if (restore.confirmed() && (yes || except.isEmpty())) {
       if (!except.isEmpty()) {
         // Refused if one of them works.
@@ -106,8 +106,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
               + " that was withdrawn after the backup");
     }
 
-    client.call(RecoveryApi.CONFIRM_RESTORE, confirmation);
-    RestoreJson answered = awaitSites(client, restore.suspendedRegions());
+    RestoreJson answered = confirm(client, restore);
     printRecovered(answered);
     Set<String> ended = new HashSet<>(except);
     answered.recovered().orElse(List.of()).forEach(proof -> ended.add(proof.name()));
@@ -122,6 +121,22 @@ public final class ConfirmRestoreCommand extends ClientCommand {
         Map.of("recovered", answered.recovered().orElse(List.of())),
         confirmation,
         sites().behind(region -> withdrawn > 0, "may still honour the withdrawn rights"));
+  }
+
+  /** Admits the sites first. Otherwise a stolen key would work until their proofs arrive. */
+  private RestoreJson confirm(ApiClient client, RestoreJson restore)
+      throws IOException, InterruptedException {
+    // An older head office knows neither proofs nor this step.
+    boolean sitesFirst = restore.doubtful().isPresent() && !restore.suspendedRegions().isEmpty();
+    client.call(
+        RecoveryApi.CONFIRM_RESTORE,
+        new Confirmation(Optional.of(except), sitesFirst ? Optional.of(true) : Optional.empty()));
+    RestoreJson answered = awaitSites(client, restore.suspendedRegions());
+    if (sitesFirst) {
+      client.call(
+          RecoveryApi.CONFIRM_RESTORE, new Confirmation(Optional.of(except), Optional.empty()));
+    }
+    return answered;
   }
 
   /** Suspended sites may connect only now. An import before their answers would skip numbers. */

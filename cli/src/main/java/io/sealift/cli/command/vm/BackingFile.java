@@ -8,6 +8,7 @@ import io.sealift.client.nbd.NbdAddress;
 import io.sealift.client.nbd.NbdClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.serve.NbdDisks;
+import io.sealift.privilege.OpenedFile;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
@@ -59,8 +60,8 @@ record BackingFile(NbdAddress export, long sizeBytes) {
 
   /** Waits as long as the server does, for example for the source of a copy. */
   private static Optional<String> problem(NbdAddress export, long sizeBytes) {
-    try (SocketChannel channel =
-        SocketChannel.open(UnixDomainSocketAddress.of(export.socket().toAbsolutePath()))) {
+    try (OpenedFile socket = OpenedFile.of(export.socket().toAbsolutePath());
+        SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket.path()))) {
       NbdClient server = NbdClient.open(channel, export.export());
       server.disconnect();
       return server.isReadOnly() && server.sizeBytes() == sizeBytes

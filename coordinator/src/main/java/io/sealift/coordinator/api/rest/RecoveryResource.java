@@ -85,6 +85,7 @@ public final class RecoveryResource {
     call.requireAdministrator();
     Confirmation body = call.body(Confirmation.class);
     return call.send(
-        new Command.ConfirmRestore(body.except().orElse(List.of())), at -> Response.empty());
+        new Command.ConfirmRestore(body.except().orElse(List.of()), body.onlyRegions()),
+        at -> Response.empty());
   }
 }

@@ -97,25 +97,15 @@ public record Restoring(DecisionContext context) implements Decider {
       return now().toString();
     }
     List<Suspended> rights = Suspended.all(state());
-    Set<String> unknown = new TreeSet<>(command.except());
-    rights.forEach(right -> unknown.remove(right.name()));
-    for (Revocations.Entry proved : Revocations.recovered(state()).toList()) {
-      // The administrator's own decision counts even if the proof turns out to be outdated.
-      if (unknown.remove(proved.recovery().orElseThrow().subject())
-          && proved.kind() == Revocations.Kind.ACCESS_KEY) {
-        new RevocationLog(context).accessKey(proved.id(), true);
-      }
-    }
-    if (!unknown.isEmpty()) {
-      throw RefusedException.notFound(
-          "except",
-          "no access key, share or region \"%s\" is suspended"
-              .formatted(ForeignText.of(unknown.iterator().next())));
-    }
+    requireKnown(command.except(), rights);
     Set<String> except = Set.copyOf(command.except());
     List<Entity> weakened = new ArrayList<>();
     List<RegionId> removed = new ArrayList<>();
+    boolean onlyRegions = command.onlyRegions().orElse(false);
     for (Suspended right : rights) {
+      if (onlyRegions && !(right instanceof Suspended.OfRegion)) {
+        continue;
+      }
       changes().remove(right.key());
       if (right instanceof Suspended.OfRegion site) {
         if (except.contains(site.name())) {
@@ -137,6 +127,9 @@ public record Restoring(DecisionContext context) implements Decider {
     }
     removed.forEach(
         region -> new RegionDecider(context).remove(Region.active(state(), region).orElseThrow()));
+    if (onlyRegions) {
+      return since.get().toString();
+    }
     rights().endLost(lifecycle(), weakened);
     List.copyOf(state().byPrefix(HeldName.KIND).keySet()).forEach(changes()::remove);
     Restore.of(state())
@@ -148,6 +141,27 @@ public record Restoring(DecisionContext context) implements Decider {
             });
     changes().tell(events().confirmed(caller));
     return since.get().toString();
+  }
+
+  /** Refuses an exception that is neither suspended, nor withdrawn by a site's proof. */
+  private void requireKnown(List<String> except, List<Suspended> rights) {
+    Set<String> unknown = new TreeSet<>(except);
+    rights.forEach(right -> unknown.remove(right.name()));
+    for (Revocations.Entry proved : Revocations.recovered(state()).toList()) {
+      // The administrator's own decision counts even if the proof turns out to be outdated.
+      if (unknown.remove(proved.recovery().orElseThrow().subject())
+          && proved.kind() == Revocations.Kind.ACCESS_KEY) {
+        new RevocationLog(context).accessKey(proved.id(), true);
+      }
+    }
+    // The first step of this confirmation may have removed a region, and with it its keys.
+    unknown.removeIf(new WithdrawnRights(state())::isWithdrawn);
+    if (!unknown.isEmpty()) {
+      throw RefusedException.notFound(
+          "except",
+          "no access key, share or region \"%s\" is suspended"
+              .formatted(ForeignText.of(unknown.iterator().next())));
+    }
   }
 
   private void giveBack(Suspended right) {

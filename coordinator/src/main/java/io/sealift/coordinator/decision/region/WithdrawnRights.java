@@ -16,7 +16,7 @@ record WithdrawnRights(ClusterState state) {
    * Suspended}.
    */
   void require(String name) {
-    if (!isWithdrawn(name.split(":", -1))) {
+    if (!isWithdrawn(name)) {
       throw RefusedException.conflict(
           "except",
           "no restore waits for a confirmation, and \"%s\" is not withdrawn; check the name, or withdraw it with its own command"
@@ -24,7 +24,8 @@ record WithdrawnRights(ClusterState state) {
     }
   }
 
-  private boolean isWithdrawn(String[] parts) {
+  boolean isWithdrawn(String name) {
+    String[] parts = name.split(":", -1);
     String last = parts[parts.length - 1];
     if (parts.length == 1) {
       return state.accessKeys().ownerOf(last).flatMap(state::account).stream()
@@ -36,7 +37,7 @@ record WithdrawnRights(ClusterState state) {
     }
     return state
         .find(Account.class, Account.KIND + last)
-        .filter(account -> isUnshared(parts[0], String.join(":", parts)))
+        .filter(account -> isUnshared(parts[0], name))
         .isPresent();
   }
 

@@ -7,6 +7,7 @@ import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Unusable;
@@ -90,8 +91,9 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
         if (problems.isEmpty() && isWhole(part)) {
           check.reached().ifPresent(pass -> passed(part.snapshotId(), pass.startedAt()));
         }
-        // A snapshot with many steps counts once.
-        if (part.firstSegment() == 0
+        // A snapshot with many steps counts once, but no pass with a failed step may look complete.
+        boolean isFirst = unchecked + check.reached().map(Scrub.Pass::unchecked).orElse(0L) == 0;
+        if ((part.firstSegment() == 0 || isFirst)
             && !problems.isEmpty()
             && problems.stream().noneMatch(SnapshotProblem::damage)) {
           unchecked++;

@@ -10,6 +10,7 @@ import { Table } from '../parts/table.js';
 
 const BUSY_PAUSE = 3000;
 const PAUSE = 60000;
+const SITE_TRIES = 10;
 
 export function Restore() {
   const found = usePolled(() => api.get('/v1/restore'), 'restore', ({ restoredAt }) => (restoredAt ? BUSY_PAUSE : PAUSE));
@@ -40,12 +41,26 @@ export function ReviewRestore({ onClose, onDone }) {
   return value?.restoredAt && html`<${Confirm} ...${value} onClose=${onClose} onDone=${onDone} />`;
 }
 
+/** Comes before the access keys. Otherwise a stolen one would work until the sites' proofs arrive. */
+async function admitSites(admitted, except) {
+  await api.post('/v1/restore/confirm', { except, onlyRegions: true });
+  for (let tries = 0; tries < SITE_TRIES; tries++) {
+    const { regions } = await api.get('/v1/restore');
+    if (regions.every(({ region, compared }) => compared || !admitted.includes(region))) return;
+    await new Promise((resolve) => setTimeout(resolve, BUSY_PAUSE));
+  }
+}
+
 function Confirm({ accessKeys, shares, suspendedRegions, rules, recovered = [], doubtful = [], onClose, onDone }) {
   const mark = (id) => doubtful.includes(id) && html`<em class="soft">${t('restore.doubtful')}</em>`;
   const keys = accessKeys.map(({ accessKeyId, accountId }) => ({ id: accessKeyId, text: html`<span>${accountId} <code>${accessKeyId}</code></span>` }));
   const shared = shares.map(({ share, ...about }) => ({ id: share, text: t('restore.share', { region: t('region.all'), ...about }) }));
   const sites = suspendedRegions.map((region) => ({ id: 'region:' + region, text: region }));
-  const confirm = (form) => api.post('/v1/restore/confirm', { except: [...keys, ...shared, ...sites].map(({ id }) => id).filter((id) => !form.has(id)) }).then(onDone);
+  const confirm = async (form) => {
+    const except = [...keys, ...shared, ...sites].map(({ id }) => id).filter((id) => !form.has(id));
+    if (suspendedRegions.length > 0) await admitSites(suspendedRegions, except);
+    onDone(await api.post('/v1/restore/confirm', { except }));
+  };
   const group = (title, rights) => rights.length > 0 && html`<fieldset><legend>${title}</legend>
     ${rights.map(({ id, text }) => html`<label key=${id} class="row"><input type="checkbox" name=${id} defaultChecked /> ${text} ${mark(id)}</label>`)}</fieldset>`;
   return html`<${Asking} title=${t('restore.confirm')} go=${t('restore.confirm')} ready onClose=${onClose} onDo=${confirm}>

@@ -127,9 +127,10 @@ public final class EmbeddedKafka implements AutoCloseable {
   }
 
   /**
-   * Loads the libraries of all kinds of compression, which a broker loads only when it meets one.
+   * Loads the libraries that a broker would load later: for its sockets, and for each compression.
    */
   public static void loadNativeCode() {
+    OwnSockets.loadNativeCode();
     for (String kind : List.of("lz4", "snappy", "zstd")) {
       try (OutputStream output =
           Compression.of(kind)

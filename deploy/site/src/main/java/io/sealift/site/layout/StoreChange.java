@@ -2,6 +2,7 @@ package io.sealift.site.layout;
 
 import io.sealift.agent.store.s3.BucketConfig;
 import io.sealift.config.ConfigException;
+import io.sealift.privilege.ActingUser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,7 +105,11 @@ public record StoreChange(
     if (credentials.isEmpty()) {
       return trial.run(new StoreAndKeySettings(settings));
     }
-    Path file = Files.createTempFile("sealift-", "");
+    // Only root can write the temporary directory of root's set-up.
+    Path file =
+        ActingUser.isSwitched()
+            ? Files.createTempFile(Path.of("/tmp"), "sealift-", "")
+            : Files.createTempFile("sealift-", "");
     try {
       Map<String, String> all = new HashMap<>(settings);
       all.put(

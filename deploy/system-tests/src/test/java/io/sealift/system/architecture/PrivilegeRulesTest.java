@@ -79,6 +79,7 @@ class PrivilegeRulesTest {
     assertThat(usersOf("ActingUser.(asRoot|enterRoot)"))
         .containsOnly(
             "ActingUser",
+            "Subprocesses",
             "JoinCommand", // This one and the next: root's login.
             "ServerInit",
             "MachineLayout", // Settings, and directories below those of root.

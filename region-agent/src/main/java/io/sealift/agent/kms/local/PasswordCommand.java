@@ -44,12 +44,15 @@ final class PasswordCommand {
 
   /** Returns the standard output, which must fit into a pipe. Errors use the name. */
   static byte[] output(String name, String... command) throws IOException {
-    // The command may need a secret for its own store of passwords, but none of Sealift's.
+    // The command may need a secret for its own store of passwords, but none of Sealift's. The
+    // services could read root's in /proc.
     Process process =
         Subprocesses.builder(
                 List.of(command),
                 System.getenv(),
-                variable -> !(variable.startsWith("SEALIFT_") && Subprocesses.isSecret(variable)))
+                variable ->
+                    !((ActingUser.isSwitched() || variable.startsWith("SEALIFT_"))
+                        && Subprocesses.isSecret(variable)))
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     try (InputStream output = process.getInputStream()) {
