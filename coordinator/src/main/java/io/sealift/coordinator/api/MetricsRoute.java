@@ -5,6 +5,7 @@ import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.gauge.ClusterGauges;
 import io.sealift.coordinator.problem.ProblemList;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -43,7 +44,9 @@ final class MetricsRoute {
   private static CompletableFuture<Response> shared(
       AtomicReference<CompletableFuture<Response>> last, Supplier<Response> scrape) {
     CompletableFuture<Response> own = new CompletableFuture<>();
-    CompletableFuture<Response> running = last.updateAndGet(page -> page.isDone() ? own : page);
-    return running.equals(own) ? own.completeAsync(scrape, Runnable::run) : running;
+    CompletableFuture<Response> before = Objects.requireNonNull(last.get());
+    return before.isDone() && last.compareAndSet(before, own)
+        ? own.completeAsync(scrape, Runnable::run)
+        : Objects.requireNonNull(last.get());
   }
 }
