@@ -21,6 +21,11 @@ public final class RootPaths {
   private static final int OTHERS_WRITE = 02;
   private static final int MAX_LINKS = 40;
 
+  /**
+   * A system property for a container, where root has nothing that the owners of its files lack.
+   */
+  private static final String TRUST_ALL = "sealift.trust-all-directories";
+
   /** These name the directories with the logins and the cache. */
   private static final List<String> HOMES = List.of("HOME", "XDG_CONFIG_HOME", "XDG_CACHE_HOME");
 
@@ -119,6 +124,7 @@ public final class RootPaths {
   /** Follows the path as the kernel does, and looks at each directory and link on the way. */
   private static Optional<Exposure> walk(Path path, Demand demand, int links) throws IOException {
     if (!ActingUser.isRoot()
+        || (demand != Demand.ONLY_ROOT && Boolean.getBoolean(TRUST_ALL))
         || !path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
       return Optional.empty();
     }
