@@ -1,8 +1,10 @@
 package io.sealift.client.follow;
 
 import io.sealift.client.ImageNames;
+import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.Notes;
 import io.sealift.file.Directories;
+import io.sealift.privilege.RootPaths;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -24,6 +26,30 @@ public record FollowCache(Path directory, FollowEntry entry) {
   private static final String SCRATCH = "scratch";
 
   private static final String QCOW2 = ".qcow2";
+
+  /**
+   * Creates the directory. Checked before, because creating it follows links, and after, because
+   * another user may have been faster.
+   */
+  public static FollowCache create(Path directory, FollowEntry entry) throws IOException {
+    String advice = "remove that, or set XDG_CACHE_HOME to a directory of root";
+    RootPaths.requireOnlyRoot(directory, "the cache", advice);
+    Directories.createPrivate(directory);
+    RootPaths.requireOnlyRoot(directory, "the cache", advice);
+    return new FollowCache(directory, entry);
+  }
+
+  /** Keeps other passes of the entry out until the result is closed. Refuses if one runs. */
+  public FileChannel lock() throws IOException, CommandFailure {
+    FileChannel lock =
+        FileChannel.open(
+            directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    if (lock.tryLock() == null) {
+      lock.close();
+      throw CommandFailure.refused("another pass for %s runs; wait for it".formatted(entry.id()));
+    }
+    return lock;
+  }
 
   /** The file of the disk with this number, from 0. */
   public Path disk(int number) {

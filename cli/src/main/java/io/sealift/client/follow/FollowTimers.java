@@ -93,7 +93,7 @@ public final class FollowTimers {
   }
 
   /**
-   * Adds or replaces a timer, and runs it once: that shows whether its script has all it needs.
+   * Adds or replaces a timer.
    *
    * @param command makes one pass
    * @param cluster the variables that name the cluster, unless the command does
@@ -125,6 +125,11 @@ public final class FollowTimers {
     AtomicFile.writePublic(limitsOf(entry), limits(entry, programs));
     programs.run("systemctl", "daemon-reload");
     programs.run("systemctl", "enable", "--now", unit(entry) + ".timer");
+  }
+
+  /** Runs a timer's pass at once. That shows whether its script has all it needs. */
+  public static void runNow(FollowEntry entry, HostPrograms programs)
+      throws IOException, InterruptedException {
     programs.run("systemctl", "start", unit(entry) + ".service");
   }
 

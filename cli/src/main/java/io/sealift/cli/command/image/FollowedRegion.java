@@ -2,6 +2,7 @@ package io.sealift.cli.command.image;
 
 import io.sealift.api.ImageJson;
 import io.sealift.api.ImageName;
+import io.sealift.api.ImageStatus;
 import io.sealift.api.SignatureJson;
 import io.sealift.cli.argument.TransferOption;
 import io.sealift.client.ApiJson;
@@ -73,6 +74,15 @@ final class FollowedRegion implements FollowPass.Source {
       }
     }
     return catalog.orElseThrow(failure::orElseThrow);
+  }
+
+  /** Whether the region has lost its latest version, as after the replacement of its machine. */
+  boolean hasLostLatest() throws InterruptedException {
+    try {
+      return catalog().find(cache.entry().image()).image().status().is(ImageStatus.LOST);
+    } catch (IOException e) {
+      return false; // The pass names the problem.
+    }
   }
 
   /**

@@ -28,7 +28,6 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -184,16 +183,20 @@ public final class ImageFollow extends ClientCommand {
     } else if (!once) {
       onEarlyEnd("no timer was installed; repeat the command when the cause is fixed");
     }
-    createCache(programs.directory());
-    FollowCache cache = new FollowCache(programs.directory(), entry);
+    FollowCache cache = FollowCache.create(programs.directory(), entry);
     Sites sites = hostSites(client);
     if (!once && !FollowTimers.has(entry)) {
       new FollowedName(client, entry.image())
           .awaitFirstCopy(sites, entry.region(), platform, notes());
     }
     var region = new FollowedRegion(cache, sites, this::progress, notes());
+    if (!once && !FollowTimers.has(entry) && region.hasLostLatest()) {
+      platform.check();
+      installWithoutPass(client, entry, programs);
+      return;
+    }
     HostReport report;
-    try (FileChannel unusedLock = lock(entry, programs)) {
+    try (FileChannel unusedLock = cache.lock()) {
       report =
           new ReportedPass(
                   cache,
@@ -206,6 +209,8 @@ public final class ImageFollow extends ClientCommand {
     }
     if (!once) {
       install(client, entry, programs);
+      FollowTimers.runNow(entry, programs);
+      noteTimer(entry);
     }
     printout.result(
         report,
@@ -217,25 +222,24 @@ public final class ImageFollow extends ClientCommand {
   }
 
   /**
-   * Checked before, because creating it follows links, and after, because another user may have
-   * been faster.
+   * A refusal would leave a recovered host without a timer, although the next version will come.
    */
-  private static void createCache(Path directory) throws IOException {
-    String advice = "remove that, or set XDG_CACHE_HOME to a directory of root";
-    RootPaths.requireOnlyRoot(directory, "the cache", advice);
-    Directories.createPrivate(directory);
-    RootPaths.requireOnlyRoot(directory, "the cache", advice);
+  private void installWithoutPass(ApiClient client, FollowEntry entry, HostPrograms programs)
+      throws IOException, InterruptedException {
+    install(client, entry, programs);
+    noteTimer(entry);
+    String reason =
+        "%s has lost %s, so no template was made yet".formatted(entry.region(), entry.image());
+    warn(reason + "; the timer takes the first version that arrives");
+    printout.result(
+        ReportedPass.report(entry, Optional.empty(), Optional.of(reason)),
+        Map.of("receivedBytes", 0, "hasTimer", true));
   }
 
-  private static FileChannel lock(FollowEntry entry, HostPrograms programs)
-      throws IOException, CommandFailure {
-    Path file = programs.directory().resolve("lock");
-    FileChannel lock = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    if (lock.tryLock() == null) {
-      lock.close();
-      throw CommandFailure.refused("another pass for %s runs; wait for it".formatted(entry.id()));
-    }
-    return lock;
+  private void noteTimer(FollowEntry entry) {
+    note(
+        "a timer repeats this every five minutes; its log: journalctl -u "
+            + FollowTimers.unit(entry));
   }
 
   /**
@@ -288,9 +292,8 @@ public final class ImageFollow extends ClientCommand {
     }
     ClientSettings cluster = client.settings();
     String log = "journalctl -u " + FollowTimers.unit(entry);
-    onEarlyEnd("the template is there, but the timer does not work; see why with: " + log);
+    onEarlyEnd("the timer was installed, but does not work; see why with: " + log);
     FollowTimers.install(entry, programs, command, isLogin ? Map.of() : cluster.variables());
-    note("a timer repeats this every five minutes; its log: " + log);
   }
 
   /** Finds the entry with a timer that the options choose. */
@@ -332,18 +335,14 @@ public final class ImageFollow extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     FollowEntry entry = saved.entry();
     HostPrograms programs = new HostPrograms(Path.of(saved.directory()), environment());
-    createCache(programs.directory());
+    FollowCache cache = FollowCache.create(programs.directory(), entry);
     if (FollowTimers.has(entry)) {
       FollowTimers.remove(entry, programs);
     }
-    try (FileChannel unusedLock = lock(entry, programs)) {
+    try (FileChannel unusedLock = cache.lock()) {
       // The timer's pass may have been in the middle of an import, and no later pass follows.
       try {
-        new FollowPass(
-                new FollowCache(programs.directory(), entry),
-                entry.platform(programs, notes()),
-                Optional.empty(),
-                notes())
+        new FollowPass(cache, entry.platform(programs, notes()), Optional.empty(), notes())
             .completeTemplates();
       } catch (IOException | CommandFailure e) {
         warn("cannot look for an unfinished template: " + e.getMessage());

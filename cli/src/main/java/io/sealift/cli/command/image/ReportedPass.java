@@ -115,20 +115,23 @@ record ReportedPass(
   private HostReport report(
       Optional<LastPass> last, Optional<String> wanted, FollowPass pass, Optional<String> error)
       throws IOException, InterruptedException {
-    FollowEntry entry = cache.entry();
-    HostReport report =
-        new HostReport(
-            entry.image(),
-            entry.region(),
-            thisHost(),
-            entry.id(),
-            FollowTimers.has(entry),
-            pass.version(),
-            error,
-            Optional.of(ProgramRelease.CURRENT));
+    HostReport report = report(cache.entry(), pass.version(), error);
     LastPass.after(
             last, report, Instant.now(), wanted, error.isPresent() || pass.wasRefused(), byTimer)
         .saveAndReport(cache.directory(), region.sites(), notes);
     return report;
+  }
+
+  static HostReport report(FollowEntry entry, Optional<Integer> version, Optional<String> error)
+      throws IOException {
+    return new HostReport(
+        entry.image(),
+        entry.region(),
+        thisHost(),
+        entry.id(),
+        FollowTimers.has(entry),
+        version,
+        error,
+        Optional.of(ProgramRelease.CURRENT));
   }
 }
