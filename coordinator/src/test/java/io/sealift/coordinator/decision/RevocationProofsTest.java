@@ -111,8 +111,7 @@ class RevocationProofsTest {
     change(end);
     web.share(web.image(2, NORTH), false);
     web.run(VersionAction.ROLLBACK, "web:2");
-    sendView(NORTH);
-    sendView(SOUTH);
+    state.regions().forEach(this::sendView);
 
     RestoreJson shown = restore();
     confirm();
